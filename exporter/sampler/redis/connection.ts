@@ -81,10 +81,14 @@ export class SampleRedis {
    * resolves with one reply or Error each, strings as Buffers. Never rejects.
    */
   async batch(commands: readonly BatchCommand[]): Promise<unknown[]> {
-    const pipeline = this.#redis.pipeline();
-    for (const [name, ...args] of commands) pipeline.callBuffer(name, ...args);
-    const replies = await pipeline.exec().catch((error: unknown) => commands.map(() => [error] as const));
-    const answers = (replies ?? []).map(([error, reply]) => error ?? reply);
+    // Not `pipeline()`: each has a getter of its own, through which V8 keeps all its replies until the next full collection.
+    const socket: Redis['stream'] | undefined = this.#redis.stream;
+    socket?.cork();
+    const replies = commands.map(([name, ...args]) =>
+      this.#redis.callBuffer(name, ...args).catch((error: unknown) => error),
+    );
+    socket?.uncork();
+    const answers = await Promise.all(replies);
     this.#learn(answers);
     return answers;
   }
