@@ -16,6 +16,7 @@ export const DEFAULT_KEY_PREFIX = 'lock:';
 const MAX_STARS = 2;
 const MAX_MATCHED_LENGTH = 1024;
 const CUT_HASH_DIGITS = 8;
+const EVERY_CONTROL_CHARACTER = new RegExp(`[${CONTROL_CHARACTERS}]`, 'g');
 /** A hash or a UUID: a resource for each would be one for each lock. */
 const RANDOM_NAME = /^(?:[0-9a-f]{32,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i;
 
@@ -77,7 +78,7 @@ export function createResourceClassifier(
  * 64 characters, a longer one cut with a hash of the whole so that two long names stay distinct.
  */
 export function cleanResourceName(text: string): string {
-  const clean = text.toWellFormed().replace(new RegExp(`[${CONTROL_CHARACTERS}]`, 'g'), '_');
+  const clean = text.toWellFormed().replace(EVERY_CONTROL_CHARACTER, '_');
   if (clean === '') return DEFAULT_RESOURCE;
   if (clean.length <= MAX_RESOURCE_LENGTH) return clean;
   const hash = createHash('sha256').update(text).digest('hex').slice(0, CUT_HASH_DIGITS);

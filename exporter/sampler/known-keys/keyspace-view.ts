@@ -11,6 +11,7 @@ import {
   type KnownKey,
   newKey,
   type ReadingTime,
+  readingOf,
   updateKey,
 } from './known-key.js';
 import { LastOwners } from './last-owners.js';
@@ -79,7 +80,7 @@ export class KeyspaceView {
     if (lock === undefined) return 'ignored';
     if (known === undefined) {
       const resource = this.#classify(Buffer.from(name, 'latin1'));
-      this.#keys.set(name, newKey({ name, resource, part, sweep }, { time, ...live, ...lock }));
+      this.#keys.set(name, newKey({ name, resource, part, sweep }, readingOf(live, lock, time)));
       return 'first';
     }
     const isFirst = known.part !== part || known.sweep !== sweep;
@@ -110,14 +111,14 @@ export class KeyspaceView {
     if (before && lock && reading.state === 'there' && isShortened(before, reading.leftMs, time)) {
       this.#countEnd(before, 'released');
       this.#follower.end(before, 'released', time);
-      updateKey(before, { time, ...reading, ...lock });
+      updateKey(before, readingOf(reading, lock, time));
       this.#follower.linger(before);
       return before;
     }
     if (before !== undefined && lock?.owner === before.owner && reading.state === 'there') {
       const expiresMs = expiryMonoMs(before) ?? time.monoMs;
       if (!isValid(before)) Object.assign(before, { part, sweep: part.sweep });
-      const change = updateKey(before, { time, isFollowed: true, ...reading, ...lock });
+      const change = updateKey(before, { isFollowed: true, ...readingOf(reading, lock, time) });
       if (change === 'renewals') {
         this.#changes.add(before.resource, change);
         this.#follower.renew(before, time, expiresMs);
@@ -127,7 +128,7 @@ export class KeyspaceView {
     if (before !== undefined) this.#endFollowed(before, time);
     if (lock === undefined || reading.state !== 'there') return undefined;
     const resource = before?.resource ?? this.#classify(Buffer.from(name, 'latin1'));
-    const key = newKey({ name, resource, part, sweep: part.sweep }, { time, ...reading, ...lock });
+    const key = newKey({ name, resource, part, sweep: part.sweep }, readingOf(reading, lock, time));
     this.#keys.set(name, key);
     if (this.#lastOwners.isHandover(name, key.owner)) this.#countHandover(key);
     this.#follower.begin(key, time);
@@ -236,7 +237,7 @@ export class KeyspaceView {
 
   #update(known: KnownKey, live: LiveKey, lock: ReadLock, time: ReadingTime): void {
     const ended = lock.owner === known.owner ? undefined : { ...known };
-    const change = updateKey(known, { time, ...live, ...lock });
+    const change = updateKey(known, readingOf(live, lock, time));
     if (change === 'renewals') this.#changes.add(known.resource, change);
     if (change !== 'handovers' || ended === undefined) return;
     this.#countEnd(ended, this.#endOf(ended, time.serverUs));

@@ -1,4 +1,5 @@
 import { lockId } from '../../../contract/lock-id.js';
+import type { LiveKey } from '../../../lua/sampling-scripts.js';
 import type { LockFacts, ReadLock } from '../../layouts/lock-reader.js';
 import type { SweptKey } from '../../ledger/ports.js';
 import type { KeyspacePart } from './keyspace-part.js';
@@ -99,6 +100,14 @@ export interface LockReading extends ReadLock {
   readonly time: ReadingTime;
   /** Every change of the key is read. */
   readonly isFollowed?: boolean;
+}
+
+export function readingOf(
+  { type, leftMs }: LiveKey,
+  { owner, facts }: ReadLock,
+  time: ReadingTime,
+): LockReading {
+  return { type, leftMs, owner, facts, time };
 }
 
 /** The state of a key that is seen for the first time. */
