@@ -43,7 +43,7 @@ export const holdSchema = z.object({
   keyBase64: field.keyBase64
     .optional()
     .describe(
-      'The key’s bytes, so that the exporter can look at this key without a sweep. Never shown, logged or stored',
+      'The key’s bytes, so that the exporter can sample this key without a sweep. Never shown, logged or stored',
     ),
 });
 export type Hold = z.infer<typeof holdSchema>;
@@ -154,7 +154,7 @@ export const answerSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      `Redis seems to have lost a lock that the producer holds by its word: send the next batch within ${MIN_HEARTBEAT_MS} ms, however little there is to tell, as long as anything is held`,
+      `Redis seems to have lost a lock that the producer holds by its word: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
     ),
   pairs: z
     .boolean()

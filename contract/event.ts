@@ -134,7 +134,7 @@ const acquireEvent = z.discriminatedUnion('outcome', [
     keyBase64: field.keyBase64
       .optional()
       .describe(
-        'The key’s bytes, so that the exporter can look at this key without a sweep. Never shown, logged or stored',
+        'The key’s bytes, so that the exporter can sample this key without a sweep. Never shown, logged or stored',
       ),
   }),
   z.object({ ...acquireCommon, outcome: outcome('contended') }),
@@ -186,7 +186,7 @@ const lostEvent = z.object({
   ...ofHold,
   ...latestGrant,
   kind: z.literal('lost').describe('Kind of event'),
-  by: z.enum(LOST_BY).describe('What told the client'),
+  by: z.enum(LOST_BY).describe('How the client detected it'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the discovery'),
   leaseMs: field.leaseMs,
   loopDelayMs: durationMs.describe('Worst event-loop delay during the hold: tells a pause from slow work'),

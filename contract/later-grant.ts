@@ -1,4 +1,4 @@
-/** What an answer that found the lock not owned tells, and what the hold knows of itself. */
+/** The facts of a not-owned answer, and those of the hold itself. */
 export interface LaterGrantFacts {
   readonly fence: number | undefined;
   readonly latestFence: number | undefined;

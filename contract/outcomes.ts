@@ -63,7 +63,7 @@ export type RenewOutcome = (typeof RENEW_OUTCOMES)[number];
 export const CHECK_OUTCOMES = ['held', 'expired', 'stolen', 'error'] as const;
 export type CheckOutcome = (typeof CHECK_OUTCOMES)[number];
 
-/** What told the client that a hold was lost; `max_hold`: the client itself gave it up at `maxHoldMs`. */
+/** How the client detected the loss; `max_hold`: the client itself gave it up at `maxHoldMs`. */
 export const LOST_BY = ['deadline', 'renew', 'check', 'release', 'max_hold'] as const;
 export type LostBy = (typeof LOST_BY)[number];
 

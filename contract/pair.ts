@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { field, MAX_DURATION_MS } from './event.js';
 import { ACQUIRE_MODES } from './outcomes.js';
 
-/** Grants before 2004 or after 2223 by Redis's clock travel in no pair: so every time that a pair tells is within its bounds. */
+/** Grants before 2004 or after 2223 by Redis's clock travel in no pair: so every time in a pair is within its bounds. */
 const MIN_GRANT_US = 1_100_000_000_000_000;
 const MAX_GRANT_US = 8_000_000_000_000_000;
 /** Furthest that another time of the pair, or its fence, may be from the grant: about 11 days. */
@@ -52,8 +52,8 @@ export const PAIR_COLUMNS = Object.keys(columns) as readonly (keyof typeof colum
  * `release` with the outcome `released`. A list of values without names, a fifth of the two events' bytes: all times but one
  * are offsets, and no value has a fraction. An engine reads a number of up to nine digits several times as fast as one of 16.
  *
- * Only for what nearly all holds are: granted and given back within a moment, nothing else to tell in between. So it has no
- * renewals, no loss, no trace, no form, no key to look at, and both answers are of the envelope's server. A producer sends pairs only to an exporter
+ * Only for what nearly all holds are: granted and given back within a moment, with no other event in between. So it has no
+ * renewals, no loss, no trace, no form, no key to sample, and both answers are of the envelope's server. A producer sends pairs only to an exporter
  * whose answer said that it reads them (`pairs`).
  */
 export const pairSchema = z.tuple([
@@ -80,13 +80,13 @@ export type Pair = z.infer<typeof pairSchema>;
 /** Events that a pair stands for. */
 export const EVENTS_PER_PAIR = 2;
 
-/** Whether a time or fence can be told by its offset from the grant: whole, and within the contract's bounds. */
+/** Whether a time or fence can be written as its offset from the grant: whole, and within the contract's bounds. */
 export function fitsPair(offset: unknown, unit: 'us' | 'ms'): boolean {
   const most = unit === 'us' ? MAX_OFFSET_US : MAX_OFFSET_MS;
   return isWhole(offset, -most, most);
 }
 
-/** Whether pairs can tell of a grant at this time of Redis's clock. */
+/** Whether a pair can report a grant at this time of Redis's clock. */
 export function isPairGrantUs(grantUs: unknown): boolean {
   return isWhole(grantUs, MIN_GRANT_US, MAX_GRANT_US);
 }

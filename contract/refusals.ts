@@ -10,7 +10,7 @@ interface RefusalSpec {
 
 /**
  * Every refusal by its id: the status, what a sender does, and what it means. A `retry` with 429 or 503 may carry
- * Retry-After. A token that is changed, or a path that is mended, heals: so 401, 403 and 404 are tried again, slowly.
+ * Retry-After. A token that is changed, or a path that is fixed, heals: so 401, 403 and 404 are tried again, slowly.
  */
 export const REFUSALS = {
   bad_json: { status: 400, after: 'final', meaning: 'The body is not JSON, or not UTF-8.' },

@@ -52,7 +52,7 @@ export interface EmitterSource {
    */
   holds(): Iterable<Hold>;
   holdCount(): number;
-  /** Shortest lease among the holds; undefined when nothing is held. Looks at all of them: once for a heartbeat. */
+  /** Shortest lease among the holds; undefined when nothing is held. Walks over all of them: once for a heartbeat. */
   shortestLeaseMs(): number | undefined;
 }
 

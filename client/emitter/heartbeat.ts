@@ -4,7 +4,7 @@ import type { EmitterSource } from './emitter.js';
 
 /**
  * Longest time between two heartbeats. The contract would let long leases be quiet for longer, but that a holder still
- * believes in a lock which Redis has lost is only known by its next heartbeat: no later than the next look at held keys.
+ * believes in a lock which Redis has lost is only known by its next heartbeat: no later than the next sample of held keys.
  */
 export const MAX_HEARTBEAT_MS = 5000;
 

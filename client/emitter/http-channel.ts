@@ -46,7 +46,7 @@ export interface HttpChannelParts {
  *
  * - *idle*: nothing is due. Ordinary events wait for company, for `GATHER_MS` at most.
  * - *due*: an urgent event came, ordinary ones waited long enough or fill a batch or half of the queue, the holds need a heartbeat,
- *   or the exporter has to be told something. The batch is built in the next turn of the event loop.
+ *   or the exporter must be notified. The batch is built in the next turn of the event loop.
  * - *sending*: one batch is on its way. What is due meanwhile goes into the next one, which is built when this one is
  *   settled: so each has the newest state, and nothing piles up but the bounded queue.
  * - *closed*: for good. What is left is counted as dropped.
@@ -155,7 +155,7 @@ export class HttpChannel implements HttpEventChannel {
   #encodeBatch(): EncodedBatch {
     const server = this.#ask(() => this.#parts.source.server());
     // What was emitted before the connection changed goes first and alone: a batch names one server for all that names
-    // none. What else is to be told follows. A set of holds that was begun is sent to its end before.
+    // none. Other reports follow. A set of holds that was begun is sent to its end before.
     const { first } = this.#queue;
     const isOlder = first !== undefined && first.server !== server;
     if (isOlder && !this.#holds.unfinished) {
@@ -257,8 +257,8 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   /**
-   * The last batch tells that the producer ends in order, so that it does not look dead. When that is all there is
-   * to tell, one failure is enough to give it up: an exporter that is down must not delay the end of a process.
+   * The last batch reports that the producer ends in order, so that it does not look dead. When that is all there is
+   * to report, one failure is enough to give it up: an exporter that is down must not delay the end of a process.
    */
   #sayGoodbye(timeoutMs: number): Promise<void> {
     const onlyGoodbye = this.#isSettled;
@@ -268,7 +268,7 @@ export class HttpChannel implements HttpEventChannel {
     return this.flush(timeoutMs, { endsAtFailure: onlyGoodbye });
   }
 
-  /** Nothing is left to be told. */
+  /** Nothing is left to report. */
   get #isSettled(): boolean {
     const isIdle = this.#batch === undefined && this.#queue.length === 0;
     const isTold = !this.#holds.unfinished && this.#dropsReported === this.#tally.dropTotal;

@@ -58,14 +58,14 @@ export interface HttpEmitterOptions {
   readonly onWarning?: (message: string) => void;
 }
 
-/** An emitter whose channels tell what became of their events. */
+/** An emitter whose channels report what became of their events. */
 export interface HttpEmitter extends Emitter {
   open(source: EmitterSource): HttpEventChannel;
 }
 
 /**
  * Sends the events of lock clients to an exporter. Nothing it does can hurt the lock: it never throws once it
- * is made, nobody waits for it, its memory is bounded, what it drops is counted and told to the exporter, and
+ * is made, nobody waits for it, its memory is bounded, what it drops is counted and reported to the exporter, and
  * it does not keep the process alive. Nothing is connected before the first event.
  *
  * Each channel is a producer of its own, with a connection of its own.

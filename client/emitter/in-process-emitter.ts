@@ -29,7 +29,7 @@ export interface InProcessEmitterOptions {
   readonly onWarning?: (message: string) => void;
 }
 
-/** An emitter whose channels tell what became of their events; `accepted` means that the sink did not fail. */
+/** An emitter whose channels report what became of their events; `accepted` means that the sink did not fail. */
 export interface InProcessEmitter extends Emitter {
   open(source: EmitterSource): EventChannel & { stats(): ChannelStats };
 }

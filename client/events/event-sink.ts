@@ -34,7 +34,7 @@ export class EventSink {
 
   /**
    * Something happened just now. Never throws, whatever an emitter of somebody else's does.
-   * @param server where an answer of Redis told it
+   * @param server where an answer of Redis named it
    */
   emit(subject: EventSubject, fields: EventFields, server?: ServerStamp): void {
     try {

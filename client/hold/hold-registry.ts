@@ -21,7 +21,7 @@ export class HoldRegistry {
     return this.#holds.size;
   }
 
-  /** Looks at all holds: to be asked once for a heartbeat, not for each lock. */
+  /** Walks over all holds: to be asked once for a heartbeat, not for each lock. */
   findShortestLeaseMs(): number | undefined {
     if (this.#holds.size === 0) return undefined;
     let shortestMs = Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ export class HoldRegistry {
     return shortestMs;
   }
 
-  /** Shortest lease of a lock that is still held. Looks at all holds: to be asked for each try to connect, no more. */
+  /** Shortest lease of a lock that is still held. Walks over all holds: to be asked for each try to connect, no more. */
   findShortestValidMs(): number | undefined {
     let shortestMs: number | undefined;
     for (const hold of this.#holds) {
@@ -91,7 +91,7 @@ function reportOf(
     grantUs: grant.grantUs,
     ...(id === undefined || id === current.id ? {} : { serverId: id }),
     leaseMs: term.leaseMs,
-    // A loss that Redis told comes before the deadline. Its event may have been dropped: then only this tells it.
+    // A loss that Redis reported comes before the deadline. Its event may have been dropped: then only this reports it.
     leftMs: knownLoss === undefined ? Math.max(0, Math.round(term.endMs - nowMs)) : 0,
     renewals: term.renewals,
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),

@@ -101,7 +101,7 @@ export function createLockConnection(
   return connection;
 }
 
-/** Tells the first error after each time that the connection was ready. */
+/** Reports the first error after each time that the connection was ready. */
 function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void {
   let isTold = false;
   connection.on('ready', () => {

@@ -161,7 +161,7 @@ export class RecentFindings {
   }
 }
 
-/** What an update does not name stays: it may come after what was told first is forgotten in the ledger. */
+/** Fields that an update leaves out stay, because the ledger may have forgotten the first report. */
 function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFinding {
   const { others, moreOthers } = listOthers([...shown.others, ...update.others]);
   const sameClock = shown.serverId === (update.serverId ?? null);

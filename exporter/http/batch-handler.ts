@@ -14,7 +14,7 @@ export interface BatchHandlerOptions extends AccessRules {
   ): { readonly status: 200; readonly answer: Answer } | { readonly status: 400; readonly refusal: Refusal };
   /** Counts a batch that was refused here, or not read to its end; `receiveBatch` counts the others. */
   countBatch(result: RefusalId | 'aborted'): void;
-  /** Hears of an error that a handed function threw: a fault of this program, never of the request. */
+  /** Called with an error that a callback threw: a fault of this program, never of the request. */
   reportFault(error: unknown): void;
 }
 

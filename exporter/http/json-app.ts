@@ -5,7 +5,7 @@ import { noteOf, RequestRefused, sendRefusal } from './requests/refusal.js';
 
 export interface AppContext {
   readonly clock: Clock;
-  /** Hears of an error that a handed function threw: a fault of this program, never of the request. */
+  /** Called with an error that a callback threw: a fault of this program, never of the request. */
   reportFault(error: unknown): void;
   /** Counts a refused request. Not called for a batch: those have their own counter. */
   countRefusal(id: RefusalId): void;

@@ -32,7 +32,7 @@ export interface IngestOptions {
   /** One that throws loses what it was handed, and nothing else. */
   readonly port: ReportPort;
   readonly count: CountOwn;
-  /** Hears of an error that the port threw: a fault of this program, never of the batch. */
+  /** Called with an error that the port threw: a fault of this program, never of the batch. */
   readonly reportFault: (error: unknown) => void;
   readonly limits?: Partial<ProducerLimits>;
 }

@@ -54,13 +54,13 @@ export interface SuspectWindow {
 /**
  * Mutual exclusion was violated: another was granted the lock before the work of this hold settled. Once per hold.
  *
- * Proven by a not-owned answer that tells a later fence, or by two reported holds: the later grant comes before the end of
+ * Proven by a not-owned answer that shows a later fence, or by two reported holds: the later grant comes before the end of
  * the earlier work, both by one server's clock.
  *
  * Cannot see: the overlap of a holder that never reports again; one of two holds without fences where Redis's run id
  * is not known (Cluster, INFO forbidden); one across a failover to a server whose clock lags by more than the holds are apart, or
  * with a holder that never reports here, where only a release came after it: its two times may be of two clocks;
- * a holder whose grant becomes known only when a dozen later holds of the lock have ended and been told. Its window begins too late
+ * a holder whose grant becomes known only when a dozen later holds of the lock have ended and been reported. Its window begins too late
  * where the first other reports to another exporter, or not at all: an answer of Redis names the latest other only.
  *
  * Cannot tell, where a deposed master goes on granting, which of two grants came first: of a hold that it granted, a fence by
@@ -77,7 +77,7 @@ export interface Overlap extends Common, SuspectWindow {
 }
 
 /**
- * The window of an overlap that was told before has become another: one more was granted the lock in it, or its end became
+ * The window of an overlap that was reported before has become another: one more was granted the lock in it, or its end became
  * known. As often as that happens.
  */
 export interface OverlapOther extends Common, SuspectWindow {
@@ -89,7 +89,7 @@ export interface OverlapOther extends Common, SuspectWindow {
 }
 
 /**
- * The length of an overlap that was told before: that of its window, from the first grant to another until the work settled,
+ * The length of an overlap that was reported before: that of its window, from the first grant to another until the work settled,
  * also where that other settled before it. Once per overlap: when the end is known and the others' reports had time to come,
  * or when there is nothing more to come.
  *
@@ -151,7 +151,7 @@ export interface SplitBrainEnd extends Omit<SplitBrain, 'kind'> {
  *
  * Reported when a sample on the master found the key gone or another's, and two batches that the client built surely later, by the same
  * server, still report the hold. "Surely later": a client has one batch in flight, so a batch was built after the one before it
- * had been answered here; and nothing waited behind it. One is enough that carries an event which is younger than the look.
+ * had been answered here; and nothing waited behind it. One is enough that carries an event which is younger than the sample.
  *
  * Cannot see: a client that talks to another server than the one sampled (each sees its own truth); a key whose bytes
  * the client does not report; anything where Redis's run id is not known. Comes later the longer the client waits for an answer of
@@ -162,7 +162,7 @@ export interface GhostHolder extends Common {
   readonly holder: Party;
   /** Owner digest that the key had; undefined: the key was gone. */
   readonly found: string | undefined;
-  /** Redis's clock at the look, and the server it was. */
+  /** Redis's clock at the sample, and the server it was. */
   readonly seenUs: number;
   readonly serverId: string;
   readonly cause: Cause;
@@ -188,7 +188,7 @@ export interface ZombieRenewal extends Common {
  *
  * Cannot tell a dead process from one that cannot reach this exporter. If it comes back with work that intersects another's,
  * that is an overlap then. Cannot see a client that fell silent while it was unsure what it holds; a later holder that neither
- * reports here nor is met by a sample of the held key, or whose grant by another server only a report tells, as on a Cluster, where
+ * reports here nor is met by a sample of the held key, or whose grant by another server only a report shows, as on a Cluster, where
  * servers are not known; nor one that comes ten minutes after the lease's end.
  */
 export interface Abandoned extends Common {
@@ -227,7 +227,7 @@ export interface LossFacts {
 
 /**
  * A client reported that it lost a lock while its work went on. Whether another was granted it meanwhile is not said with
- * that: then there is an overlap as well. Not made of a loss that a ghost holder told before.
+ * that: then there is an overlap as well. Not made of a loss that a ghost holder showed before.
  */
 export interface Loss extends Common {
   readonly kind: 'lost';

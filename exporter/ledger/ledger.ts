@@ -83,7 +83,7 @@ export class Ledger {
   constructor(limits: Partial<LedgerLimits> = {}) {
     const all = { ...DEFAULT_LEDGER_LIMITS, ...limits };
     this.#table = new HoldTable(all, this.#evicted);
-    this.#producers = new ProducerTable(all.maxProducers, (one, forRoom) => this.#forget(one, forRoom));
+    this.#producers = new ProducerTable(all.maxProducers, (one, isEvicted) => this.#forget(one, isEvicted));
     this.#overlaps = new Overlaps(this.#table, this.#servers);
     this.#ghosts = new Ghosts(this.#table);
     this.#zombies = new Zombies(this.#table);
@@ -123,7 +123,7 @@ export class Ledger {
   heartbeat(batch: BatchFacts): readonly Finding[] {
     const producer = this.#enter(batch);
     this.#servers.name(batch.serverId, this.#nowMs);
-    producer.clock.tell(this.#clocks, this.#nowMs);
+    producer.clock.shareWith(this.#clocks, this.#nowMs);
     if (batch.closing) {
       producer.closed = true;
       for (const hold of this.#table.activeOf(producer)) {
@@ -269,7 +269,7 @@ export class Ledger {
     this.#batch = batch;
     this.#emitted.begin();
     this.#producer = this.#producers.meet(batch, this.#nowMs);
-    this.#producer.clock.tell(this.#clocks, this.#nowMs);
+    this.#producer.clock.shareWith(this.#clocks, this.#nowMs);
     return this.#producer;
   }
 
@@ -283,8 +283,8 @@ export class Ledger {
     producer.sure = true;
   }
 
-  #forget(producer: Producer, forRoom: boolean): void {
-    if (forRoom) this.#evicted.producers += 1;
+  #forget(producer: Producer, isEvicted: boolean): void {
+    if (isEvicted) this.#evicted.producers += 1;
     for (const hold of this.#table.activeOf(producer)) this.#reports.end(hold);
     this.#table.removeProducer(producer);
     this.#ghosts.forget(producer);

@@ -9,7 +9,7 @@ import { writeHeader } from './storage/text-format.js';
 export const PIECE_MS = 2;
 /** A piece of the page ends after so many characters in any case, to bound its memory. */
 export const PIECE_LENGTH = 50_000;
-/** Characters that are written between two looks at the clock: less than 0.1 ms of work. */
+/** Characters that are written between two readings of the clock: less than 0.1 ms of work. */
 const STEP_LENGTH = 4000;
 
 export interface PageView {

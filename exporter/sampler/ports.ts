@@ -117,7 +117,7 @@ export interface FollowedEnd {
   readonly peakUse: number;
 }
 
-/** Hears of locks as they change in Redis, whoever takes them. */
+/** Is notified of locks as they change in Redis, whoever takes them. */
 export interface FollowPort {
   granted(lock: FollowedLock): void;
   /** @param leftMs of the lease before the renewal */

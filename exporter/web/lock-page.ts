@@ -8,7 +8,7 @@ import { timelinePicture } from './timeline-picture.js';
 
 /**
  * The page of one lock: its holds as a picture, and its history as text.
- * @param owner the hold to look at
+ * @param owner the hold to show
  * @param held shown instead of an empty history
  */
 export function lockPage(

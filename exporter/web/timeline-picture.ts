@@ -9,7 +9,7 @@ const LABELS = 190;
 const ROW = 28;
 const TOP = 24;
 const MOST_HOLDS = 12;
-/** Time around a hold that is looked at, as a share of its length. */
+/** Time around the hold that is shown, as a share of its length. */
 const AROUND = 0.5;
 const TICKS = 6;
 
@@ -23,7 +23,7 @@ interface View {
 /**
  * The holds of one server as a picture: a row for each holder on one axis, with its lease, its work, renewals, commits and the
  * times in which two worked at once. Undefined without a hold.
- * @param owner the hold to look at; by default the latest
+ * @param owner the hold to show; by default the latest
  */
 export function timelinePicture(server: ServerEntries, owner?: string): Html | undefined {
   const view = chooseView(holdBars(server), owner);

@@ -17,7 +17,7 @@ export class LockHistory {
   readonly #seen = new Map<string, Seen>();
   #pass = 0;
 
-  /** Takes all locks of one look. @param nowMs monotonic */
+  /** Takes all locks of one reading. @param nowMs monotonic */
   see(locks: readonly FoundLock[], nowMs: number): ReadonlyMap<string, KnownLock> {
     this.#pass += 1;
     const known = new Map<string, KnownLock>();

@@ -10,7 +10,7 @@ const LOOK_EVERY_MS = 250;
 /** An expiry that rises by less than this is rounding. */
 const RENEWAL_MS = 50;
 
-/** Looks at a lock again and again until its holder renews it, it ends, or the time is up. @throws CommandFault */
+/** Reads a lock repeatedly until its holder renews it, it ends, or the time is up. @throws CommandFault */
 export async function observeHolder(
   {
     lock,

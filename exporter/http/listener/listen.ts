@@ -15,7 +15,7 @@ import { clearSocketPath, withSocketRights } from './unix-socket.js';
 
 export interface ListenOptions {
   readonly clock: Clock;
-  /** Hears of an error of the server itself, such as no file descriptor left for a connection. */
+  /** Called with an error of the server itself, such as no file descriptor left for a connection. */
   reportFault(error: unknown): void;
   /** Counts a connection that was closed at once, or on which no request could be read. */
   countRefusal(reason: ConnectionRefusal | 'too_many_connections'): void;

@@ -1,7 +1,7 @@
 import type { LockEvent } from '../../../contract/event.js';
 
 /**
- * How far the present batch of a client tells what happened there. A client sends its events in order, and not always all: a long
+ * How far the present batch of a client reports what happened there. A client sends its events in order, and not always all: a long
  * queue takes several batches, and while a set of holds is sent in parts, events wait behind it. So a hold whose release is
  * not in a batch may have been released before that was built.
  */

@@ -50,7 +50,7 @@ export class ClientClock {
   }
 
   /** Hands on what is known of the server of the last grant. */
-  tell(clocks: ServerClocks, nowMs: number): void {
+  shareWith(clocks: ServerClocks, nowMs: number): void {
     if (this.#serverId === undefined) return;
     const { leastMs, mostMs } = this.#client;
     clocks.learn(this.#serverId, { leastMs: leastMs + this.#leastMs, mostMs: mostMs + this.#mostMs }, nowMs);

@@ -21,7 +21,7 @@ export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string
 
 /** The same of a loss that its client reports. @param serverId that the client talked to */
 export function causeOfLoss(hold: Hold, loss: LostEvent, serverId: string | undefined): Cause {
-  // No server was asked: the client's own clock told. A sample on the master may have found the lock gone before.
+  // No server was asked: the client's own clock showed the loss. A sample on the master may have found the lock gone before.
   if (loss.by === 'deadline' || loss.by === 'max_hold')
     return causeOf(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
   if (!isOfAnother(hold, serverId) && hadTimeLeft(hold, loss)) return 'deleted';
@@ -34,7 +34,7 @@ function isOfAnother({ serverId: grantedBy }: Hold, serverId: string | undefined
 
 /**
  * Whether the lease still ran when the loss was found, by the client's clock: the answer that finds a key of another
- * type tells no time of Redis.
+ * type has no time of Redis.
  */
 function hadTimeLeft({ grantUs, leaseEndUs }: Hold, { sinceGrantMs, leaseMs }: LostEvent): boolean {
   if (sinceGrantMs < leaseMs) return true;

@@ -101,7 +101,7 @@ export class Ghosts {
     else this.#suspects.set(hold.producer, new Set([hold]));
   }
 
-  /** Whether the hold was granted before the reading. Where the clocks cannot tell: it was reported before the look began. */
+  /** Whether the hold was granted before the reading. Where the clocks cannot tell: it was reported before the sample began. */
   #isOlder(hold: Hold, reading: HeldKeyReading): boolean {
     if (hold.serverId === reading.serverId && hold.grantUs !== undefined)
       return hold.grantUs < reading.serverUs;
@@ -135,7 +135,7 @@ export class Ghosts {
   }
 }
 
-/** A silent client may still believe in its hold: what is found in its place tells who took over. */
+/** A silent client may still believe in its hold: the owner found at its key shows who took over. */
 function isBelieved({ state }: Hold): boolean {
   return state === 'live' || state === 'silent';
 }

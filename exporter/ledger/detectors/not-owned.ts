@@ -3,12 +3,12 @@ import { wasGrantedBeforeEnd } from '../../../contract/later-grant.js';
 
 type Ending<Kind> = Extract<LockEvent, { kind: Kind; outcome: 'expired' | 'stolen' }>;
 
-/** An event that tells that its hold does not own the lock, or did not when it was lost. */
+/** An event that reports that its hold does not own the lock, or did not when it was lost. */
 export type NotOwnedEvent = Ending<'renew'> | Ending<'check'> | Ending<'release'> | LostEvent;
 
 /**
  * The event, when its answer says "you do not own this lock". A `lost` found by the release is left out: the
- * work had settled by then, and the `release` that follows it tells when.
+ * work had settled by then, and the `release` that follows it reports when.
  */
 export function readNotOwned(event: LockEvent): NotOwnedEvent | undefined {
   switch (event.kind) {
@@ -33,7 +33,7 @@ export function readNotOwned(event: LockEvent): NotOwnedEvent | undefined {
  *
  * A later fence says that another was granted. Was the work still on? With `renew`, `check` and `lost` it was
  * when the answer came, so the fences alone prove it. With `release` it had settled before the answer, so
- * `wasGrantedBeforeEnd` looks at the times.
+ * `wasGrantedBeforeEnd` compares the times.
  *
  * What it cannot see: an overlap whose grant was followed by a further one after the work settled, when nothing
  * asked Redis in between (only the latest grant is reported); one whose later grant has a lower fence, as after a

@@ -62,7 +62,7 @@ export class Overlaps {
     const grantUs = latestGrantUs ?? (known?.serverId === serverId ? known?.grantUs : undefined);
     const other = known ? partyOf(known) : strangerOf(latestFence, latestGrantUs, serverId);
     if (hold.is('overlap')) this.#tellMore(hold, [other], findings);
-    else findings.push(this.#tell(hold, { other, grantUs }, serverId, event.kind, nowMs));
+    else findings.push(this.#report(hold, { other, grantUs }, serverId, event.kind, nowMs));
     if (serverId === undefined) this.#boundByAnswer(hold, event, findings);
     this.#keepFew(nowMs, findings);
   }
@@ -106,11 +106,11 @@ export class Overlaps {
     if (earlier.is('overlap')) this.#tellMore(earlier, later, findings);
     else {
       const proven = { other, grantUs: other.grantUs };
-      findings.push(this.#tell(earlier, proven, earlier.workedServer, 'reports', nowMs));
+      findings.push(this.#report(earlier, proven, earlier.workedServer, 'reports', nowMs));
     }
   }
 
-  #tell(
+  #report(
     hold: Hold,
     proven: { readonly other: Party; readonly grantUs: number | undefined },
     serverId: string | undefined,
@@ -130,13 +130,18 @@ export class Overlaps {
   /** Reports further others and the end of the window, unless they were reported before. */
   #tellMore(hold: Hold, others: readonly Party[], findings: Finding[]): void {
     const { openOverlap: open } = hold;
-    const told = open?.window;
-    const serverId = told ? told.serverId : hold.workedServer;
-    const known = this.#windows.windowOf(hold, serverId, [...(told?.others ?? []), ...others], told?.fromUs);
+    const reported = open?.window;
+    const serverId = reported ? reported.serverId : hold.workedServer;
+    const known = this.#windows.windowOf(
+      hold,
+      serverId,
+      [...(reported?.others ?? []), ...others],
+      reported?.fromUs,
+    );
     // Without a server's name, the span of one answer stays.
-    const isBound = serverId === undefined && told?.untilUs !== undefined;
-    const window = isBound ? { ...known, fromUs: told.fromUs, untilUs: told.untilUs } : known;
-    if (told && !tellsMore(window, told)) return;
+    const isBound = serverId === undefined && reported?.untilUs !== undefined;
+    const window = isBound ? { ...known, fromUs: reported.fromUs, untilUs: reported.untilUs } : known;
+    if (reported && !saysMore(window, reported)) return;
     if (open) open.window = window;
     findings.push({ kind: 'overlap_other', ...updateOf(hold, window) });
   }
@@ -165,11 +170,11 @@ export class Overlaps {
   }
 
   /** Undefined: one end is not known at all. */
-  #endOf(hold: Hold, told: SuspectWindow, overdue: boolean): OverlapEnd | undefined {
+  #endOf(hold: Hold, reported: SuspectWindow, overdue: boolean): OverlapEnd | undefined {
     const { workedUntilUs, workedServer } = hold;
-    const window = this.#windows.windowOf(hold, told.serverId, told.others, told.fromUs);
+    const window = this.#windows.windowOf(hold, reported.serverId, reported.others, reported.fromUs);
     const { serverId, fromUs, untilUs, others } = window;
-    if (serverId === undefined) return endByAnswer(hold, told);
+    if (serverId === undefined) return endByAnswer(hold, reported);
     if (workedUntilUs === undefined || workedServer !== serverId || fromUs === undefined) return undefined;
     const [other] = others;
     const lengthMs = Math.max(0, workedUntilUs - fromUs) / 1000;
@@ -208,9 +213,9 @@ function strangerOf(
 }
 
 /** Another span, further others, or the owner of one that was known by its fence only. */
-function tellsMore(window: SuspectWindow, told: SuspectWindow): boolean {
-  const isSameSpan = window.fromUs === told.fromUs && window.untilUs === told.untilUs;
-  return !isSameSpan || countOf(window) > countOf(told) || namedOf(window) > namedOf(told);
+function saysMore(window: SuspectWindow, reported: SuspectWindow): boolean {
+  const isSameSpan = window.fromUs === reported.fromUs && window.untilUs === reported.untilUs;
+  return !isSameSpan || countOf(window) > countOf(reported) || namedOf(window) > namedOf(reported);
 }
 
 function countOf({ others, moreOthers }: SuspectWindow): number {

@@ -12,7 +12,7 @@ const KEEP_SILENT_MS = 600_000;
 
 /**
  * Abandoned holds that one tick reports; the rest comes with the next ones. When the network to many clients breaks, a hundred
- * thousand holds fall silent at once, and telling of all took more than a second.
+ * thousand holds fall silent at once, and reporting all took more than a second.
  */
 const MAX_ABANDONED_IN_TICK = 1000;
 

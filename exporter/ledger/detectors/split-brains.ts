@@ -22,7 +22,7 @@ interface Confirmed {
 /**
  * Finds two masters that grant the same lock: as long as an old master is not demoted, it still answers some clients.
  *
- * The proof is the order of three answers, told by the clients: one server confirmed its holder before and after another server
+ * The proof is the order of three answers, reported by the clients: one server confirmed its holder before and after another server
  * granted the lock to somebody else. Only a master grants, renews and releases. After an orderly failover the old master
  * confirms nothing any more, and a hold that was released or whose lease was over is not confirmed after the new grant.
  */
@@ -75,7 +75,7 @@ export class SplitBrains {
     if (!isProven && !(isLikely && isOver)) return;
     const mark = isProven ? 'splitBrain' : 'likelySplitBrain';
     const isTold = [first, second].every(({ hold }) => hold.is('splitBrain') || hold.is(mark));
-    // Told before: now its length is known, or another than it seemed, as the report of the first end came last.
+    // Reported before: now its length is known, or another than it seemed, as the report of the first end came last.
     if (isTold && !(own.isOver && (!another.isOver || endOf(own) < endOf(another)))) return;
     for (const { hold } of [first, second]) hold.mark(mark);
     const finding = this.#describe(first, second, { ...span, certain: isProven });

@@ -5,7 +5,7 @@ import { HOLDS_PER_LOCK, type HoldTable } from '../holds/hold-table.js';
 import { partyOf } from '../holds/party.js';
 import { listOthers } from '../overlap-window.js';
 
-/** A grant told again by Redis without its time is worked out from whole milliseconds. */
+/** A grant that Redis repeats without its time is worked out from whole milliseconds. */
 const UNFENCED_MARGIN_US = 2000;
 
 /** Works out who was granted a lock while another hold of it went on, and from when until when. */
@@ -18,22 +18,22 @@ export class SuspectWindows {
     this.#servers = servers;
   }
 
-  /** The window as far as it is known now. @param told others that are known without it. @param grantUs of one of them */
+  /** The window as far as it is known now. @param reported others that are known without it. @param grantUs of one of them */
   windowOf(
     hold: Hold,
     serverId: string | undefined,
-    told: readonly Party[],
+    reported: readonly Party[],
     grantUs: number | undefined,
   ): SuspectWindow {
     const untilUs = isEndKnownOn(hold, serverId) ? hold.workedUntilUs : undefined;
     const workedUs = hold.workedServer === serverId ? hold.workedUntilUs : undefined;
     // The work was on when the last of those was granted, at least.
-    const boundUs = workedUs ?? Math.max(...told.map((one) => grantOn(one, serverId) ?? 0), grantUs ?? 0);
+    const boundUs = workedUs ?? Math.max(...reported.map((one) => grantOn(one, serverId) ?? 0), grantUs ?? 0);
     const outlived = this.#table.forgottenDuring(hold, serverId, boundUs);
     const known = [
       ...outlived.others,
       ...this.#laterOf(hold, serverId, boundUs),
-      ...told.map((one) => this.#identify(hold, one)),
+      ...reported.map((one) => this.#identify(hold, one)),
     ];
     const { others, moreOthers } = listOthers(known, outlived.moreOthers);
     const grants = [grantUs, ...others.map((one) => grantOn(one, serverId))].filter((us) => us !== undefined);

@@ -17,6 +17,6 @@ export function isYounger(one: Hold, other: Hold): boolean {
   if (one.grantUs === undefined || other.grantUs === undefined || one.sharesWith(other)) return false;
   if (one.serverId === undefined || one.serverId !== other.serverId || one.grantUs <= other.grantUs)
     return false;
-  // A clock that was set back puts an earlier grant after a later one: the fences tell.
+  // A clock that was set back puts an earlier grant after a later one: the fences decide.
   return one.fence === undefined || other.fence === undefined || one.fence > other.fence;
 }

@@ -12,7 +12,7 @@ const LEAST_RISE_MS = 50;
 /** A watchdog moves the expiry by a good part of a lease: most by a third. */
 const LEAST_RISE_SHARE = 1 / 20;
 const US_PER_MS = 1000;
-/** A full table is looked through for keys that have gone once in so long, and not for each key that finds no room. */
+/** A full table is searched for expired keys at this interval, not for each key that does not fit. */
 const CLEAN_EVERY_MS = 1000;
 
 /**
@@ -50,7 +50,7 @@ export interface Moment {
  *
  * A rise counts when two clocks agree on it: Redis's (its time and the key's remaining life, read together) and this process's
  * monotonic one. So neither makes one that is none: a Redis whose clock was set, or a replica or a new master whose clock differs;
- * an answer that came late; or the wall clock of this machine, which dates the look where Redis may not be asked for its time.
+ * an answer that came late; or the wall clock of this machine, which dates the sample where Redis may not be asked for its time.
  */
 export class Zombies {
   readonly #table: HoldTable;
@@ -83,7 +83,7 @@ export class Zombies {
     }
     if (!isHigher) return undefined;
     before.rises += 1;
-    return this.#tell(hold, before);
+    return this.#report(hold, before);
   }
 
   #rises(before: Watched, seen: Expiry, leaseMs: number): boolean {
@@ -97,7 +97,7 @@ export class Zombies {
   }
 
   /** The first rise may be a renewal that was under way. */
-  #tell(hold: Hold, { rises }: Watched): ZombieRenewal | undefined {
+  #report(hold: Hold, { rises }: Watched): ZombieRenewal | undefined {
     if (rises < 2) return undefined;
     const { lock, resource } = hold;
     return { kind: 'zombie_renewal', resource, lock, holder: partyOf(hold) };

@@ -91,10 +91,10 @@ export class Producer {
 export class ProducerTable {
   readonly #known = new Map<string, Producer>();
   readonly #limit: number;
-  readonly #onForget: (producer: Producer, forRoom: boolean) => void;
+  readonly #onForget: (producer: Producer, isEvicted: boolean) => void;
 
-  /** @param onForget called with each that is forgotten; `forRoom` when the table was full */
-  constructor(limit: number, onForget: (producer: Producer, forRoom: boolean) => void) {
+  /** @param onForget called with each that is forgotten; `isEvicted` when the table was full */
+  constructor(limit: number, onForget: (producer: Producer, isEvicted: boolean) => void) {
     this.#limit = limit;
     this.#onForget = onForget;
   }
@@ -119,9 +119,9 @@ export class ProducerTable {
     return producer;
   }
 
-  forget(producer: Producer, forRoom = false): void {
+  forget(producer: Producer, isEvicted = false): void {
     this.#known.delete(producer.name);
-    this.#onForget(producer, forRoom);
+    this.#onForget(producer, isEvicted);
   }
 
   #forgetOldest(): void {

@@ -53,7 +53,7 @@ export const DEFAULT_HOT_KEYS: HotKeysOptions = {
 
 /**
  * Finds the locks that most attempts go to, in fixed windows and bounded memory, and says how busy each was. Times are those
- * of receipt, by this process's clock: a batch that comes late moves what it tells by its delay.
+ * of receipt, by this process's clock: a batch that comes late shifts its events by its delay.
  */
 export class HotKeys {
   readonly #options: HotKeysOptions;

@@ -69,7 +69,7 @@ export const EVENT_FAMILIES = {
     type: 'histogram',
     ...SECONDS,
     buckets: WAIT_SECONDS,
-    help: 'Time from the call to acquire until the lock was granted or the wait timed out. Contended tries, aborts and errors are left out: they tell nothing about the wait.',
+    help: 'Time from the call to acquire until the lock was granted or the wait timed out. Contended tries, aborts and errors are left out: they say nothing about the wait.',
     on: {
       acquire: ({ outcome, waitMs }, series) => {
         if (outcome === 'acquired' || outcome === 'timeout') series.get().observe(waitMs / MS_PER_SECOND);

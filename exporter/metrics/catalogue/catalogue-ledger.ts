@@ -76,7 +76,7 @@ export const LEDGER_FAMILIES = {
   // At most ten locks at a time: those that most attempts go to.
   hot_attempts: {
     ...HOT,
-    help: 'Commands sent in the last full minute to get one of the ten hottest locks. Above the true number by at most the share that /api/v1/hot tells.',
+    help: 'Commands sent in the last full minute to get one of the ten hottest locks. Above the true number by at most the share that /api/v1/hot shows.',
     value: { hotLock: ({ attempts }) => attempts },
   },
   hot_contended_ratio: {

@@ -104,7 +104,7 @@ export const SAMPLE_FAMILIES = {
   },
   observed_handovers_total: {
     ...RESOURCE_COUNTER,
-    help: 'Lock keys that had another owner than at the look before: a lower bound of the locks that changed hands.',
+    help: 'Lock keys that had another owner than in the previous sample: a lower bound of the locks that changed hands.',
     value: { changes: ({ handovers }) => handovers },
   },
   observed_reporting_handovers_total: {
@@ -142,7 +142,7 @@ export const SAMPLE_FAMILIES = {
   sample_truncated: {
     ...STORE_GAUGE,
     unit: 'boolean',
-    help: '1 when the last sample did not look at every key itself: it ran into a budget, went on where an earlier one had, or a part of it failed.',
+    help: '1 when the last sample did not read every key itself: it ran into a budget, went on where an earlier one had, or a part of it failed.',
     value: { sample: ({ truncated }) => Number(truncated) },
   },
   sample_incomplete: {
@@ -150,7 +150,7 @@ export const SAMPLE_FAMILIES = {
     birth: 'lazy',
     unit: 'boolean',
     labels: BY_REASON,
-    help: '1 for each reason why the last sample did not look at every key itself: time_limit (its 10 s were up), max_keys (more lock keys than --sample-max-keys), unreadable_keys, node_failed (a server of the cluster did not answer), moved (another server has some keys), cluster_down (no server has them). Absent when the sample is complete.',
+    help: '1 for each reason why the last sample did not read every key itself: time_limit (its 10 s were up), max_keys (more lock keys than --sample-max-keys), unreadable_keys, node_failed (a server of the cluster did not answer), moved (another server has some keys), cluster_down (no server has them). Absent when the sample is complete.',
     value: { sample: ({ incomplete }) => Object.fromEntries(incomplete.map((reason) => [reason, 1])) },
   },
   sample_unreadable_keys: {
@@ -172,7 +172,7 @@ export const SAMPLE_FAMILIES = {
     ...STORE_COUNTER,
     labels: BY_REASON,
     seeds: [['duty'], ['busy']],
-    help: 'Looks at Redis that were left out: the share of its time was spent (duty), or the look before was still under way (busy).',
+    help: 'Samples that were skipped: their share of Redis’s time was spent (duty), or the previous one was still running (busy).',
   },
   sample_errors_total: {
     ...STORE_COUNTER,

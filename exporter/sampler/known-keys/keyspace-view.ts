@@ -47,7 +47,7 @@ export class KeyspaceView {
    * @param classify names the resource of a key seen for the first time
    * @param owners by default nothing is known of them
    * @param reader by default no library was selected
-   * @param follow hears of locks whose every change is read
+   * @param follow is notified of locks whose every change is read
    */
   constructor(
     classify: (key: Buffer) => string,

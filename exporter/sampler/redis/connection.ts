@@ -18,7 +18,7 @@ const CONNECTION_NAME = 'redis-lock-exporter';
 const HANG_UPS: ReadonlySet<unknown> = new Set(['ECONNRESET', 'EPIPE']);
 
 /** Reasons of a failed command for which the connection is given up. */
-const TELLING: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clients', 'command_timeout']);
+const FATAL_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clients', 'command_timeout']);
 
 /**
  * A connection of the sampler: commands fail at once while it is down, and it comes back by itself, however long that takes.
@@ -173,7 +173,8 @@ export class SampleRedis {
     if (answers.some(isReply)) this.#pauses.reset();
     if (answers.some((answer) => !(answer instanceof Error))) this.#lastFault = undefined;
     else
-      this.#lastFault = answers.map(redisReasonOf).find((reason) => TELLING.has(reason)) ?? this.#lastFault;
+      this.#lastFault =
+        answers.map(redisReasonOf).find((reason) => FATAL_REASONS.has(reason)) ?? this.#lastFault;
   }
 }
 

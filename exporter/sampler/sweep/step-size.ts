@@ -5,7 +5,7 @@ const TARGET_US = 500;
 const MIN_COUNT = 10;
 const MAX_COUNT = 4000;
 const START_COUNT = 50;
-/** A step grows the next one by at most this: what is cheap here may be dear further on. */
+/** A step grows the next one by at most this: what is cheap here may be expensive further on. */
 const MAX_GROWTH = 1.5;
 
 /** How many slots the next step may scan, learned from what the last ones cost the server. */
