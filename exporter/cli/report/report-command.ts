@@ -7,7 +7,7 @@ import { csvText } from '../text/csv.js';
 import { readFromExporter } from './from-exporter.js';
 import { readFromPrometheus } from './from-prometheus.js';
 import { reportText } from './report-text.js';
-import { resourceReports } from './resource-report.js';
+import { resourceReports, withUnknowns } from './resource-report.js';
 
 const FLAGS = {
   prometheus: 'text',
@@ -48,10 +48,10 @@ export const REPORT: Command = {
       (one) => resource === undefined || one.resource === resource,
     );
     const { source, periodMs, hotLocks } = numbers;
-    if (json)
-      tools.writeOut(`${JSON.stringify({ source, periodMs, resources: reports, hotLocks }, null, 2)}\n`);
+    const resources = reports.map(withUnknowns);
+    if (json) tools.writeOut(`${JSON.stringify({ source, periodMs, resources, hotLocks }, null, 2)}\n`);
     else if (csv) {
-      const rows = reports.map(({ review: _, ...values }) => values);
+      const rows = resources.map(({ review: _, ...values }) => values);
       tools.writeOut(
         csvText(
           Object.keys(rows[0] ?? {}),

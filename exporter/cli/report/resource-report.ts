@@ -1,6 +1,6 @@
 import { CountedSeries } from './counted-series.js';
 import type { ReportNumbers } from './report-source.js';
-import { numbersOf, type ResourceNumbers } from './resource-numbers.js';
+import { isOnlyObserved, numbersOf, type ResourceNumbers } from './resource-numbers.js';
 import { type ReviewAnswer, reviewAnswers } from './review-answers.js';
 
 /** What a capacity review asks about one resource, and the answers to its questions. */
@@ -25,4 +25,13 @@ export function resourceReports({ samples, laterCalls = [], periodMs }: ReportNu
     })
     .filter(({ calls, holds, lost }) => calls + holds + lost > 0)
     .sort((a, b) => b.calls + b.holds - a.calls - a.holds);
+}
+
+type ClientCount = 'calls' | 'holdsBeyondLease' | 'overlaps';
+
+/** The report for programs. Counts that only lock clients report are `null` without them, because 0 would claim that all is well. */
+export function withUnknowns(
+  report: ResourceReport,
+): Omit<ResourceReport, ClientCount> & Record<ClientCount, number | null> {
+  return isOnlyObserved(report) ? { ...report, calls: null, holdsBeyondLease: null, overlaps: null } : report;
 }

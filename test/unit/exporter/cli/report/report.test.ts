@@ -120,6 +120,12 @@ it('of locks that only Redis shows, it claims neither 0 overlaps nor that a leas
   const { out } = await runCli(['report'], { ...tools, fetchText: async () => page });
   expect(out).toContain('90 of 1000 holds expired');
   expect(out).not.toMatch(/CALLS|OVERLAPS|overlapped|would do/);
+  const json = await runCli(['report', '--json'], { ...tools, fetchText: async () => page });
+  expect(JSON.parse(json.out).resources).toMatchObject([
+    { calls: null, holdsBeyondLease: null, overlaps: null, holds: 1000, lost: 90 },
+  ]);
+  const csv = await runCli(['report', '--csv'], { ...tools, fetchText: async () => page });
+  expect(csv.out).toContain('default,stock,,,,1000,');
 });
 
 it('a Prometheus with one hour of data gives averages of that hour, not of seven days', async () => {
