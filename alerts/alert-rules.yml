@@ -31,7 +31,7 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1).'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -50,7 +50,7 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1).'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}

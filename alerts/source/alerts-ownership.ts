@@ -16,7 +16,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: durations.overlapKeep,
       expr: happened('overlaps_total'),
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
-      says: `about {{ $value | printf "%.0f" }} holds ${within} during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1).`,
+      says: `a second holder got the lock while the first still worked. Overlaps ${within}: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.`,
       seenBy: 'redis_lock_overlaps_total',
     },
     {

@@ -33,7 +33,7 @@ tests:
               page: "false"
             exp_annotations:
               summary: "Two holders of one Redis lock: mutual exclusion was violated"
-              description: "Lock resource stock in store main (job redis-lock): about 1 holds within 15m during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1)."
+              description: "Lock resource stock in store main (job redis-lock): a second holder got the lock while the first still worked. Overlaps within 15m: about 1. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times."
               seen_by: 10.0.0.1:9722
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock

@@ -145,7 +145,7 @@ describe('the shipped alerts, thirty times as fast', () => {
     expect(page.annotations).toEqual({
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
       description:
-        'Lock resource stock in store orders (job redis-lock): about 1 holds within 30s during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1).',
+        'Lock resource stock in store orders (job redis-lock): a second holder got the lock while the first still worked. Overlaps within 30s: about 1. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.',
       seen_by: site.orders.target,
       runbook_url: 'https://runbooks.example.com/redis-lock/RedisLockOverlap.md',
       dashboard_url:

@@ -11,7 +11,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_overlaps_total',
     keepMinutes: 25,
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'about 1 holds within 15m during which another was granted the same lock before the work settled. Treat what both wrote as suspect; ask the exporter for the two holders, their fences and times (runbook, step 1).',
+    says: 'a second holder got the lock while the first still worked. Overlaps within 15m: about 1. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.',
   }),
   ...pageAndTicket({
     alert: 'Lost',
