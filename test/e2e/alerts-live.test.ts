@@ -177,7 +177,10 @@ describe('the shipped alerts, thirty times as fast', () => {
     const holder = await site.orders.holder();
     const { hold } = await holder.ask({ op: 'acquire', key: 'lock:mail:1', leaseMs: 300 });
     await holder.next('lost');
-    await holder.ask({ op: 'release', hold });
+    // The client's deadline comes before Redis's, and a release between the two would succeed.
+    const shop = redis.shop.client();
+    await waitFor(async () => (await shop.exists('lock:mail:1')) === 0, { what: 'the key to expire' });
+    expect(await holder.ask({ op: 'release', hold })).toMatchObject({ result: { outcome: 'expired' } });
 
     const page = await tells('/page firing RedisLockLost orders mail');
     expect(page.labels).toMatchObject({ severity: 'critical', page: 'true', subject: 'ownership' });
