@@ -5,7 +5,7 @@ import type { ListenAddress } from '../contract/listen-address.js';
 import { BATCH_RESULTS, type RefusalId } from '../contract/refusals.js';
 import type { StopHow } from './cli/run.js';
 import type { Settings } from './config/settings.js';
-import { LockWatch } from './correlation/lock-watch.js';
+import { LockTracker } from './correlation/lock-tracker.js';
 import { answerLocks, createTextDigest } from './correlation/locks-answer.js';
 import { ObservedLocks } from './correlation/observed-locks.js';
 import type { LocksQuery } from './http/api-routes.js';
@@ -65,7 +65,7 @@ export async function startExporter(settings: Settings, context: ExporterContext
   return exporter;
 }
 
-/** Connects the parts along the data: what Redis shows and what clients report meet in the watch, and become metrics. */
+/** Connects the parts: samples of Redis and reports of clients meet in the tracker, and become metrics. */
 function connectParts(settings: Settings, context: ExporterContext, reportFault: (error: unknown) => void) {
   const { clock, log, version, processMetrics = true } = context;
   const { store, firstIncrementHoldMs, sampleMode, policies: byResource, commonPolicy: byDefault } = settings;
@@ -80,21 +80,21 @@ function connectParts(settings: Settings, context: ExporterContext, reportFault:
   });
   let sampling: Sampling | undefined;
   const sampledKeys = () => sampling?.sampler.sweptKeys() ?? [];
-  const watch = new LockWatch({ store, clock, log, metrics, reportFault, sampledKeys });
+  const tracker = new LockTracker({ store, clock, log, metrics, reportFault, sampledKeys });
   if (sampleMode !== 'off') {
     const port: SamplePort & WatchPort = {
       ...metrics,
       publishSample: (sample) => {
         metrics.publishSample(sample);
-        watch.sampled();
+        tracker.sampled();
       },
       withdrawSample: (reason) => {
         metrics.withdrawSample(reason);
-        watch.sampleWithdrawn();
+        tracker.sampleWithdrawn();
       },
     };
-    const followPort = new ObservedLocks({ store, clock, metrics, watch });
-    const ports = { port, heldPort: watch, followPort };
+    const followPort = new ObservedLocks({ store, clock, metrics, tracker });
+    const ports = { port, heldPort: tracker, followPort };
     sampling = makeSampling(settings, { ...context, reportFault, ...ports });
   }
   const nameResource = createResourceNamer(settings);
@@ -102,22 +102,22 @@ function connectParts(settings: Settings, context: ExporterContext, reportFault:
     applyEvent: (reported, batch) => {
       const event = nameResource(reported);
       sampling?.heldKeys.applyEvent(event);
-      watch.applyEvent(event, batch);
+      tracker.applyEvent(event, batch);
     },
     applyHolds: (part, batch) => {
       const holds = part.holds.map(nameResource);
       sampling?.heldKeys.applyHolds(holds);
-      watch.applyHolds({ ...part, holds }, batch);
+      tracker.applyHolds({ ...part, holds }, batch);
     },
-    heartbeat: (batch) => watch.heartbeat(batch),
-    wishes: (batch) => watch.wishes(batch),
+    heartbeat: (batch) => tracker.heartbeat(batch),
+    wishes: (batch) => tracker.wishes(batch),
   };
   const epoch = randomUUID();
   const ingest = new Ingest({ store, epoch, clock, port, count: metrics.count, reportFault });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const started = { startedAtMs: clock.wallMs(), startedMonoMs: clock.monoMs() };
   const connections = new Connections(settings.maxConnections, context);
-  return { sampling, ingest, watch, metrics, finalScrape, connections, epoch, ...started };
+  return { sampling, ingest, tracker, metrics, finalScrape, connections, epoch, ...started };
 }
 
 export type StatusAnswer = ReturnType<Exporter['status']>;
@@ -155,7 +155,7 @@ class Exporter implements RunningExporter {
       throw error;
     }
     this.#phase = 'serving';
-    this.#parts.watch.start();
+    this.#parts.tracker.start();
     this.#parts.sampling?.start();
     const { metricsAddress: metrics, localAddress: local } = this;
     this.#context.log.info('listening', { metrics, local, store });
@@ -186,7 +186,7 @@ class Exporter implements RunningExporter {
   /** Accepts no more events, so that counts stand still: clients keep theirs for the next exporter. */
   #refuse(): void {
     this.#phase = 'closing';
-    this.#parts.watch.stop();
+    this.#parts.tracker.stop();
   }
 
   async #closeAll(): Promise<void> {
@@ -227,15 +227,15 @@ class Exporter implements RunningExporter {
   #localApp(): RequestListener {
     const { clock, readFile } = this.#context;
     const { store, revealKeys, tokenFile } = this.#settings;
-    const { watch, ingest, sampling, metrics } = this.#parts;
-    const holderOf = (owner: string) => watch.holderOf(owner);
-    const clientsOf = (lock: string) => watch.clientsOf(lock);
+    const { tracker, ingest, sampling, metrics } = this.#parts;
+    const holderOf = (owner: string) => tracker.holderOf(owner);
+    const clientsOf = (lock: string) => tracker.clientsOf(lock);
     const shown = { revealKeys, digestOf: createTextDigest(), holderOf, clientsOf };
     const locks = (query: LocksQuery) => answerLocks(query, store, sampling?.sampler, shown);
     const answers = {
       status: () => this.status(),
-      findings: () => watch.findings(),
-      timeline: (lock: string) => watch.timeline(lock),
+      findings: () => tracker.findings(),
+      timeline: (lock: string) => tracker.timeline(lock),
       locks,
     };
     return createLocalApp({
@@ -245,9 +245,9 @@ class Exporter implements RunningExporter {
       reportFault: this.#reportFault,
       countRefusal: this.#refusalCounter('local'),
       receiveBatch: (body) => ingest.receive(body),
-      timelineOfKey: (key) => watch.timelineOfKey(key),
-      freedByPerson: (owner) => watch.freedByPerson(owner),
-      hot: (limit) => watch.hot(limit),
+      timelineOfKey: (key) => tracker.timelineOfKey(key),
+      freedByPerson: (owner) => tracker.freedByPerson(owner),
+      hot: (limit) => tracker.hot(limit),
       countBatch: (result) => metrics.count('exporter_batches_total', 1, result),
       isClosing: () => this.#phase === 'closing',
       ...(tokenFile === undefined ? {} : { tokens: createTokenSource(tokenFile, readFile, clock) }),
@@ -257,7 +257,7 @@ class Exporter implements RunningExporter {
   /** In the order in which people read it. Holds no URL of Redis, no key and no token. */
   status() {
     const { store } = this.#settings;
-    const { epoch, startedAtMs, startedMonoMs, sampling, metrics, watch, ingest } = this.#parts;
+    const { epoch, startedAtMs, startedMonoMs, sampling, metrics, tracker, ingest } = this.#parts;
     const { version, clock } = this.#context;
     const batches = BATCH_RESULTS.map(
       (result) => [result, metrics.totalOf('exporter_batches_total', result)] as const,
@@ -279,7 +279,7 @@ class Exporter implements RunningExporter {
           duplicate: metrics.totalOf('exporter_events_duplicate_total'),
         },
       },
-      ledger: watch.size(),
+      ledger: tracker.size(),
       listeners: { metrics: this.metricsAddress, local: this.localAddress },
     };
   }

@@ -3,15 +3,15 @@ import { createHash } from 'node:crypto';
 export type ScriptArgument = string | Buffer | number;
 
 /**
- * What the lock scripts need of a connection. ioredis's `Redis` and `Cluster` (5 and later) have it, as does any
- * other object of this shape.
+ * The methods that the lock scripts call on a connection. ioredis's `Redis` and `Cluster` (5 and later) have it, as
+ * does any other object of this shape.
  */
 export interface ScriptConnection {
   evalsha(sha: string, numberOfKeys: number, ...keysAndArgs: ScriptArgument[]): Promise<unknown>;
   eval(script: string, numberOfKeys: number, ...keysAndArgs: ScriptArgument[]): Promise<unknown>;
 }
 
-/** What the scripts without keys need of a connection to one server: replies as Buffers, for names are bytes. */
+/** Connection to one server for the scripts without keys. Replies are Buffers, because key names are bytes. */
 export interface SampleConnection {
   callBuffer(command: string, ...args: ScriptArgument[]): Promise<unknown>;
 }
@@ -29,11 +29,11 @@ export function nameScript(source: string): Script {
 }
 
 /**
- * Runs a script by its name, and by its text where the server does not know it: after a restart, a failover or
- * SCRIPT FLUSH, and once on each node of a cluster. Other errors pass through unchanged. A script unknown to the
- * server did nothing, so the second send never repeats a write.
+ * Runs a script by its name, and by its text where the server does not know it: after a restart, a failover or SCRIPT
+ * FLUSH, and once on each node of a cluster. Other errors pass through unchanged. A script unknown to the server did
+ * nothing, so the second send never repeats a write.
  *
- * One promise on top of the connection's: with one caller each more shows in the time of a lock.
+ * Not `async`, because each further promise shows in the bench with one caller.
  */
 export function runScript<Reply>(
   connection: ScriptConnection,

@@ -6,19 +6,19 @@ export const FENCE_MARKER = 'redis-lock-fence:';
 
 const CLOSE = 0x7d;
 
-/** Made at the first name that needs it, and the same whoever makes it. */
+/** Built on first use. Safe at module scope, because its content is constant. */
 let slotTags: string[] | undefined;
 
 /**
  * Name of a lock's fence key, as it is to be sent: without the connection's `keyPrefix`, which ioredis puts before
- * every key. Stored, it hashes to the lock key's cluster slot, whatever the name; distinct locks have distinct
- * fence keys. A Buffer gives a Buffer.
+ * every key. Stored, it hashes to the lock key's cluster slot, whatever the name; distinct locks have distinct fence
+ * keys. A Buffer gives a Buffer.
  *
- * The first name with a `}` but no hash tag builds a table of tags (some 20 ms, 400 kB, once in a process).
+ * The first name with a `}` but no hash tag builds a table of tags (about 400 kB, once in a process).
  *
  * @param fullKey the lock key as stored: `keyPrefix` included
- * @throws RedisLockError `invalid_option` when `keyPrefix` holds a `{` that no tag follows: no name under it could
- *   be steered to a slot
+ * @throws RedisLockError `invalid_option` when `keyPrefix` holds a `{` that no tag follows: no name under it could   be
+ * steered to a slot
  */
 export function fenceKey(fullKey: string, keyPrefix?: string): string;
 export function fenceKey(fullKey: Buffer, keyPrefix?: string): Buffer;
@@ -31,7 +31,7 @@ export function fenceKey(fullKey: string | Buffer, keyPrefix = ''): string | Buf
   return Buffer.isBuffer(fullKey) ? name : name.toString();
 }
 
-/** Nearly every name: spares them the way through bytes. */
+/** True for nearly every name, which then needs no conversion to bytes. */
 function isPlain(key: string): boolean {
   return key !== '' && !key.includes('{') && !key.includes('}');
 }

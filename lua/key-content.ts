@@ -1,11 +1,11 @@
-/** What a key holds, with one character for each byte (`latin1`). Of a large hash or set, a part. */
+/** Content of a key, with one character for each byte (`latin1`). A large hash or set is read only in part. */
 export type KeyContent =
   | { readonly type: 'string'; readonly value: string }
   | { readonly type: 'hash'; readonly fields: ReadonlyMap<string, string> }
   | { readonly type: 'zset'; readonly scores: ReadonlyMap<string, number> }
   | { readonly type: 'set'; readonly members: readonly string[] };
 
-/** What Redis answers for the content: the value of a string, else a list. Most are never read, since the lock is as it was. */
+/** Raw content: the value of a string, else a list. It is decoded only when the lock has changed. */
 export type ContentReply = Buffer | readonly Buffer[];
 
 export function isContentReply(reply: unknown): reply is ContentReply {

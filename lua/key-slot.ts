@@ -3,11 +3,11 @@ const OPEN = 0x7b;
 const CLOSE = 0x7d;
 
 /**
- * The cluster slot of a key, by Redis's own rule: the hash tag counts when the first `{` is followed by a `}` and
- * what stands between it and the first such `}` is not empty; otherwise the whole key.
+ * The cluster slot of a key, by Redis's own rule: the hash tag counts when the first `{` is followed by a `}` and what
+ * stands between it and the first such `}` is not empty; otherwise the whole key.
  *
- * Own code, for the package that ioredis uses (cluster-key-slot 1.1.2) goes on searching after an empty tag, and
- * puts `{}a}` into another slot than Redis does.
+ * Our own code, because the package that ioredis uses (cluster-key-slot 1.1.2) goes on searching after an empty tag,
+ * and puts `{}a}` into another slot than Redis does.
  */
 export function keySlot(key: Buffer): number {
   return crc16(hashTag(key) ?? key) % SLOTS;
@@ -20,9 +20,7 @@ export function hashTag(key: Buffer): Buffer | undefined {
   return close > open + 1 ? key.subarray(open + 1, close) : undefined;
 }
 
-/**
- * For each slot a short text of a-z and 0-9 that hashes to it. Costs some 20 ms and 400 kB.
- */
+/** For each slot a short text of a-z and 0-9 that hashes to it. About 400 kB. */
 export function makeSlotTags(): string[] {
   const tags = new Array<string>(SLOTS).fill('');
   let missing = SLOTS;

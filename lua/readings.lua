@@ -48,7 +48,7 @@ local function read_keys(keys, contents, max_value_bytes)
     return type(value) == STRING and #value <= longest and value
   end
 
-  -- A long value is left out, for it says nothing of a holder: jobs of a queue have such.
+  -- A long value is left out, because it names no holder. Jobs of a queue have long values.
   local function part_of(name, key)
     local part = PARTS[name]
     if contents ~= 'all' or not part then return false end

@@ -1,6 +1,6 @@
 /**
- * What the scripts answer, as values. Times end in `Us` (microseconds, by Redis's clock) or `Ms` (milliseconds).
- * `leftMs` is the key's remaining life when the script ran; `null` when the key has no expiry.
+ * Decoded replies of the scripts. Times end in `Us` (microseconds, by Redis's clock) or `Ms` (milliseconds). `leftMs`
+ * is the key's remaining life when the script ran; `null` when the key has no expiry.
  */
 
 /** The lock key, or the fence key, holds something that no lock script wrote there (a hash, a list ...). Nothing was changed. */
@@ -26,7 +26,7 @@ export interface Granted {
   word: 'granted';
   serverUs: number;
   fence: number | null;
-  /** Of a shared lock: its holds, this one included. */
+  /** Number of holds of a shared lock, this one included. */
   holders?: number;
 }
 

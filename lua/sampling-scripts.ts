@@ -4,7 +4,7 @@ import { badReply, refusalOf } from './decode.js';
 import { type ContentReply, isContentReply } from './key-content.js';
 import { TEXTS } from './texts.js';
 
-/** What Redis says of a key that exists. */
+/** Reading of a key that exists. */
 export interface LiveKey {
   readonly state: 'there';
   /** `null`: without expiry. */
@@ -21,8 +21,8 @@ export interface LiveKey {
 export type Contents = 'strings' | 'all';
 
 /**
- * What Redis says of one key. `elsewhere`: another node of the cluster has its slot. `unreadable`: the user may not read
- * the key.
+ * Reading of one key. `elsewhere`: another node of the cluster has its slot. `unreadable`: the user may not read the
+ * key.
  */
 export type KeyReading =
   | LiveKey
@@ -58,7 +58,7 @@ export interface QueryArgs {
   readonly keys: readonly Buffer[];
 }
 
-/** What every reply has. */
+/** Fields of every reply. */
 export interface ScriptFacts {
   /** Redis's clock when the script ran. */
   readonly serverUs: number;
@@ -66,7 +66,7 @@ export interface ScriptFacts {
   readonly refusals: number;
 }
 
-/** One SCAN step. A key may come twice in one sweep: SCAN promises no less. */
+/** One SCAN step. A key may come twice in one sweep: SCAN allows duplicates. */
 export interface StepReply extends ScriptFacts {
   /** Where the next step starts, `'0'` after the last. May exceed 2^53: keep it a string. */
   readonly cursor: string;

@@ -12,7 +12,7 @@ import { makeTogether, type TogetherCall, type TogetherReply } from './together.
  * answer is none of the script's; and with RedisLockError `invalid_option` when the script refused an argument.
  */
 export interface LockScripts {
-  /** Takes the lock if it is free. Never touches a lock that another holds. */
+  /** Acquires the lock if it is free. Never touches a lock that another holds. */
   acquire(connection: ScriptConnection, args: AcquireArgs): Promise<AcquireReply>;
   /** Sets the remaining life of the own lock. Never re-creates a key. */
   renew(connection: ScriptConnection, args: RenewArgs): Promise<RenewReply>;

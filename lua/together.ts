@@ -10,7 +10,7 @@ export type TogetherCall =
   | { readonly script: 'acquire'; readonly args: AcquireArgs }
   | { readonly script: 'release'; readonly args: LockArgs };
 
-/** What became of one call: what its script answered, or the error that it met alone. */
+/** Result of one call: its script's reply, or its own error. */
 export type TogetherReply = AcquireReply | ReleaseReply | Error;
 
 /** Stands before the text of an error in a joint answer: no status word begins with it. */
@@ -26,9 +26,9 @@ const ERROR_MARK = '-';
  * calls of a command differ in key and token only, and each argument costs both sides a good part of a lock.
  *
  * The answer is one text with a line for each call: what the script answered, or `-` and the error that stopped it. An
- * error of one call, such as the refused SET of a full server, never touches the others; but what only a replica says
- * stands for all of them. (Redis checks whether it is full before the first write of a script: acquires that follow a
- * release are granted also by a full server, 15 small keys at most.)
+ * error of one call, such as the refused SET of a full server, never touches the others; only READONLY fails the whole
+ * command. (Redis checks whether it is full before the first write of a script: acquires that follow a release are
+ * granted also by a full server, 15 small keys at most.)
  */
 const SOURCE = `local function acquire(KEYS, ARGV)
 ${BINDINGS.acquire.source}
@@ -59,7 +59,7 @@ for at = 1, #plan do
     from = from + bytes
     local ok, reply = pcall((letter == 'A' or letter == 'a') and acquire or release, keys, args)
     if not ok then
-      -- What redis.call() raises is text by now, in older versions with a place in front of it.
+      -- redis.call() raises a string, which older versions prefix with a source position.
       if type(reply) ~= 'table' then reply = { err = string.match(reply, '%u%u%u+ .*') or ('ERR ' .. reply) } end
       -- A replica has written nothing. As an answer of its own this makes the connection find the master again.
       if string.find(reply.err, '^READONLY') then return reply end
@@ -126,7 +126,7 @@ function decode(calls: readonly TogetherCall[], reply: unknown): TogetherReply[]
   return calls.map(({ script }, at) => decodeOne(script, lines[at] ?? ''));
 }
 
-/** Never throws: what one call met is its own affair. */
+/** Never throws, so that one call's error does not affect the others. */
 function decodeOne(script: TogetherCall['script'], line: string): TogetherReply {
   if (line.startsWith(ERROR_MARK)) return replyError(line.slice(ERROR_MARK.length));
   try {

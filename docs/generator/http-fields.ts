@@ -1,5 +1,5 @@
 import type { ShownFinding } from '../../exporter/correlation/findings.js';
-import type { LockWatch } from '../../exporter/correlation/lock-watch.js';
+import type { LockTracker } from '../../exporter/correlation/lock-tracker.js';
 import type { LocksAnswer, ShownLock } from '../../exporter/correlation/locks-answer.js';
 import type { Cause, LossFacts, OverlapProof, Party } from '../../exporter/ledger/finding.js';
 import type { HotLock } from '../../exporter/ledger/hot-keys/hot-keys.js';
@@ -22,7 +22,7 @@ const RESOURCE: Field = ['text', 'Its resource.'];
 
 const SINCE = ['wall time', 'This exporter’s start: it knows of nothing before.'] as const;
 
-export const FINDINGS_FIELDS: Fields<ReturnType<LockWatch['findings']>> = {
+export const FINDINGS_FIELDS: Fields<ReturnType<LockTracker['findings']>> = {
   store: STORE,
   sinceAtMs: SINCE,
   total: ['number', 'Findings since the start, those that are gone from the list included.'],
@@ -139,7 +139,7 @@ export const PROOFS: Words<OverlapProof> = {
     'The reports of two clients, held side by side: the later grant comes before the end of the earlier work.',
 };
 
-export const TIMELINE_FIELDS: Fields<ReturnType<LockWatch['timeline']>> = {
+export const TIMELINE_FIELDS: Fields<ReturnType<LockTracker['timeline']>> = {
   store: STORE,
   lock: LOCK,
   sinceAtMs: SINCE,
@@ -194,7 +194,7 @@ export const ENTRY_FIELDS: Fields<TimelineEntry> = {
   instance: ['text', 'Its process.'],
 };
 
-export const HOT_FIELDS: Fields<ReturnType<LockWatch['hot']>> = {
+export const HOT_FIELDS: Fields<ReturnType<LockTracker['hot']>> = {
   store: STORE,
   windowMs: ['ms', 'Length of a window.'],
   endedAtMs: ['wall time or null', 'When the window ended; null before the first is over.'],

@@ -7,7 +7,7 @@ export function metricsPage(): string {
   return page(
     'Metrics',
     `New counters and histograms about locks show 0 for ${code('--first-increment-hold')}, so that ${code('increase()')} sees their first increments. **from** says what a metric needs: events of the lock client, a sample of Redis, or both. An **eager** metric appears with the first sign of its resource, a **lazy** one when its feature is first used. Names, labels and meanings change only with a new major version.`,
-    table(['name', 'type', 'unit', 'labels', 'from', 'birth', 'meaning'], CATALOGUE.map(row)),
+    table(['name', 'type', 'unit', 'labels', 'from', 'created', 'meaning'], CATALOGUE.map(row)),
     '## Seeded label values',
     'These children are born together with their family, as 0.',
     table(['name', 'labels', 'values'], CATALOGUE.flatMap(seedRow)),
@@ -17,8 +17,8 @@ export function metricsPage(): string {
 }
 
 function row(spec: FamilySpec): string[] {
-  const { name, type, unit, labels, source, birth, help } = spec;
-  return [code(name), type, unit, labels.map(code).join(', '), source, birth, help];
+  const { name, type, unit, labels, source, created, help } = spec;
+  return [code(name), type, unit, labels.map(code).join(', '), source, created, help];
 }
 
 function seedRow({ name, labels, seeds }: FamilySpec): string[][] {

@@ -2,8 +2,8 @@ import type { Finding, Loss, Party } from '../ledger/finding.js';
 import type { Log, LogFields } from '../process/log.js';
 
 /**
- * Lines for findings of one kind within {@link WINDOW_MS}: a failover may bring thousands at once, and the list has them all. Each
- * kind has its own, so that a flush, which makes a ghost holder of every hold, leaves room for the overlaps that follow.
+ * Most lines for each kind of finding within {@link WINDOW_MS}, because a failover may cause thousands at once. Kinds
+ * are limited separately, so that the ghost holders of a flush do not hide the overlaps that follow.
  */
 const MAX_LINES = 20;
 const WINDOW_MS = 60_000;
@@ -14,7 +14,7 @@ interface Line {
   readonly fields: LogFields;
 }
 
-/** Writes a line for each finding that somebody must act on, and no more than a reader can take in. Never a key. */
+/** Rate-limited log of the findings that need action. Never logs a key. */
 export class FindingLog {
   readonly #log: Log;
   /** When the present minute began, with its first finding. */
@@ -43,7 +43,7 @@ export class FindingLog {
     this.#endMinute('further findings were not logged; /api/v1/findings has them');
   }
 
-  /** Reports what the present minute left out: the list of findings ends with the process. */
+  /** Logs how many findings were skipped in the current minute. Call it when the process ends. */
   end(): void {
     this.#endMinute('further findings were not logged, and are forgotten');
   }

@@ -86,7 +86,9 @@ export class RecentFindings {
     }
   }
 
-  /** Adds what its client measured to a loss that is listed already, under whatever kind. Returns false when it is not. */
+  /**
+   * Adds the client's measurements to a loss that is listed already, under whatever kind. Returns false when it is not.
+   */
   complete({ lock, holder: { owner }, loss }: Loss): boolean {
     const withLoss = (shown: ShownFinding) => ({ ...shown, loss });
     const isOverlap = this.#change('overlap', lock, owner, withLoss);
@@ -107,7 +109,7 @@ export class RecentFindings {
     return this.#shown.toReversed();
   }
 
-  /** One that is proven only later, or whose length becomes known, is on the list already. */
+  /** Updates the listed split brain when its proof or its length arrives later. */
   #addSplitBrain(finding: SplitBrain | SplitBrainEnd, wallMs: number): void {
     const { lock, holder, other } = finding;
     const pair = new Set([holder.owner, other.owner]);
@@ -182,7 +184,7 @@ function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFinding {
   };
 }
 
-/** Where no server is named, two times may be two servers': only those of one update belong together. */
+/** Without a server id, only the times of one update are known to come from the same clock. */
 function startOf(shown: ShownFinding, { fromUs, untilUs }: OverlapUpdate): number | null {
   if (shown.serverId === null && fromUs !== undefined && untilUs !== undefined) return fromUs;
   return earliest(shown.suspectFromUs, fromUs);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import type { BatchFacts } from '../ledger/ports.js';
 
-/** Where events come from that no client reported. @param app who timelines name */
+/** A stand-in batch for events that the exporter creates itself. @param app shown in timelines */
 export function localBatch(app: string, clock: Clock): BatchFacts {
   return {
     producer: 'redis',

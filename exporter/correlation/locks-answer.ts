@@ -16,9 +16,9 @@ type OwnerFacts = NonNullable<SampledLock['facts']['owner']>;
 
 export interface LocksOptions {
   readonly revealKeys: boolean;
-  /** Stands for a text that is not revealed. */
+  /** Replaces a text that must not be revealed. */
   readonly digestOf: (text: string) => string;
-  /** What clients reported of the hold with this owner digest. */
+  /** Finds the reported holder by its owner digest. */
   readonly holderOf: (owner: string) => Pick<Party, 'app' | 'instance' | 'fence'> | undefined;
   readonly clientsOf: (lock: string) => readonly ClientHold[];
 }

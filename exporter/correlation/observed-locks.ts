@@ -4,16 +4,16 @@ import { lockId } from '../../contract/lock-id.js';
 import type { Metrics } from '../metrics/recorder.js';
 import type { FollowedEnd, FollowedLock, FollowPort } from '../sampler/ports.js';
 import { localBatch } from './local-batch.js';
-import type { LockWatch } from './lock-watch.js';
+import type { LockTracker } from './lock-tracker.js';
 
 export interface ObservedLocksOptions {
   readonly store: string;
   readonly clock: Clock;
   readonly metrics: Pick<Metrics, 'recordObserved'>;
-  readonly watch: Pick<LockWatch, 'holderOf' | 'note'>;
+  readonly tracker: Pick<LockTracker, 'holderOf' | 'note'>;
 }
 
-/** What an event says besides lock, owner and time. */
+/** Fields of an event other than lock, owner and time. */
 type Facts<E> = E extends LockEvent ? Omit<E, 'lock' | 'resource' | 'owner' | 'atMs' | 'serverUs'> : never;
 
 /** The longest lease: a lock that never expires uses up next to nothing of it. */
@@ -50,14 +50,14 @@ export class ObservedLocks implements FollowPort {
     this.#report(lock, release, lost ? loss : release);
   }
 
-  /** @param noted the event for the timeline, where it is another one */
+  /** @param noted the event for the timeline, if it differs from the counted one */
   #report(lock: FollowedLock, counted: Facts<LockEvent>, noted = counted): void {
-    const { store, clock, metrics, watch } = this.#options;
+    const { store, clock, metrics, tracker } = this.#options;
     const { owner, key, resource, library = 'unknown library', atUs } = lock;
-    if (lock.reports === 'yes' || (owner !== null && watch.holderOf(owner) !== undefined)) return;
+    if (lock.reports === 'yes' || (owner !== null && tracker.holderOf(owner) !== undefined)) return;
     const times = { atMs: clock.wallMs(), serverUs: atUs };
     const common = { lock: lockId(store, key), resource, owner: owner ?? '', ...times };
     metrics.recordObserved({ ...common, ...counted } as LockEvent);
-    watch.note({ ...common, ...noted } as LockEvent, localBatch(library, clock));
+    tracker.note({ ...common, ...noted } as LockEvent, localBatch(library, clock));
   }
 }

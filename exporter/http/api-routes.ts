@@ -5,14 +5,14 @@ import { type BodyReading, readJsonBody } from './requests/read-body.js';
 import { RequestRefused, sendJson } from './requests/refusal.js';
 import { roundNumbers } from './round-numbers.js';
 
-/** What the JSON API asks for. Each answer may be a promise. */
+/** Data sources of the JSON API. Each answer may be a promise. */
 export interface ApiOptions {
   status(): unknown;
   locks(query: LocksQuery): unknown;
   findings(): unknown;
   hot(limit: number): unknown;
   timeline(lock: string): unknown;
-  /** The same by the key as Redis stores it. */
+  /** The timeline by the key as Redis stores it. */
   timelineOfKey(key: Buffer): unknown;
   /** A person freed the lock of this owner. Returns whether its client reports here. */
   freedByPerson(owner: string): boolean;
@@ -33,7 +33,7 @@ export const MAX_HOT_LIMIT = 1024;
 /** A lock id, or an owner. */
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
 
-/** Adds the paths under `/api/v1/`. Keys are taken in a body only: an address ends up in logs. */
+/** Adds the paths under `/api/v1/`. Keys are accepted only in a body, because a URL ends up in logs. */
 export function addApiRoutes(app: Express, options: ApiOptions, bodies: BodyReading): void {
   const send = async (response: Response, answer: unknown) =>
     sendJson(response, 200, roundNumbers(await answer));

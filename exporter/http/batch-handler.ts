@@ -8,7 +8,7 @@ import { noteOf, sendJson, sendRefusal } from './requests/refusal.js';
 
 export interface BatchHandlerOptions extends AccessRules {
   readonly clock: Clock;
-  /** Takes what a body said in JSON. Not called for a request that was refused. Must not throw. */
+  /** Receives the parsed body. Not called for a request that was refused. Must not throw. */
   receiveBatch(
     body: unknown,
   ): { readonly status: 200; readonly answer: Answer } | { readonly status: 400; readonly refusal: Refusal };
@@ -25,7 +25,7 @@ export function createBatchHandler(options: BatchHandlerOptions, reading: BodyRe
       checkAccess(request, options);
       const body = await readJsonBody(request, reading);
       if (body === undefined) return options.countBatch('aborted');
-      // The body may have come slowly: what is taken after the last scrape would be counted for nobody.
+      // Checked again after a slow body, because events accepted after the last scrape would be lost.
       checkOpen(options);
       const result = options.receiveBatch(body);
       sendJson(response, result.status, result.status === 200 ? result.answer : result.refusal);

@@ -30,8 +30,8 @@ export function refuseMethod(allow: string): RequestHandler {
 }
 
 /**
- * Ends an app: what no route took, and what a handler threw, is answered in JSON, without any inside view. A wrong
- * path is answered with the right ones: most who come there have mistaken one listener for the other.
+ * Adds the last handlers: unknown paths and thrown errors are answered in JSON, without internal details. A wrong path
+ * is answered with the right ones: people often mistake one listener for the other.
  */
 export function closeApp(app: Express, { clock, countRefusal, reportFault }: AppContext): void {
   const message = `There is nothing at this path; this listener has ${routesOf(app).join(', ')}`;

@@ -7,7 +7,7 @@ import { Slots, type Turn } from './requests/slots.js';
 export interface MetricsAppOptions extends AppContext {
   /** The page in pieces; called once per scrape, abandoned when the client goes away. */
   renderMetrics(connection: Socket): AsyncIterable<string>;
-  /** Hears that the last page rendered for this connection was sent to its end. */
+  /** Called when the last page rendered for this connection was sent to its end. */
   scraped?(connection: Socket): void;
   /** Content type of the page, sent whatever the client accepts. */
   readonly contentType: string;
@@ -17,7 +17,7 @@ export interface MetricsAppOptions extends AppContext {
 
 /** More scrapes at a time are refused: two Prometheus servers and a person are three. */
 export const MAX_SCRAPES = 16;
-/** Prometheus gives up after 10 s unless told otherwise: a page that takes longer gives way when others wait. */
+/** Prometheus gives up after 10 s by default, so a page that takes longer gives way when others wait. */
 const SCRAPE_TURN_MS = 10_000;
 
 /**

@@ -3,7 +3,7 @@ const MS_DECIMALS = 3;
 /** Ratios, and whatever else is no whole number. */
 const DECIMALS = 4;
 
-/** A copy of what an answer shows, with figures that people can read: as worked out they have sixteen digits. */
+/** Copies an answer, with its numbers rounded for people to read. */
 export function roundNumbers(value: unknown, name = ''): unknown {
   if (typeof value === 'number') return Number.isInteger(value) ? value : round(value, name);
   if (Array.isArray(value)) return value.map((item) => roundNumbers(item, name));

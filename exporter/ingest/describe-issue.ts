@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { RejectReason } from '../../contract/refusals.js';
 
-/** What is wrong with a field. Says what is wanted; never repeats what was sent, which may be a secret. */
+/** A validation error. Names the expected value and never the sent one, which may be a secret. */
 export interface Fault {
   readonly reason: RejectReason;
   /** Dotted path of the field, empty for the whole. */
@@ -11,7 +11,7 @@ export interface Fault {
 
 type Issue = z.core.$ZodIssue;
 
-/** A path holds names of the contract only, but for the reasons in `dropped`: these a batch may choose. */
+/** Bounds a path, because the sender chooses the names in `dropped`. */
 const MAX_PATH_LENGTH = 100;
 const TYPE_WORDS: Readonly<Record<string, string>> = {
   string: 'text',
@@ -23,7 +23,7 @@ const TYPE_WORDS: Readonly<Record<string, string>> = {
   record: 'an object',
 };
 
-/** Says in plain words what zod found. @param input the value that was checked */
+/** Describes an issue of zod in plain words. @param input the value that was checked */
 export function describeIssue(issue: Issue | undefined, input: unknown): Fault {
   if (!issue) return { reason: 'bad_format', path: '', message: 'cannot be read' };
   const path = issue.path.map(String).join('.').slice(0, MAX_PATH_LENGTH);

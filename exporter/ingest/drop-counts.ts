@@ -10,7 +10,7 @@ export type DropIncrement = readonly [reason: string, events: number];
 export class DropCounts {
   readonly #seen = new Map<string, number>();
 
-  /** @returns what to add, each amount above 0 */
+  /** Returns the increments that are above 0. */
   advance(dropped: Readonly<Record<string, number>>): DropIncrement[] {
     const increments: DropIncrement[] = [];
     for (const [reason, total] of sumByReason(dropped)) {

@@ -9,19 +9,20 @@ import type { Clock } from '../../contract/clock.js';
 import { EVENT_KINDS, type LockEvent } from '../../contract/event.js';
 import type { BatchResult, RefusalId } from '../../contract/refusals.js';
 import type { BatchFacts, HoldsPart } from '../ledger/ports.js';
+import { ProducerTable, SAME_START_MS } from '../ledger/producer-table.js';
 import type { CountOwn } from '../metrics/recorder.js';
-import type { DropIncrement } from './drop-counts.js';
-import { type Producer, type ProducerLimits, ProducerTable } from './producers.js';
+import { DropCounts, type DropIncrement } from './drop-counts.js';
 import { readEnvelope } from './read-envelope.js';
 import { type EventsRead, readEvents } from './read-event.js';
+import { SeqWindow } from './seq-window.js';
 
-/** Receives what was accepted, batch by batch: events in their order, then holds, then the heartbeat. */
+/** Receives each accepted batch: its events in order, then its holds, then the heartbeat. */
 export interface ReportPort {
   applyEvent(event: LockEvent, batch: BatchFacts): void;
   /** Not called for a batch without `holds`. */
   applyHolds(part: HoldsPart, batch: BatchFacts): void;
   heartbeat(batch: BatchFacts): void;
-  /** What the answer is to ask for. */
+  /** Requests to the client that go into the answer. */
   wishes(batch: BatchFacts): Wishes;
 }
 
@@ -29,12 +30,12 @@ export interface IngestOptions {
   readonly store: string;
   readonly epoch: string;
   readonly clock: Clock;
-  /** One that throws loses what it was handed, and nothing else. */
+  /** If a call throws, only the report of that call is lost. */
   readonly port: ReportPort;
   readonly count: CountOwn;
   /** Called with an error that the port threw: a fault of this program, never of the batch. */
   readonly reportFault: (error: unknown) => void;
-  readonly limits?: Partial<ProducerLimits>;
+  readonly limits?: Partial<typeof DEFAULT_LIMITS>;
 }
 
 /** The answer to a batch. A refusal is final: the same body would be refused again. */
@@ -42,35 +43,43 @@ export type IngestResult =
   | { readonly status: 200; readonly answer: Answer }
   | { readonly status: 400; readonly refusal: Refusal };
 
-const DEFAULT_LIMITS: ProducerLimits = {
-  /** About 3 KB each. More clients than that do not post to one exporter. */
+const DEFAULT_LIMITS = {
+  /** About 3 KB each. */
   maxProducers: 10_000,
   /** A client that holds nothing and does nothing sends nothing; after an hour its resends are over for sure. */
   idleMs: 3_600_000,
 };
 
-/** Emitters that work their start out anew for each batch may differ by this much without being another run. */
-const SAME_START_MS = 1000;
+/** The numbering and the drop counts of one run of a client. */
+interface Producer {
+  readonly name: string;
+  readonly startedAtMs: number;
+  readonly window: SeqWindow;
+  readonly drops: DropCounts;
+  seenMonoMs: number;
+}
 
 export class Ingest {
   readonly #options: IngestOptions;
-  readonly #producers: ProducerTable;
+  readonly #producers: ProducerTable<Producer>;
+  readonly #idleMs: number;
 
   constructor(options: IngestOptions) {
     this.#options = options;
     const limits = { ...DEFAULT_LIMITS, ...options.limits };
-    this.#producers = new ProducerTable(limits, ({ window }) => {
+    this.#idleMs = limits.idleMs;
+    this.#producers = new ProducerTable(limits.maxProducers, ({ window }) => {
       options.count('exporter_producers_forgotten_total', 1);
       options.count('exporter_seq_gaps_total', window.openGaps());
     });
   }
 
   /**
-   * Takes what `JSON.parse` made of a body.
+   * Accepts or refuses a parsed body.
    *
-   * Events are checked one by one; a bad one costs only itself. A batch whose (producer, seq) was seen before is answered
-   * with the first answer's counts and changes nothing; so is one that is too old to be recognised. A batch of another
-   * store is refused as a whole: its locks would be counted under a wrong name.
+   * Events are validated one by one, so an invalid event does not affect the others. A batch whose (producer, seq) is
+   * known, or too old to be recognised, is answered as a duplicate and changes nothing. A batch of another store is
+   * refused as a whole, because its locks would be counted under a wrong name.
    */
   receive(body: unknown): IngestResult {
     const read = readEnvelope(body);
@@ -79,37 +88,33 @@ export class Ingest {
     if (envelope.store !== this.#options.store)
       return this.#refuse('wrong_store', this.#describeStores(envelope.store));
     const nowMonoMs = this.#options.clock.monoMs();
-    this.#producers.forgetIdle(nowMonoMs);
-    const producer = this.#meet(envelope, nowMonoMs);
+    this.forgetIdle();
+    const known = this.#producers.get(envelope.producer);
+    const producer = known && !isOfLaterRun(envelope, known) ? known : createProducer(envelope);
+    producer.seenMonoMs = nowMonoMs;
+    this.#producers.put(producer);
     const fresh = producer.window.isNew(envelope.seq) && !isOfEarlierRun(envelope, producer);
-    const answer = fresh ? this.#take(envelope, producer, nowMonoMs) : this.#repeat(envelope);
+    const answer = fresh ? this.#accept(envelope, producer, nowMonoMs) : this.#answerDuplicate(envelope);
     return { status: 200, answer };
   }
 
   /** Forgets producers that were silent for too long. Returns how many are left. */
   forgetIdle(): number {
-    this.#producers.forgetIdle(this.#options.clock.monoMs());
+    const nowMonoMs = this.#options.clock.monoMs();
+    for (const producer of this.#producers.values()) {
+      if (nowMonoMs - producer.seenMonoMs <= this.#idleMs) break;
+      this.#producers.forget(producer);
+    }
     return this.#producers.size;
   }
 
-  /** The batch's producer: known, or new by its name or by its start. */
-  #meet(envelope: Envelope, nowMonoMs: number): Producer {
-    const known = this.#producers.hear(envelope.producer, nowMonoMs);
-    if (known && !isOfLaterRun(envelope, known)) return known;
-    const { producer: name, startedAtMs, seq, dropped } = envelope;
-    const producer = this.#producers.add(name, startedAtMs, seq, nowMonoMs);
-    // Drops from before the first batch seen here may have been counted elsewhere: they are where counting starts.
-    if (seq > 1) producer.drops.advance(dropped);
-    return producer;
-  }
-
-  #take(envelope: Envelope, producer: Producer, nowMonoMs: number): Answer {
+  #accept(envelope: Envelope, producer: Producer, nowMonoMs: number): Answer {
     const events = readEvents(envelope.events);
-    const gaps = producer.window.take(envelope.seq);
+    const gaps = producer.window.add(envelope.seq);
     const drops = producer.drops.advance(envelope.dropped);
-    this.#countTaken(events, gaps, drops);
+    this.#countAccepted(events, gaps, drops);
     const eventsLost = drops.length > 0 || events.rejected.length > 0;
-    const wishes = this.#handOn(
+    const wishes = this.#forward(
       envelope,
       events.accepted,
       factsOf(envelope, producer, eventsLost, nowMonoMs),
@@ -118,7 +123,7 @@ export class Ingest {
   }
 
   /** A resend has the same body, so it is answered alike. */
-  #repeat(envelope: Envelope): Answer {
+  #answerDuplicate(envelope: Envelope): Answer {
     const events = readEvents(envelope.events);
     const received = events.accepted.length + events.reasons.length;
     const { count } = this.#options;
@@ -133,7 +138,7 @@ export class Ingest {
     return { epoch, accepted: accepted.length, rejected: [...rejected], duplicate, pairs: true };
   }
 
-  #handOn(envelope: Envelope, events: readonly LockEvent[], batch: BatchFacts): Wishes {
+  #forward(envelope: Envelope, events: readonly LockEvent[], batch: BatchFacts): Wishes {
     const { port, reportFault } = this.#options;
     for (const event of events) {
       // As #guard does, but without a function for each event.
@@ -152,7 +157,7 @@ export class Ingest {
     return this.#guard(() => port.wishes(batch)) ?? {};
   }
 
-  #countTaken({ accepted, reasons }: EventsRead, gaps: number, drops: readonly DropIncrement[]): void {
+  #countAccepted({ accepted, reasons }: EventsRead, gaps: number, drops: readonly DropIncrement[]): void {
     const { count } = this.#options;
     count('exporter_batches_total', 1, 'accepted');
     count('exporter_events_received_total', accepted.length + reasons.length);
@@ -190,12 +195,19 @@ export class Ingest {
   }
 }
 
-/** An emitter that keeps its name over a restart numbers from 1 again: without this all would look like resends. */
+function createProducer({ producer: name, startedAtMs, seq, dropped }: Envelope): Producer {
+  const drops = new DropCounts();
+  // Drops before the first batch seen here are the baseline, because another exporter may have counted them.
+  if (seq > 1) drops.advance(dropped);
+  return { name, startedAtMs, window: new SeqWindow(seq), drops, seenMonoMs: 0 };
+}
+
+/** An emitter that keeps its name across a restart numbers from 1 again. Its batches are not duplicates. */
 function isOfLaterRun(envelope: Envelope, known: Producer): boolean {
   return envelope.startedAtMs - known.startedAtMs >= SAME_START_MS && envelope.seq <= known.window.highest;
 }
 
-/** The next number belongs to the run that is known: its emitter works its start out anew, and its clock was set back. */
+/** A batch with the next number is of the known run: the emitter recomputed its start after its clock was set back. */
 function isOfEarlierRun(envelope: Envelope, known: Producer): boolean {
   return (
     known.startedAtMs - envelope.startedAtMs >= SAME_START_MS && envelope.seq !== known.window.highest + 1

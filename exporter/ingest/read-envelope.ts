@@ -24,8 +24,8 @@ export function readEnvelope(body: unknown): EnvelopeRead {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     return { message: 'The body must be one JSON object, a batch' };
   }
-  const misfit = versionMisfit(body) ?? sizeMisfit(body);
-  if (misfit !== undefined) return { message: misfit };
+  const fault = versionFault(body) ?? sizeFault(body);
+  if (fault !== undefined) return { message: fault };
   if (isEnvelope(body)) return { envelope: body };
   const read = readBySchema(body);
   if (read.success) return { envelope: read.data };
@@ -53,14 +53,14 @@ function readBySchema(body: object): ReturnType<typeof envelopeSchema.safeParse>
   return read.success ? { ...read, data: { ...read.data, ...lists } } : read;
 }
 
-function versionMisfit({ v }: { v?: unknown }): string | undefined {
+function versionFault({ v }: { v?: unknown }): string | undefined {
   if (typeof v !== 'number' || v === CONTRACT_VERSION) return undefined;
   const older = v > CONTRACT_VERSION ? 'exporter' : 'client';
   return `The batch is of version ${v} of the event contract, this exporter reads version ${CONTRACT_VERSION}: upgrade the ${older}`;
 }
 
 /** Checked before the schema, which would check every entry first. */
-function sizeMisfit(batch: { events?: unknown; holds?: unknown; dropped?: unknown }): string | undefined {
+function sizeFault(batch: { events?: unknown; holds?: unknown; dropped?: unknown }): string | undefined {
   const lists = [
     ['events', batch.events, MAX_BATCH_EVENTS],
     ['holds', batch.holds, MAX_BATCH_HOLDS],

@@ -4,13 +4,13 @@
  */
 export const SEQ_WINDOW = 64;
 
-/** A step above this is no loss of batches but another numbering: 7 hours of batches, four in a second. */
+/** A larger jump means new numbering, not lost batches. It equals 7 hours at four batches a second. */
 const MAX_STEP = 100_000;
 
 /**
  * The numbers of one producer's batches seen lately. Within the window, late and reordered batches are not mistaken for
- * resends. A hole is counted as a gap once it leaves the window, so that reordering makes no false gap. What came
- * before the first number seen is unknown, and no gap.
+ * resends. A hole is counted as a gap once it leaves the window, so that reordering makes no false gap. Numbers below
+ * the first one seen are not gaps.
  */
 export class SeqWindow {
   readonly #seen: boolean[];
@@ -29,13 +29,13 @@ export class SeqWindow {
     return this.#highest;
   }
 
-  /** Whether a batch may be taken: it was not seen, and is not too old to be recognised. */
+  /** Whether a batch may be accepted: it was not seen, and is not too old to be recognised. */
   isNew(seq: number): boolean {
     return seq > this.#highest || (seq > this.#highest - this.#size && !this.#seen[seq % this.#size]);
   }
 
-  /** Notes a batch that is new. Returns how many gaps became certain by it. */
-  take(seq: number): number {
+  /** Records a new batch. Returns the number of holes that left the window and are now gaps. */
+  add(seq: number): number {
     const gaps = seq > this.#highest ? this.#advance(seq) : 0;
     this.#seen[seq % this.#size] = true;
     return gaps;

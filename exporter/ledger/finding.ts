@@ -3,7 +3,7 @@ import type { LockEvent, LostEvent } from '../../contract/event.js';
 /** The kinds of event whose answer can say that a lock is not owned. */
 export type NotOwnedKind = Extract<LockEvent['kind'], 'renew' | 'check' | 'lost' | 'release'>;
 
-/** What showed an overlap: an answer of Redis to one client, or the reports of two clients held side by side. */
+/** Proof of an overlap: an answer of Redis to one client, or the reports of two clients. */
 export type OverlapProof = NotOwnedKind | 'reports';
 
 /** One side of a finding, as far as it is known. */
@@ -20,11 +20,11 @@ export interface Party {
 }
 
 /**
- * What probably led to a loss, so that the reader begins at the right end. `pause`: the whole process stood still.
- * `slow_work`: it ran, but the work took longer than the lease, or than `maxHoldMs`. `renewal_failed`: it ran, and a
- * watchdog was to renew the lease, but no renewal was confirmed in time: the network, or Redis. `server_changed`: another
- * server answered than the one that had granted (failover, restart). `deleted`: the key was gone before its lease ended
- * (DEL, eviction, FLUSHALL), or replaced by another value.
+ * Probable cause of a loss. `pause`: the whole process stood still. `slow_work`: it ran, but the work took longer than
+ * the lease, or than `maxHoldMs`. `renewal_failed`: it ran, and a watchdog was to renew the lease, but no renewal was
+ * confirmed in time: the network, or Redis. `server_changed`: another server answered than the one that had granted
+ * (failover, restart). `deleted`: the key was gone before its lease ended (DEL, eviction, FLUSHALL), or replaced by
+ * another value.
  */
 export type Cause = 'pause' | 'slow_work' | 'renewal_failed' | 'server_changed' | 'deleted' | 'unknown';
 
@@ -35,8 +35,8 @@ interface Common {
 }
 
 /**
- * The suspect window of an overlap: from the first grant to another until the work of the holder settled. What the holder
- * wrote in it, and what any of the others wrote, may have met.
+ * The suspect window of an overlap: from the first grant to another until the work of the holder settled. Writes of the
+ * holder and of the others in this window may conflict.
  */
 export interface SuspectWindow {
   /** The server of the window's times. */
@@ -47,39 +47,35 @@ export interface SuspectWindow {
   readonly untilUs: number | undefined;
   /** Everybody who was granted the lock in the window, as far as known, the first granted first; at most 8. */
   readonly others: readonly Party[];
-  /** Further ones that are known of. */
+  /** Number of known holders beyond `others`. */
   readonly moreOthers: number;
 }
 
 /**
- * Mutual exclusion was violated: another was granted the lock before the work of this hold settled. Once per hold.
+ * Mutual exclusion was violated: another holder was granted the lock before this hold's work settled. Once per hold.
  *
- * Proven by a not-owned answer that shows a later fence, or by two reported holds: the later grant comes before the end of
- * the earlier work, both by one server's clock.
+ * Proven by a not-owned answer with a later fence, or by two reported holds whose times are of one server's clock.
  *
- * Cannot see: the overlap of a holder that never reports again; one of two holds without fences where Redis's run id
- * is not known (Cluster, INFO forbidden); one across a failover to a server whose clock lags by more than the holds are apart, or
- * with a holder that never reports here, where only a release came after it: its two times may be of two clocks;
- * a holder whose grant becomes known only when a dozen later holds of the lock have ended and been reported. Its window begins too late
- * where the first other reports to another exporter, or not at all: an answer of Redis names the latest other only.
+ * Missed when:
+ * - the holder never reports again, or its grant is reported only after a dozen later holds of the lock
+ * - neither hold has a fence, and Redis's run id is unknown (Cluster, INFO forbidden)
+ * - after a failover, the new server's clock lags by more than the time between the holds
+ * - after a failover, only a release followed and the other holder does not report here
  *
- * Cannot tell, where a deposed master goes on granting, which of two grants came first: of a hold that it granted, a fence by
- * the new master says "overlap" also when that grant was earlier, and its work perhaps over.
+ * The window begins too late when the first other holder does not report here, because Redis names only the latest.
+ * While a deposed master keeps granting, a fence of the new master may show an overlap although its grant was earlier.
  */
 export interface Overlap extends Common, SuspectWindow {
   readonly kind: 'overlap';
-  /** Whose work was still on. */
+  /** The holder whose work was still running. */
   readonly holder: Party;
-  /** Who was granted first meanwhile, as far as known. */
+  /** The first known holder that was granted the lock meanwhile. */
   readonly other: Party;
   readonly provenBy: OverlapProof;
   readonly cause: Cause;
 }
 
-/**
- * The window of an overlap that was reported before has become another: one more was granted the lock in it, or its end became
- * known. As often as that happens.
- */
+/** Update of a reported overlap: one more holder is known, or the end of the window. Once per change. */
 export interface OverlapOther extends Common, SuspectWindow {
   readonly kind: 'overlap_other';
   readonly owner: string;
@@ -89,16 +85,13 @@ export interface OverlapOther extends Common, SuspectWindow {
 }
 
 /**
- * The length of an overlap that was reported before: that of its window, from the first grant to another until the work settled,
- * also where that other settled before it. Once per overlap: when the end is known and the others' reports had time to come,
- * or when there is nothing more to come.
+ * Length of a reported overlap: from the first other grant until the holder's work settled, even if the other holder
+ * ended earlier. Once per overlap, after the end is known and the other reports had time to arrive.
  *
- * Approximate when the first other never reported here, so that there may be an earlier one; when an earlier one did, but
- * cannot be told from one before the holder, whose own grant is not known or was by another server; or when an end is not known
- * by the server's clock.
+ * Approximate when the first other holder never reported here, when an earlier grant cannot be ordered against the
+ * holder's own, or when an end is not known by the server's clock.
  *
- * Cannot see: an earlier other that reports to another exporter, or whose report was lost, when a later one reports here. Then
- * the length is too small, and not called approximate.
+ * Too short, and not marked approximate, when a later holder reports here but an earlier one does not.
  */
 export interface OverlapEnd extends Common, SuspectWindow {
   readonly kind: 'overlap_end';
@@ -118,26 +111,27 @@ export interface SplitSpan {
   /** When the first of the two ended, or was last confirmed. */
   readonly untilUs: number;
   readonly lengthMs: number;
-  /** The true length differs by no more than this: so well is the difference of the two servers' clocks known. */
+  /** Largest error of the length, which is the uncertainty of the offset between the two servers' clocks. */
   readonly uncertaintyMs: number;
   /** The order of the servers' answers proves it, whatever their clocks show. */
   readonly certain: boolean;
 }
 
 /**
- * Two masters of one store granted the same lock, and both confirmed their holder: an old master that was not demoted yet still
- * answers some clients. Once for each hold that meets another master's; again when one that was not certain is proven.
+ * Two masters of one store granted the same lock, and both confirmed their holder: an old master that was not demoted
+ * yet still answers some clients. Once for each hold that meets another master's; again when one that was not certain
+ * is proven.
  *
- * Cannot prove an overlap that is shorter than the uncertainty of the clocks: about the time between two batches of a client, a
- * second or a fifth of its shortest lease. Cannot see holds that their server never confirms again, by a renewal or a release, after
- * the other grant; anything where Redis's run id is not known. Cannot tell one from a server's clock that was set during a hold by
- * more than the holds are apart.
+ * Cannot prove an overlap that is shorter than the uncertainty of the clocks: about the time between two batches of a
+ * client, a second or a fifth of its shortest lease. Cannot see holds that their server never confirms again, by a
+ * renewal or a release, after the other grant; anything where Redis's run id is not known. Cannot distinguish a split
+ * brain from a server's clock that was set during a hold by more than the holds are apart.
  */
 export interface SplitBrain extends Common, SplitSpan {
   readonly kind: 'split_brain';
-  /** Who was granted the lock first. */
+  /** The holder that was granted the lock first. */
   readonly holder: Party;
-  /** Who was granted it by the other master. */
+  /** The holder on the other master. */
   readonly other: Party;
 }
 
@@ -147,15 +141,16 @@ export interface SplitBrainEnd extends Omit<SplitBrain, 'kind'> {
 }
 
 /**
- * A client believes to hold a lock that Redis has lost: found before the client knows. Once per hold.
+ * A client believes that it holds a lock that Redis has lost: found before the client knows. Once per hold.
  *
- * Reported when a sample on the master found the key gone or another's, and two batches that the client built surely later, by the same
- * server, still report the hold. "Surely later": a client has one batch in flight, so a batch was built after the one before it
- * had been answered here; and nothing waited behind it. One is enough that carries an event which is younger than the sample.
+ * Reported when a sample on the master found the key gone or another's, and two batches that the client built surely
+ * later, by the same server, still report the hold. "Surely later": a client has one batch in flight, so a batch was
+ * built after the one before it had been answered here; and nothing waited behind it. One is enough that carries an
+ * event which is younger than the sample.
  *
  * Cannot see: a client that talks to another server than the one sampled (each sees its own truth); a key whose bytes
- * the client does not report; anything where Redis's run id is not known. Comes later the longer the client waits for an answer of
- * Redis (`commandTimeoutMs`): until then the hold may be one whose release was carried out.
+ * the client does not report; anything where Redis's run id is not known. Comes later the longer the client waits for
+ * an answer of Redis (`commandTimeoutMs`): until then the hold may be one whose release was carried out.
  */
 export interface GhostHolder extends Common {
   readonly kind: 'ghost_holder';
@@ -169,13 +164,13 @@ export interface GhostHolder extends Common {
 }
 
 /**
- * A lock's expiry rises again and again after its owner's release or goodbye: a watchdog runs on. Once per further rise. A rise
- * is by Redis's clock and by this process's monotonic one.
+ * A lock's expiry rises again and again after its owner's release or goodbye: a watchdog runs on. Once per further
+ * rise. A rise is by Redis's clock and by this process's monotonic one.
  *
- * Cannot see: rises in the first three seconds after word came of the giving up, when a sample may be older than that; the first
- * rise after them, which may be a renewal that was under way; renewals of an owner never reported here; two
- * renewals between two looks (they count as one); rises of less than a twentieth of the lease; any without sweeps, unless its client
- * said goodbye without a release; those of more than 10,000 keys at a time.
+ * Cannot see: rises in the first three seconds after the release is reported, when a sample may predate it; the first
+ * rise after them, which may be a renewal that was under way; renewals of an owner never reported here; two renewals
+ * between two samples (they count as one); rises of less than a twentieth of the lease; any without sweeps, unless its
+ * client said goodbye without a release; those of more than 10,000 keys at a time.
  */
 export interface ZombieRenewal extends Common {
   readonly kind: 'zombie_renewal';
@@ -183,13 +178,14 @@ export interface ZombieRenewal extends Common {
 }
 
 /**
- * A producer fell silent and stayed silent beyond the end of its lease without release or goodbye. Once per hold; and once
- * more, as taken over, when another is found to have the lock only after that.
+ * A producer fell silent and stayed silent beyond the end of its lease without release or goodbye. Once per hold; and
+ * once more, as taken over, when another is found to have the lock only after that.
  *
- * Cannot tell a dead process from one that cannot reach this exporter. If it comes back with work that intersects another's,
- * that is an overlap then. Cannot see a client that fell silent while it was unsure what it holds; a later holder that neither
- * reports here nor is met by a sample of the held key, or whose grant by another server only a report shows, as on a Cluster, where
- * servers are not known; nor one that comes ten minutes after the lease's end.
+ * Cannot distinguish a dead process from one that cannot reach this exporter. If it comes back with work that
+ * intersects another's, that is an overlap then. Cannot see a client that fell silent while it was unsure what it
+ * holds; a later holder that neither reports here nor is met by a sample of the held key, or whose grant by another
+ * server only a report shows, as on a Cluster, where servers are not known; nor one that comes ten minutes after the
+ * lease's end.
  */
 export interface Abandoned extends Common {
   readonly kind: 'abandoned';
@@ -204,14 +200,16 @@ export interface Abandoned extends Common {
 }
 
 /**
- * A grant whose fence is not above the fence of an earlier grant, ordered by Redis's clock within one server id. Once per grant.
+ * A grant whose fence is not above the fence of an earlier grant, ordered by Redis's clock within one server id. Once
+ * per grant.
  *
- * Cannot see: across servers, whose clocks are not compared; and among grants without fence or time. Cannot tell one from a clock
- * that was set back between two grants, where a library counts its fences: the two look alike.
+ * Cannot see: across servers, whose clocks are not compared; and among grants without fence or time. Cannot distinguish
+ * a regression from a clock that was set back between two grants, where a library counts its fences: the two look
+ * alike.
  */
 export interface FenceRegression extends Common {
   readonly kind: 'fence_regression';
-  /** Who got the fence that is too low. */
+  /** The holder whose fence is too low. */
   readonly holder: Party;
   readonly other: Party;
 }
@@ -226,8 +224,8 @@ export interface LossFacts {
 }
 
 /**
- * A client reported that it lost a lock while its work went on. Whether another was granted it meanwhile is not said with
- * that: then there is an overlap as well. Not made of a loss that a ghost holder showed before.
+ * A client reported that it lost a lock while its work went on. A grant to another holder meanwhile is a separate
+ * overlap. Left out when the loss was already reported as a ghost holder.
  */
 export interface Loss extends Common {
   readonly kind: 'lost';
@@ -238,7 +236,6 @@ export interface Loss extends Common {
   readonly cause: Cause;
 }
 
-/** Whatever the ledger finds. */
 export type Finding =
   | Overlap
   | OverlapOther

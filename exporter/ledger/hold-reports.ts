@@ -12,13 +12,13 @@ import type { Producer } from './holds/producers.js';
 
 const NOTHING: readonly Finding[] = Object.freeze([]);
 
-/** Takes what clients report of their holds, one event or one hold of a set at a time, in whatever order it arrives. */
+/** Merges events and reported holds into the table, in any order, and runs the detectors on each change. */
 export class HoldReports {
   readonly #table: HoldTable;
   readonly #overlaps: Overlaps;
   readonly #splitBrains: SplitBrains;
   readonly #ghosts: Ghosts;
-  /** Awake time of the report being taken. */
+  /** Awake time of the current report. */
   #nowMs = 0;
 
   constructor(table: HoldTable, overlaps: Overlaps, splitBrains: SplitBrains, ghosts: Ghosts) {
@@ -28,8 +28,8 @@ export class HoldReports {
     this.#ghosts = ghosts;
   }
 
-  /** Takes an event. @param serverId of its times and fences */
-  take(
+  /** @param serverId source of the event's times and fences */
+  applyEvent(
     event: LockEvent,
     producer: Producer,
     serverId: string | undefined,
@@ -61,8 +61,8 @@ export class HoldReports {
     return notOwned ? this.#notOwned(notOwned, producer, serverId) : NOTHING;
   }
 
-  /** Takes one hold of a full set. */
-  takeHold(
+  /** Applies one hold of a full set. */
+  applyHold(
     report: ReportedHold,
     producer: Producer,
     serverId: string | undefined,
@@ -104,7 +104,7 @@ export class HoldReports {
     if (event.outcome !== 'acquired') return NOTHING;
     const hold = this.#holdOf(event, producer);
     if (isOfAnotherMaster(hold, event, serverId)) hold.mark('onManyMasters');
-    if (producer.late) this.#heardOfLate(hold);
+    if (producer.isOutOfOrder) this.#reportedOutOfOrder(hold);
     else {
       producer.clock.granted(event, serverId);
       if (hold.state === 'unknown') hold.state = 'live';
@@ -115,10 +115,10 @@ export class HoldReports {
   }
 
   /**
-   * A batch that comes after a later one is about the past. A hold that it reports first may have been released since, in a
-   * batch that went to an earlier run of this process; the client's next full set names it if it was not.
+   * A hold that first appears in an out-of-order batch may have been released since, in a batch that went to an earlier
+   * run of the exporter. If it was not, the client's next full set revives it.
    */
-  #heardOfLate(hold: Hold): void {
+  #reportedOutOfOrder(hold: Hold): void {
     if (hold.state === 'unknown') this.#table.end(hold);
   }
 
@@ -146,10 +146,10 @@ export class HoldReports {
 
   #renewed(event: RenewEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
-    // A renewal by the caller's own hand has no plan that it could be late by.
+    // Only the watchdog's renewals are scheduled, so only they report lateness.
     if (event.lateMs !== undefined) hold.mark('watchdog');
-    if (producer.late) this.#heardOfLate(hold);
-    if (producer.late || hold.is('settled') || hold.is('givenUp')) return NOTHING;
+    if (producer.isOutOfOrder) this.#reportedOutOfOrder(hold);
+    if (producer.isOutOfOrder || hold.is('settled') || hold.is('givenUp')) return NOTHING;
     if (hold.state === 'ended') this.#table.revive(hold, producer);
     if (hold.state !== 'lost') hold.state = 'live';
     hold.learnFence(event.fence);
@@ -183,7 +183,7 @@ export class HoldReports {
     if (hold.state !== 'ended') hold.state = 'lost';
   }
 
-  /** The answer came while the work went on; of a release, after it had settled. */
+  /** Applies a not-owned answer. The work was still running, unless the answer was to a release. */
   #notOwned(event: NotOwnedEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
     const findings: Finding[] = [];

@@ -6,7 +6,7 @@ import { ServerClocks } from './clocks/server-clocks.js';
 import { ServerHistory } from './clocks/server-history.js';
 import { type ClientHold, clientHolds } from './detectors/client-holds.js';
 import { Ghosts } from './detectors/ghosts.js';
-import { standingOf } from './detectors/key-judge.js';
+import { standingOf } from './detectors/key-standing.js';
 import { LeaseEnds } from './detectors/lease-ends.js';
 import { describeLoss } from './detectors/loss.js';
 import { Overlaps } from './detectors/overlaps.js';
@@ -18,8 +18,9 @@ import { HoldReports } from './hold-reports.js';
 import { type Evicted, HoldTable, type LedgerLimits } from './holds/hold-table.js';
 import { countHolders, type HolderCount } from './holds/holder-count.js';
 import { partyOf } from './holds/party.js';
-import { type Producer, ProducerTable } from './holds/producers.js';
+import { Producer } from './holds/producers.js';
 import type { BatchFacts, HeldKeyReading, HoldsPart, KeyStanding, SeenKey } from './ports.js';
+import { type ForgetReason, ProducerTable } from './producer-table.js';
 
 /** How full a ledger is. */
 export interface LedgerSize {
@@ -58,15 +59,15 @@ export interface FreedHold {
 }
 
 /**
- * Who believes to hold what, and what follows from it, together with samples of Redis. Pure: no clock, no I/O; times come with
- * the calls. Nothing here throws.
+ * Tracks the holds that clients report, compares them with each other and with samples of Redis, and returns findings.
+ * Pure: no clock and no I/O; callers pass the time. Never throws.
  */
 export class Ledger {
   readonly #time = new AwakeTime();
   readonly #evicted: Evicted = { holds: 0, ended: 0, producers: 0 };
   readonly #servers = new ServerHistory();
   readonly #table: HoldTable;
-  readonly #producers: ProducerTable;
+  readonly #producers: ProducerTable<Producer>;
   readonly #overlaps: Overlaps;
   readonly #ghosts: Ghosts;
   readonly #zombies: Zombies;
@@ -74,7 +75,7 @@ export class Ledger {
   readonly #silence: Silence;
   readonly #leaseEnds: LeaseEnds;
   readonly #clocks = new ServerClocks();
-  /** The batch being taken, with what belongs to it. */
+  /** The current batch and its producer. */
   #batch: BatchFacts | undefined;
   #producer: Producer | undefined;
   readonly #emitted = new EmittedUntil();
@@ -83,7 +84,7 @@ export class Ledger {
   constructor(limits: Partial<LedgerLimits> = {}) {
     const all = { ...DEFAULT_LEDGER_LIMITS, ...limits };
     this.#table = new HoldTable(all, this.#evicted);
-    this.#producers = new ProducerTable(all.maxProducers, (one, isEvicted) => this.#forget(one, isEvicted));
+    this.#producers = new ProducerTable(all.maxProducers, (one, reason) => this.#forget(one, reason));
     this.#overlaps = new Overlaps(this.#table, this.#servers);
     this.#ghosts = new Ghosts(this.#table);
     this.#zombies = new Zombies(this.#table);
@@ -93,33 +94,33 @@ export class Ledger {
     this.#leaseEnds = new LeaseEnds(this.#table);
   }
 
-  /** Takes one event, in the order of arrival. */
+  /** Applies one event, in the order of arrival. */
   applyEvent(event: LockEvent, batch: BatchFacts): readonly Finding[] {
     const producer = this.#enter(batch);
     const serverId = event.serverId ?? batch.serverId;
     this.#servers.name(serverId, this.#nowMs);
-    this.#emitted.take(event, serverId);
-    return this.#reports.take(event, producer, serverId, this.#nowMs);
+    this.#emitted.applyEvent(event, serverId);
+    return this.#reports.applyEvent(event, producer, serverId, this.#nowMs);
   }
 
-  /** Takes a part of a producer's full set of holds; with its last part, the set replaces what was known. */
+  /** Applies a part of a producer's full set of holds. With the last part, the set replaces the known holds. */
   applyHolds({ holds, isContinued, isLast }: HoldsPart, batch: BatchFacts): readonly Finding[] {
     const producer = this.#enter(batch);
-    if (producer.late) return NOTHING;
+    if (producer.isOutOfOrder) return NOTHING;
     const findings: Finding[] = [];
-    if (producer.pendingSet || isContinued || !isLast) this.#emitted.takePart();
+    if (producer.pendingSet || isContinued || !isLast) this.#emitted.applyPart();
     if (!producer.pendingSet && !isContinued) producer.beginSet(this.#table.lastOrder);
     for (const report of holds) {
       const serverId = report.serverId ?? batch.serverId;
       this.#servers.name(serverId, this.#nowMs);
-      producer.nameInSet(this.#reports.takeHold(report, producer, serverId, this.#nowMs, findings));
+      producer.nameInSet(this.#reports.applyHold(report, producer, serverId, this.#nowMs, findings));
     }
-    // Its beginning never came: the rest names some holds, and does not say that there are no others.
+    // Without its first part, a set does not prove that other holds have ended.
     if (isLast && producer.pendingSet) this.#completeSet(producer);
     return findings;
   }
 
-  /** A batch has ended: its producer is alive, and what it reported still stands. */
+  /** Ends a batch, which shows that the producer is alive and still has its holds. */
   heartbeat(batch: BatchFacts): readonly Finding[] {
     const producer = this.#enter(batch);
     this.#servers.name(batch.serverId, this.#nowMs);
@@ -132,20 +133,20 @@ export class Ledger {
       }
       return NOTHING;
     }
-    if (producer.hasSilent && !producer.late) this.#silence.wakeUp(producer);
+    if (producer.hasSilent && !producer.isOutOfOrder) this.#silence.wakeUp(producer);
     const findings: Finding[] = [];
     this.#ghosts.stillReported(producer, batch.serverId, this.#emitted, findings);
     return findings;
   }
 
-  /** What the producer's next batch is needed for. To be asked after the heartbeat. */
+  /** Requests for the producer's next batch. Call it after {@link heartbeat}. */
   wishes(batch: BatchFacts): Wishes {
     const producer = this.#enter(batch);
-    if (!producer.sure) return producer.pendingSet ? NO_WISHES : WANTS_HOLDS;
+    if (!producer.hasFullSet) return producer.pendingSet ? NO_WISHES : WANTS_HOLDS;
     return this.#ghosts.isDoubting(producer, batch.serverId) ? WANTS_BEAT : NO_WISHES;
   }
 
-  /** Takes readings of held keys, made on their master. A sample of all held keys comes in several parts. */
+  /** Applies readings of held keys, made on their master. A sample of all held keys comes in several parts. */
   heldKeysRead(readings: readonly HeldKeyReading[], nowMonoMs: number): readonly Finding[] {
     this.#nowMs = this.#time.advance(nowMonoMs);
     const findings: Finding[] = [];
@@ -161,7 +162,7 @@ export class Ledger {
     return findings;
   }
 
-  /** All parts of a sample were taken. */
+  /** Call it after the last part of a sample. */
   heldSampleEnded(nowMonoMs: number): void {
     this.#ghosts.heldSampleEnded(this.#time.advance(nowMonoMs));
   }
@@ -172,7 +173,7 @@ export class Ledger {
     return this.#leaseEnds.locks(this.#nowMs);
   }
 
-  /** Takes the readings of these keys. */
+  /** Applies the readings of the keys that {@link endingLocks} named. */
   leaseEndsRead(readings: readonly HeldKeyReading[]): void {
     this.#leaseEnds.keysRead(readings);
   }
@@ -184,7 +185,7 @@ export class Ledger {
     return { standing: standingOf(key, this.#table, this.#nowMs), finding };
   }
 
-  /** To be called every second: finds what time alone brings, and forgets what is old. */
+  /** Runs the time-based detectors and removes old state. Call it every second. */
   tick(nowMonoMs: number): readonly Finding[] {
     this.#nowMs = this.#time.advance(nowMonoMs);
     const findings: Finding[] = [];
@@ -204,8 +205,8 @@ export class Ledger {
   }
 
   /**
-   * A person freed the lock of this owner, so that its client's loss is no news. Returns the hold, for the timeline; undefined when it is
-   * not known here.
+   * A person freed the lock of this owner, so its client's loss is expected. Returns the hold, for the timeline;
+   * undefined when it is not known here.
    */
   freedByPerson(owner: string, nowMonoMs: number): FreedHold | undefined {
     const hold = this.#table.find(owner);
@@ -226,7 +227,7 @@ export class Ledger {
     return this.#table.find(owner)?.is('loss') ?? false;
   }
 
-  /** The loss that this event reports, which was applied before, with what is known of its hold. */
+  /** Describes the loss that an event reports. Apply the event first. */
   describeLoss(event: LostEvent, batch: BatchFacts): Loss | undefined {
     const hold = this.#table.find(event.owner);
     return hold && describeLoss(hold, event, event.serverId ?? batch.serverId);
@@ -268,23 +269,26 @@ export class Ledger {
     this.#nowMs = this.#time.advance(batch.receivedMonoMs);
     this.#batch = batch;
     this.#emitted.begin();
-    this.#producer = this.#producers.meet(batch, this.#nowMs);
+    const known = this.#producers.get(batch.producer);
+    this.#producer = known && !known.isOtherRun(batch) ? known : new Producer(batch);
+    this.#producers.put(this.#producer);
+    this.#producer.hear(batch, this.#nowMs);
     this.#producer.clock.shareWith(this.#clocks, this.#nowMs);
     return this.#producer;
   }
 
-  /** What the set does not name has ended without a report. What became known since the set began is younger than it. */
+  /** Ends the holds that the set does not name, except those that became known after the set began. */
   #completeSet(producer: Producer): void {
     const { pendingSet, pendingOrder } = producer;
     for (const hold of this.#table.activeOf(producer)) {
       if (hold.order <= pendingOrder && !pendingSet?.has(hold.order)) this.#reports.end(hold);
     }
     producer.pendingSet = undefined;
-    producer.sure = true;
+    producer.hasFullSet = true;
   }
 
-  #forget(producer: Producer, isEvicted: boolean): void {
-    if (isEvicted) this.#evicted.producers += 1;
+  #forget(producer: Producer, reason: ForgetReason): void {
+    if (reason === 'evicted') this.#evicted.producers += 1;
     for (const hold of this.#table.activeOf(producer)) this.#reports.end(hold);
     this.#table.removeProducer(producer);
     this.#ghosts.forget(producer);

@@ -3,15 +3,15 @@ import type { Party } from './finding.js';
 /** Others that a finding names; the rest is a number. On a hot lock, a long overrun meets dozens. */
 export const MAX_OTHERS = 8;
 
-/** Who was granted a lock while the work of one holder went on. */
+/** The holders that were granted a lock while another holder's work ran. */
 export interface Others {
   /** The first granted first; those whose grant has no known time last. */
   readonly others: readonly Party[];
-  /** Further ones that are known of. */
+  /** Number of known holders beyond `others`. */
   readonly moreOthers: number;
 }
 
-/** Puts others in order, each once, and keeps the first {@link MAX_OTHERS}. @param more known of besides */
+/** Sorts and deduplicates holders, and keeps the first {@link MAX_OTHERS}. @param more number of further holders */
 export function listOthers(parties: readonly Party[], more = 0): Others {
   const each: Party[] = [];
   for (const party of parties) {

@@ -1,6 +1,6 @@
 import type { Hold } from '../../contract/batch.js';
 
-/** What an event, a set of holds or a heartbeat came with. One object per batch. */
+/** Metadata of a batch, shared by its events, holds and heartbeat. */
 export interface BatchFacts {
   readonly producer: string;
   /** Number of the batch, from 1. */
@@ -19,20 +19,20 @@ export interface BatchFacts {
   readonly commandTimeoutMs: number;
   /** Events of the producer were lost since the batch before: dropped there, or refused here. */
   readonly eventsLost: boolean;
-  /** The producer says goodbye: it ends in order. */
+  /** The producer is shutting down cleanly. */
   readonly closing: boolean;
 }
 
-/** What one batch carries of its producer's full set of holds. */
+/** The part of a producer's full set of holds that one batch carries. */
 export interface HoldsPart {
   readonly holds: readonly Hold[];
-  /** It goes on with the set that an earlier batch began. */
+  /** Continues a set that an earlier batch began. */
   readonly isContinued: boolean;
   /** Nothing of the set is left. */
   readonly isLast: boolean;
 }
 
-/** What its master says of a key that a client reports as held. */
+/** State on the master of a key that a client reports as held. */
 export type HeldKeyReading = {
   /** Lock id. */
   readonly lock: string;
@@ -77,7 +77,6 @@ export interface SweptKey {
 }
 
 /**
- * Whose a key in Redis is. `held`: of a client that is heard of. `orphan`: of one that is silent. `foreign`: its owner was
- * never reported here.
+ * `held`: the key's client is reporting. `orphan`: its client is silent. `foreign`: its owner was never reported here.
  */
 export type KeyStanding = 'held' | 'orphan' | 'foreign';

@@ -3,7 +3,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { Log } from '../process/log.js';
 import type { Metrics } from './recorder.js';
 
-/** Whoever scrapes does so more often: Prometheus itself forgets a series after five minutes. */
+/** Longest scrape interval, because Prometheus forgets a series after five minutes. */
 const LONGEST_INTERVAL_MS = 150_000;
 /** An exporter that nobody has scraped yet may have no scraper. `docker stop` kills after 10 s. */
 const FIRST_SCRAPE_MS = 8000;
@@ -21,7 +21,7 @@ export interface FinalScrapeOptions {
 }
 
 /**
- * Knows what scrapers were shown, and sees to it that an exporter which ends has shown them everything.
+ * Tracks the counts that each scraper has received, so that a stopping exporter can wait until they have all.
  *
  * A scraper is an open connection that has fetched a page: Prometheus keeps its connection between two scrapes, so two
  * servers are two scrapers. One that opens a new connection each time is served too, but nobody waits for its second
@@ -29,13 +29,13 @@ export interface FinalScrapeOptions {
  *
  * `increase()` sees a counter rise only after a scrape has shown it as 0. So when the end begins, a counter that this
  * scraper saw as 0 shows its value at once. One that is younger than the last scrape shows 0 once more when another
- * scrape can be expected before the end. Otherwise it shows its value: `increase()` misses it, but it is stored, and
- * a 0 would lose it for good.
+ * scrape can be expected before the end. Otherwise it shows its value: `increase()` misses it, but it is stored, and a
+ * 0 would lose it for good.
  */
 export class FinalScrape {
   readonly #options: FinalScrapeOptions;
   readonly #scrapers = new Map<Socket, ShownPage>();
-  /** Pages on their way. */
+  /** Pages in flight. */
   readonly #begun = new WeakMap<Socket, ShownPage>();
   /** The last whole page that anybody got. */
   #latest: ShownPage | undefined;
@@ -118,7 +118,7 @@ export class FinalScrape {
     return Object.fromEntries(missing.filter(([, count]) => count > 0));
   }
 
-  /** As of when newborn counters show their value on a page that begins now. */
+  /** As of when new counters show their value on a page that begins now. */
   #asOfMs(scraper: Socket, nowMs: number): number {
     if (this.#endMs === undefined) return nowMs;
     const last = this.#scrapers.get(scraper) ?? this.#latest;

@@ -54,7 +54,7 @@ export async function* renderPage(
 
 type View = PageView & { readonly asOfMs: number };
 
-/** A metric that fails costs only itself. */
+/** A metric that fails does not affect the others. */
 async function* renderParts(parts: PageParts, view: View): AsyncGenerator<string> {
   const { families, processRegistry, onRenderError } = parts;
   const snapshots = families.map((family) => {
@@ -99,7 +99,7 @@ function* renderFamily(
   shown?.set(name, count);
 }
 
-/** How much each metric has counted, whether it is shown yet or not. What the exporter counts about itself is left out. */
+/** How much each metric has counted, whether it is shown yet or not. The exporter's own counters are left out. */
 export function countFamilies(families: readonly PageFamily[]): Map<string, number> {
   const counted = families.filter(({ spec }) => spec.type !== 'gauge' && spec.source !== 'exporter');
   return new Map(

@@ -71,7 +71,7 @@ export function createMetrics(options: MetricsOptions) {
   const resources = new ResourceMetrics([...Object.values(events), ...Object.values(ledger)], names, nowS);
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 
-  for (const family of Object.values(own)) if (family.spec.birth === 'eager') family.seed();
+  for (const family of Object.values(own)) if (family.spec.created === 'eager') family.seed();
   own.exporter_build_info.series(options.version).set(1);
   own.exporter_sampling_info.series(options.sampleMode).set(1);
   ledger.split_brains_total.seed();
@@ -86,7 +86,7 @@ export function createMetrics(options: MetricsOptions) {
   return {
     ...createPublishers(samples, gauges, names),
     count,
-    /** What {@link count} has counted: all of it, or that with these labels. */
+    /** Total of a counter, over all its series or for these labels. */
     totalOf: (counter: OwnCounter, ...labels: readonly string[]): number => {
       const series = labels.length > 0 ? [own[counter].series(...labels)] : own[counter].all();
       return series.reduce((sum, { value }) => sum + value, 0);

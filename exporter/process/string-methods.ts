@@ -1,9 +1,7 @@
 /**
- * Makes calls of the methods of strings fast again.
- *
- * A class that extends `String`, as ioredis has one, makes V8 keep those methods in a hash table from then on, in which each call
- * looks its method up, in optimized code too: `charCodeAt` took ten times as long, and ingest a fifth more CPU. Writing to a `String`
- * object ends that for good. To be called when the program is loaded. Where V8 does otherwise nothing happens.
+ * Works around a V8 slow path. A class that extends `String` (ioredis has one) turns every call of a string method into
+ * a dictionary lookup, which shows in the ingest bench. Writing to a `String` object restores the fast path. Call it
+ * after all modules are loaded.
  */
 export function quickenStringMethods(): void {
   const text: { written?: boolean } = Object('');

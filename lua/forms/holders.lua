@@ -77,7 +77,7 @@ local function set_lease()
   end
 end
 
--- Of the lock's latest grant. A value that no grant can have written counts as absent.
+-- Reads the lock's latest grant. A value that no grant can have written counts as absent.
 local latest_fence, latest_grant_us
 local fence_type = fence_ttl_ms > 0 and call('TYPE', fence_key).ok or 'none'
 if fence_type == 'string' then

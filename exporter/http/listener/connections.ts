@@ -41,7 +41,7 @@ export class Connections {
     this.limits = { metrics, local: Math.min(maxConnections, files - metrics) };
   }
 
-  /** A listener closed a connection because it has its most. Logged at most once a minute. */
+  /** A listener closed a connection because it is full. Logged at most once a minute. */
   refused(listener: ListenerName): void {
     const { clock, log } = this.#context;
     this.#refused += 1;

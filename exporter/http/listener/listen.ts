@@ -24,9 +24,9 @@ export interface ListenOptions {
 }
 
 /**
- * Time-outs in ms. A request must be here within `requestTimeout`, so that a slow sender cannot keep a place. An
- * idle connection is kept longer than clients pause between batches: closing it in the moment of its next use
- * would break that request. The last bounds an answer that nobody reads.
+ * Time-outs in ms. A request must be here within `requestTimeout`, so that a slow sender cannot occupy a slot. An idle
+ * connection is kept longer than clients pause between batches: closing it in the moment of its next use would break
+ * that request. The last bounds an answer that nobody reads.
  */
 const SERVER_TIMES = {
   headersTimeout: 10_000,
@@ -104,8 +104,8 @@ export class Listener {
   }
 
   /**
-   * Takes no further connection, lets requests under way end, and cuts them off after `graceMs`. Resolves when
-   * all is closed; removes the socket file. Safe to repeat. Never rejects.
+   * Stops accepting connections, lets requests in flight end, and cuts them off after `graceMs`. Resolves when all is
+   * closed; removes the socket file. Safe to repeat. Never rejects.
    */
   close(graceMs: number): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
@@ -119,7 +119,7 @@ export class Listener {
     return this.#closed;
   }
 
-  /** What no app can be handed. */
+  /** Refuses a request that no app can handle. */
   #refuse(request: IncomingMessage, response: ServerResponse, message: string): void {
     this.#options.countRefusal('bad_request');
     sendRefusal(request, response, { id: 'bad_request', message }, this.#options.clock);
@@ -135,7 +135,7 @@ export class Listener {
   }
 }
 
-/** A path always is; an absolute address may be broken, and Express would answer with a page of its own. */
+/** Whether the URL can be parsed. For a broken absolute URL, Express would answer with its own page. */
 function isReadable(url: string | undefined): boolean {
   return url === undefined || url.startsWith('/') || URL.canParse(url, 'http://localhost');
 }

@@ -10,9 +10,9 @@ export type ConnectionRefusal =
   | 'method_not_allowed';
 
 /**
- * Ends a connection on which no request could be read: broken HTTP, headers too large, or too slow. Says so in
- * JSON, unless an answer has begun there already or the client is gone.
- * @returns what was said; undefined when nothing was
+ * Ends a connection on which no request could be read: broken HTTP, headers too large, or too slow. Says so in JSON,
+ * unless an answer has begun there already or the client is gone.
+ * @returns the refusal that was sent, if any
  */
 export function refuseConnection(
   error: Error,

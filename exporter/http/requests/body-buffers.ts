@@ -3,10 +3,7 @@ const MAX_SPARE = 4;
 /** Bodies up to this size get a buffer of their own. */
 const SMALL_BYTES = 65_536;
 
-/**
- * Buffers for bodies. Those of large bodies are reused: new ones for each, or the chunks kept until the end, made the
- * garbage collector mark the whole heap with every few batches, a quarter of the CPU time of ingest.
- */
+/** Pool of buffers for large bodies. A new buffer for each would trigger a full garbage collection every few batches. */
 export class BodyBuffers {
   readonly #maxBytes: number;
   readonly #spare: Buffer[] = [];

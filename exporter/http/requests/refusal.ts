@@ -20,7 +20,7 @@ export class RequestRefused extends Error {
   }
 }
 
-/** What to answer when a handler threw. An error that is no refusal is a fault of this program, and reported. */
+/** The refusal for a thrown error. Any error other than a refusal is reported as a bug. */
 export function noteOf(error: unknown, reportFault: (error: unknown) => void): RefusalNote {
   if (error instanceof RequestRefused) return error.note;
   reportFault(error);

@@ -13,8 +13,8 @@ export interface SlotOptions {
 }
 
 /**
- * Slots for work that goes on at the same time. When all are taken, the work that has had its slot for longest gives it
- * up, provided that it had `turnMs`: so those who are slow, or send nothing any more, shut nobody out.
+ * Limits concurrent work. When all slots are taken, the oldest work is aborted if it has run for `turnMs`, so that slow
+ * or stalled senders cannot block others.
  */
 export class Slots {
   readonly #options: SlotOptions;

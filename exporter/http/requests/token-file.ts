@@ -18,7 +18,7 @@ export function createTokenSource(
   return () => {
     if (clock.monoMs() - readAtMs < READ_EVERY_MS) return tokens;
     readAtMs = clock.monoMs();
-    // A file that is being replaced must not shut the door: that would drop events. To revoke, write other tokens.
+    // A file that is being replaced must not lock clients out, which would drop events. To revoke, write other tokens.
     try {
       const lines = readFile(path).split('\n');
       const fresh = lines.map((line) => line.trim()).filter((line) => line !== '');

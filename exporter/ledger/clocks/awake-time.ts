@@ -9,7 +9,7 @@ export class AwakeTime {
   #lastMonoMs: number | undefined;
   #awakeMs = 0;
 
-  /** Takes in what the clock shows now. Times before the last one are taken as the last one. */
+  /** Returns the awake time at `monoMs`. It never decreases. */
   advance(monoMs: number): number {
     if (this.#lastMonoMs !== undefined) {
       this.#awakeMs += Math.min(Math.max(0, monoMs - this.#lastMonoMs), MAX_STEP_MS);

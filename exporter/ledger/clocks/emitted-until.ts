@@ -1,9 +1,9 @@
 import type { LockEvent } from '../../../contract/event.js';
 
 /**
- * How far the present batch of a client reports what happened there. A client sends its events in order, and not always all: a long
- * queue takes several batches, and while a set of holds is sent in parts, events wait behind it. So a hold whose release is
- * not in a batch may have been released before that was built.
+ * Tracks up to which time the current batch is complete. A client sends its events in order, and not always all: a long
+ * queue takes several batches, and while a set of holds is sent in parts, events wait behind it. So a hold whose
+ * release is not in a batch may have been released before that was built.
  */
 export class EmittedUntil {
   #isAll = true;
@@ -19,7 +19,7 @@ export class EmittedUntil {
   }
 
   /** The batch carries an event: there may be more to come. @param serverId of the event's time */
-  take({ serverUs }: LockEvent, serverId: string | undefined): void {
+  applyEvent({ serverUs }: LockEvent, serverId: string | undefined): void {
     this.#isAll = false;
     if (serverUs === undefined) return;
     this.#us = serverId === this.#serverId ? Math.max(this.#us, serverUs) : serverUs;
@@ -27,7 +27,7 @@ export class EmittedUntil {
   }
 
   /** The batch carries a part of a set that was begun in an earlier batch, or goes on in a later one. */
-  takePart(): void {
+  applyPart(): void {
     this.#isPart = true;
   }
 
@@ -36,7 +36,7 @@ export class EmittedUntil {
     return this.#isAll && !this.#isPart;
   }
 
-  /** Whether all that was emitted before this time of that server had come. A set says what events that were lost would have. */
+  /** Whether all events before this time of that server have arrived. A full set of holds makes up for lost events. */
   isAfter(us: number, serverId: string): boolean {
     return !this.#isPart && this.#serverId === serverId && this.#us >= us;
   }

@@ -20,10 +20,10 @@ const DRIFT = 0.0005;
 const MAX_SERVERS = 256;
 
 /**
- * What one client's batches say about its own wall clock and about the clock of the server it talks to.
+ * Bounds on one client's wall clock, and on the clock of the server it talks to.
  *
- * A batch was built before it came, and after the batch before it had been answered here. A grant was given between the call
- * and its outcome. Both are bounds and no estimates: a slow network or a pause makes them wider, and never wrong.
+ * A batch was built before it came, and after the batch before it had been answered here. A grant was given between the
+ * call and its outcome. Both are bounds, not estimates: a slow network or a pause makes them wider, and never wrong.
  */
 export class ClientClock {
   #receivedMs = Number.NEGATIVE_INFINITY;
@@ -33,14 +33,14 @@ export class ClientClock {
   #leastMs = 0;
   #mostMs = 0;
 
-  /** Takes in that a batch came. @param isNext no batch before it is missing */
+  /** Records the arrival of a batch. @param isNext no batch before it is missing */
   hear({ sentAtMs, receivedMonoMs }: BatchFacts, isNext: boolean): void {
     const builtAfterMs = isNext ? this.#receivedMs : Number.NEGATIVE_INFINITY;
     this.#client = { leastMs: builtAfterMs - sentAtMs - ROUNDING_MS, mostMs: receivedMonoMs - sentAtMs };
     this.#receivedMs = receivedMonoMs;
   }
 
-  /** Takes in a grant of the present batch. */
+  /** Records a grant of the current batch. */
   granted({ atMs, waitMs, serverUs }: AcquireEvent, serverId: string | undefined): void {
     if (serverUs === undefined) return;
     const serverMs = serverUs / US_PER_MS;
@@ -49,7 +49,7 @@ export class ClientClock {
     this.#mostMs = atMs + ROUNDING_MS - serverMs;
   }
 
-  /** Hands on what is known of the server of the last grant. */
+  /** Passes on the bounds for the server of the last grant. */
   shareWith(clocks: ServerClocks, nowMs: number): void {
     if (this.#serverId === undefined) return;
     const { leastMs, mostMs } = this.#client;

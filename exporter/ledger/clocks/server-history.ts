@@ -6,7 +6,7 @@ export class ServerHistory {
   readonly #firstMs = new Map<string, number>();
   #last: string | undefined;
 
-  /** Takes in that a server was named. Cheap for the one named last. */
+  /** Records that a report or sample named this server. */
   name(serverId: string | undefined, nowMs: number): void {
     if (serverId === undefined || serverId === this.#last) return;
     this.#last = serverId;

@@ -6,9 +6,7 @@ import type { Hold } from '../holds/hold.js';
 /** An event loop that stood still for this share of a lease explains that the lease ended. */
 const PAUSE_SHARE = 0.5;
 
-/**
- * What probably cost `hold` its lock. @param goneUs when the key was surely no longer its own, by the clock of `serverId`
- */
+/** Probable cause of a loss. @param goneUs when the key was certainly lost, by the clock of `serverId` */
 export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause {
   const { leaseEndUs, loopDelayMs, leaseMs } = hold;
   if (isOfAnother(hold, serverId)) return 'server_changed';
@@ -19,7 +17,7 @@ export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string
   return hold.is('watchdog') && !hold.is('reachedMaxHold') ? 'renewal_failed' : 'slow_work';
 }
 
-/** The same of a loss that its client reports. @param serverId that the client talked to */
+/** Probable cause of a loss that its client reports. @param serverId that the client talked to */
 export function causeOfLoss(hold: Hold, loss: LostEvent, serverId: string | undefined): Cause {
   // No server was asked: the client's own clock showed the loss. A sample on the master may have found the lock gone before.
   if (loss.by === 'deadline' || loss.by === 'max_hold')

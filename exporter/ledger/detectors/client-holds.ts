@@ -1,7 +1,7 @@
 import type { Party } from '../finding.js';
 import type { Hold } from '../holds/hold.js';
 import { partyOf } from '../holds/party.js';
-import { silenceMs } from './key-judge.js';
+import { silenceMs } from './key-standing.js';
 
 /** A running hold, and whether its client is alive. */
 export interface ClientHold extends Pick<Party, 'owner' | 'app' | 'instance' | 'fence'> {
@@ -9,7 +9,7 @@ export interface ClientHold extends Pick<Party, 'owner' | 'app' | 'instance' | '
   readonly silentInMs: number;
 }
 
-/** Describes those of the holds that have not ended. @param nowMs awake time */
+/** Describes the holds that have not ended. @param nowMs awake time */
 export function clientHolds(holds: readonly Hold[], nowMs: number): ClientHold[] {
   return holds
     .filter(({ state }) => state !== 'ended')

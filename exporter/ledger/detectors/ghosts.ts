@@ -8,9 +8,8 @@ import type { HeldKeyReading } from '../ports.js';
 import { causeOf } from './cause.js';
 
 /**
- * A client reports a hold until the release was answered, though the work has settled and Redis may have let go. So its word
- * that it still holds counts only when it is younger than the doubt by the time that its commands may take, and by this: a
- * timer may be late.
+ * A client reports a hold until its release is answered, although Redis may have deleted the key already. So a report
+ * counts only if it is later than the suspicion by the command timeout plus this allowance for a late timer.
  */
 const LATE_TIMER_MS = 500;
 
@@ -19,7 +18,7 @@ const NONE: readonly Hold[] = Object.freeze([]);
 /** Finds holds whose client believes in them while Redis has lost them. */
 export class Ghosts {
   readonly #table: HoldTable;
-  /** Holds under suspicion, for each client: a Redis that loses all its data makes one of every hold at once. */
+  /** Suspected holds, indexed by client because a flushed Redis makes every hold suspect at once. */
   readonly #suspects = new Map<Producer, Set<Hold>>();
   #lastSampleMs = Number.NEGATIVE_INFINITY;
 
@@ -27,7 +26,7 @@ export class Ghosts {
     this.#table = table;
   }
 
-  /** Takes readings of held keys, a part of a sample. */
+  /** Applies a part of a sample of the held keys. */
   heldKeysRead(readings: readonly HeldKeyReading[], nowMs: number): void {
     for (const reading of readings) {
       for (const hold of this.#table.holdsOf(reading.lock)) {
@@ -57,7 +56,7 @@ export class Ghosts {
     if (suspects?.size === 0) this.#suspects.delete(producer);
   }
 
-  /** The client is forgotten: nobody will judge those of its holds any more that were evicted. */
+  /** Drops all suspicions about a forgotten client, including those about evicted holds. */
   forget(producer: Producer): void {
     for (const hold of this.#suspectsOf(producer)) this.clear(hold);
   }
@@ -69,7 +68,7 @@ export class Ghosts {
     emitted: EmittedUntil,
     findings: Finding[],
   ): void {
-    if (!producer.sure || producer.late) return;
+    if (!producer.hasFullSet || producer.isOutOfOrder) return;
     for (const hold of this.#suspectsOf(producer)) {
       // No report reaches a hold that was evicted: it may have been released since.
       if (!isBelieved(hold) || hold.is('forgotten')) this.clear(hold);
@@ -101,7 +100,10 @@ export class Ghosts {
     else this.#suspects.set(hold.producer, new Set([hold]));
   }
 
-  /** Whether the hold was granted before the reading. Where the clocks cannot tell: it was reported before the sample began. */
+  /**
+   * Whether the hold was granted before the reading. Without comparable clocks: whether it was reported before the
+   * sample began.
+   */
   #isOlder(hold: Hold, reading: HeldKeyReading): boolean {
     if (hold.serverId === reading.serverId && hold.grantUs !== undefined)
       return hold.grantUs < reading.serverUs;

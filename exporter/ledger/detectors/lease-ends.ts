@@ -22,9 +22,9 @@ interface Expiry {
 }
 
 /**
- * Tells abandoned holds from those that were given back without a report, as by a process that ends right after its release. The key
- * of such a one is gone before its lease ends, while that of a dead process stays until it expires. Live clients mostly release or
- * renew long before, so few keys are read.
+ * Distinguishes abandoned holds from unreported releases, as when a process exits right after its release. A released
+ * key is gone before its lease ends, while the key of a dead process stays until it expires. Live clients usually
+ * release or renew much earlier, so few keys are read.
  */
 export class LeaseEnds {
   readonly #table: HoldTable;
@@ -59,7 +59,7 @@ export class LeaseEnds {
     producer.leasesEndFromMs = firstEndMs;
   }
 
-  /** Takes the readings of all keys that were asked for. */
+  /** Applies the readings of all keys that were asked for. */
   keysRead(readings: readonly HeldKeyReading[]): void {
     const expiries = new Map<string, Expiry>();
     for (const reading of readings) {
@@ -76,7 +76,7 @@ export class LeaseEnds {
     this.#expiries = expiries;
   }
 
-  /** Whether the key went before its time, all by the clock of one server. */
+  /** Whether the key was gone before its expiry, by the clock of one server. */
   #isEarly(hold: Hold, { serverId, serverUs }: HeldKeyReading): boolean {
     if (serverId === null) return false;
     if (hold.serverId !== undefined) return hold.serverId === serverId && isWithinLease(hold, serverUs);

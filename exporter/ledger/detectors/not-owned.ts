@@ -29,17 +29,16 @@ export function readNotOwned(event: LockEvent): NotOwnedEvent | undefined {
 }
 
 /**
- * Whether another was granted the lock before this hold's work settled.
+ * Whether another holder was granted the lock before this hold's work settled.
  *
- * A later fence says that another was granted. Was the work still on? With `renew`, `check` and `lost` it was
- * when the answer came, so the fences alone prove it. With `release` it had settled before the answer, so
- * `wasGrantedBeforeEnd` compares the times.
+ * A later fence proves another grant. With `renew`, `check` and `lost` the work was still running at the answer, so the
+ * fences are enough. With `release` it had settled before, so `wasGrantedBeforeEnd` compares the times.
  *
- * What it cannot see: an overlap whose grant was followed by a further one after the work settled, when nothing
- * asked Redis in between (only the latest grant is reported); one whose later grant has a lower fence, as after a
- * failover to a server whose clock lags; one among holds taken without fences; and any when the holder never
- * comes back. Where a release is answered by another server than granted the hold, its times may be of two clocks, and only the
- * report of the other holder proves an overlap.
+ * Misses an overlap when:
+ * - a further grant followed after the work settled, because Redis reports only the latest grant
+ * - the later grant has a lower fence, as after a failover to a server whose clock lags
+ * - the holds have no fences, or the holder never reports again
+ * - another server answers the release; then only the other holder's report is proof
  */
 export function provesOverlap(event: NotOwnedEvent, fence: number): boolean {
   const { latestFence, latestGrantUs } = event;

@@ -7,9 +7,9 @@ import { causeOf } from './cause.js';
 import { type NotOwnedEvent, provesOverlap } from './not-owned.js';
 import { grantOn, SuspectWindows } from './suspect-windows.js';
 
-/** Reports of others that are on their way when the work has settled: eight times what a client waits to fill a batch. */
+/** Wait for reports that are in flight when the work settles: eight times a client's batch delay. */
 const REPORTS_MS = 2000;
-/** The first other's report is waited for so long before the length is called approximate. */
+/** Longest wait for the first other holder's report. After it the length is approximate. */
 const WAIT_MS = 30_000;
 /** Overlaps whose length is not known yet; the oldest is closed for a further one, with an approximate length. */
 const MAX_OPEN = 2000;
@@ -33,17 +33,17 @@ export class Overlaps {
     this.#windows = new SuspectWindows(table, servers);
   }
 
-  /** Holds `hold` against the others of its lock, after its grant or the end of its work became known. */
+  /** Compares `hold` with the other holds of its lock, after its grant or the end of its work became known. */
   compare(hold: Hold, nowMs: number, findings: Finding[]): void {
     if (hold.isFront) return;
-    const later = [...this.#outlivedIn(hold)];
+    const later = [...this.#forgottenDuring(hold)];
     for (const other of this.#table.holdsOf(hold.lock)) {
       if (other === hold) continue;
       if (this.#isOverlapped(hold, other)) later.push(partyOf(other));
       if (this.#isOverlapped(other, hold)) this.#found(other, [partyOf(hold)], nowMs, findings);
     }
     this.#found(hold, later, nowMs, findings);
-    this.#keepFew(nowMs, findings);
+    this.#limitOpen(nowMs, findings);
   }
 
   /** Judges an answer that said "you do not own this lock". */
@@ -60,16 +60,16 @@ export class Overlaps {
     const { latestFence, latestGrantUs } = event;
     const known = this.#windows.findByFence(hold, latestFence, latestGrantUs);
     const grantUs = latestGrantUs ?? (known?.serverId === serverId ? known?.grantUs : undefined);
-    const other = known ? partyOf(known) : strangerOf(latestFence, latestGrantUs, serverId);
-    if (hold.is('overlap')) this.#tellMore(hold, [other], findings);
+    const other = known ? partyOf(known) : unknownParty(latestFence, latestGrantUs, serverId);
+    if (hold.is('overlap')) this.#reportUpdate(hold, [other], findings);
     else findings.push(this.#report(hold, { other, grantUs }, serverId, event.kind, nowMs));
     if (serverId === undefined) this.#boundByAnswer(hold, event, findings);
-    this.#keepFew(nowMs, findings);
+    this.#limitOpen(nowMs, findings);
   }
 
   /**
-   * Where no server is named, two times may be two servers', unless one answer has both: the release that knows when its work
-   * settled and when the latest other was granted. The window is from one to the other then, and approximate.
+   * Without a server id, two times are comparable only if one answer has both. A release has the latest other grant and
+   * the end of its own work, which give an approximate window.
    */
   #boundByAnswer(hold: Hold, event: NotOwnedEvent, findings: Finding[]): void {
     const { openOverlap: open } = hold;
@@ -80,7 +80,7 @@ export class Overlaps {
     findings.push({ kind: 'overlap_other', ...updateOf(hold, open.window) });
   }
 
-  /** Measures what had to wait: between batches, since the rest of one may report an earlier other. */
+  /** Measures open overlaps. Runs between batches, because the rest of a batch may report an earlier holder. */
   tick(nowMs: number, findings: Finding[]): void {
     for (const hold of this.#open) this.#measure(hold, nowMs, findings);
   }
@@ -92,18 +92,18 @@ export class Overlaps {
     return this.#windows.isGrantedIn(earlier, later, workedUntilUs, workedServer);
   }
 
-  /** Others of a busy lock that were granted it while the work of `hold` was on, and were forgotten before that ended. */
-  #outlivedIn(hold: Hold): readonly Party[] {
+  /** Holders that were granted the lock while the work of `hold` ran, and were evicted before it ended. */
+  #forgottenDuring(hold: Hold): readonly Party[] {
     const { workedUntilUs, workedServer } = hold;
     if (workedUntilUs === undefined || workedServer === undefined || hold.is('returned')) return [];
     return this.#table.forgottenDuring(hold, workedServer, workedUntilUs).others;
   }
 
-  /** Two reports showed it. @param later those who were granted the lock while the work of `earlier` was on */
+  /** Reports an overlap that two clients' reports prove. @param later holders granted while `earlier` still worked */
   #found(earlier: Hold, later: readonly Party[], nowMs: number, findings: Finding[]): void {
     const [other] = later;
     if (other === undefined) return;
-    if (earlier.is('overlap')) this.#tellMore(earlier, later, findings);
+    if (earlier.is('overlap')) this.#reportUpdate(earlier, later, findings);
     else {
       const proven = { other, grantUs: other.grantUs };
       findings.push(this.#report(earlier, proven, earlier.workedServer, 'reports', nowMs));
@@ -127,8 +127,8 @@ export class Overlaps {
     return { kind: 'overlap', resource, lock, holder: partyOf(hold), other, ...window, provenBy, cause };
   }
 
-  /** Reports further others and the end of the window, unless they were reported before. */
-  #tellMore(hold: Hold, others: readonly Party[], findings: Finding[]): void {
+  /** Reports new holders and a changed window of a known overlap. */
+  #reportUpdate(hold: Hold, others: readonly Party[], findings: Finding[]): void {
     const { openOverlap: open } = hold;
     const reported = open?.window;
     const serverId = reported ? reported.serverId : hold.workedServer;
@@ -141,17 +141,15 @@ export class Overlaps {
     // Without a server's name, the span of one answer stays.
     const isBound = serverId === undefined && reported?.untilUs !== undefined;
     const window = isBound ? { ...known, fromUs: reported.fromUs, untilUs: reported.untilUs } : known;
-    if (reported && !saysMore(window, reported)) return;
+    if (reported && !hasChanged(window, reported)) return;
     if (open) open.window = window;
     findings.push({ kind: 'overlap_other', ...updateOf(hold, window) });
   }
 
-  #keepFew(nowMs: number, findings: Finding[]): void {
+  #limitOpen(nowMs: number, findings: Finding[]): void {
     if (this.#open.size <= MAX_OPEN) return;
-    for (const oldest of this.#open) {
-      this.#measure(oldest, nowMs, findings);
-      return;
-    }
+    const [oldest] = this.#open;
+    if (oldest) this.#measure(oldest, nowMs, findings);
   }
 
   #measure(hold: Hold, nowMs: number, findings: Finding[]): void {
@@ -203,7 +201,7 @@ function updateOf(hold: Hold, window: SuspectWindow): Omit<OverlapOther, 'kind'>
   return { resource, lock, cause, owner, other: window.others[0], ...window };
 }
 
-function strangerOf(
+function unknownParty(
   fence: number | undefined,
   grantUs: number | undefined,
   serverId: string | undefined,
@@ -212,8 +210,8 @@ function strangerOf(
   return { ...nobody, fence, grantUs, serverId };
 }
 
-/** Another span, further others, or the owner of one that was known by its fence only. */
-function saysMore(window: SuspectWindow, reported: SuspectWindow): boolean {
+/** Whether the window has another span, more holders, or the owner of a holder known only by its fence. */
+function hasChanged(window: SuspectWindow, reported: SuspectWindow): boolean {
   const isSameSpan = window.fromUs === reported.fromUs && window.untilUs === reported.untilUs;
   return !isSameSpan || countOf(window) > countOf(reported) || namedOf(window) > namedOf(reported);
 }
@@ -227,8 +225,8 @@ function namedOf({ others }: SuspectWindow): number {
 }
 
 /**
- * The server that answered did not grant the hold. Then it may report a later grant by the clock of the one that did, and the end
- * of the work by its own; the report of that other says by which.
+ * Whether the answering server did not grant the hold. Its answer may then mix the clocks of two servers, and only the
+ * other holder's report can prove an overlap.
  */
 function isOfAnotherServer(hold: Hold, serverId: string | undefined): boolean {
   return serverId !== undefined && hold.serverId !== undefined && hold.serverId !== serverId;

@@ -3,7 +3,7 @@ import type { Hold } from '../holds/hold.js';
 import type { HoldTable } from '../holds/hold-table.js';
 import { partyOf } from '../holds/party.js';
 
-/** Holds the fence of `hold` against those of the lock's other grants by the same server. */
+/** Compares the fence of `hold` with those of the lock's other grants by the same server. */
 export function findRegressions(hold: Hold, table: HoldTable, found: (one: FenceRegression) => void): void {
   if (hold.fence === undefined || hold.grantUs === undefined || hold.serverId === undefined) return;
   for (const other of table.holdsOf(hold.lock)) {

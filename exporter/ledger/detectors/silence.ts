@@ -3,17 +3,14 @@ import type { Hold } from '../holds/hold.js';
 import type { HoldTable } from '../holds/hold-table.js';
 import { partyOf } from '../holds/party.js';
 import type { Producer } from '../holds/producers.js';
-import { isSilent, mayBeSilent, silenceMs } from './key-judge.js';
+import { isSilent, mayBeSilent, silenceMs } from './key-standing.js';
 import { isWithinLease } from './lease-ends.js';
 import { isTakenOver, isYounger } from './taken-over.js';
 
-/** A silent client's holds are kept for so long beyond their leases, should it come back. */
+/** A silent client's holds are kept this long after their leases, in case it comes back. */
 const KEEP_SILENT_MS = 600_000;
 
-/**
- * Abandoned holds that one tick reports; the rest comes with the next ones. When the network to many clients breaks, a hundred
- * thousand holds fall silent at once, and reporting all took more than a second.
- */
+/** Bounds the work of one tick, because a network failure can silence all holds at once. Later ticks report the rest. */
 const MAX_ABANDONED_IN_TICK = 1000;
 
 /** Ends a hold that nobody reports any more. */
@@ -22,8 +19,8 @@ interface HoldEnds {
 }
 
 /**
- * What becomes of the holds of clients that are not heard of any more. A hold whose key was gone before its lease ended was given
- * back, and only the report of that is missing: the process ended right after its release, or is frozen. Nobody has to care.
+ * Finds the abandoned holds of silent clients. A hold whose key was gone before its lease ended is not abandoned: it
+ * was released, and the process exited or froze before it could report that.
  */
 export class Silence {
   readonly #table: HoldTable;
@@ -34,7 +31,7 @@ export class Silence {
     this.#reports = reports;
   }
 
-  /** The producer is heard of again. */
+  /** A silent producer has sent a batch again. */
   wakeUp(producer: Producer): void {
     producer.hasSilent = false;
     for (const hold of this.#table.activeOf(producer)) {
@@ -54,10 +51,10 @@ export class Silence {
 
   #judge(hold: Hold, findings: Finding[]): void {
     if (hold.state === 'live') silence(hold);
-    if (hold.state !== 'silent' || !hold.producer.sure || hold.is('takenOver')) return;
+    if (hold.state !== 'silent' || !hold.producer.hasFullSet || hold.is('takenOver')) return;
     const holds = this.#table.holdsOf(hold.lock);
     if (wasFreed(hold, holds)) return;
-    // Else it may have been given back, and who came next took nothing over.
+    // Without `keptToEnd` the lock may have been released, so a later grant is no takeover.
     const takenOver = hold.is('keptToEnd') && isTakenOver(hold, holds);
     if (takenOver || !hold.is('abandoned')) findings.push(this.#abandon(hold, takenOver));
   }

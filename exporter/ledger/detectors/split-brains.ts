@@ -5,7 +5,7 @@ import type { HoldTable } from '../holds/hold-table.js';
 import { partyOf } from '../holds/party.js';
 
 const US_PER_MS = 1000;
-/** A shorter overlap that is not proven may be the way of a message. */
+/** A shorter unproven overlap may be only network delay. */
 const LEAST_UNPROVEN_MS = 100;
 
 /** From the grant until the server last confirmed the hold, by that server's clock. */
@@ -57,7 +57,7 @@ export class SplitBrains {
     if (serverId === undefined || grantUs === undefined || hold.is('onManyMasters')) return undefined;
     const isOfServer = workedServer === serverId;
     const isOver = hold.is('returned') && isOfServer;
-    // Of a lost hold, the work went on without the lock.
+    // The work of a lost hold ran without the lock, so it confirms nothing.
     const isConfirmed = isOver || (isOfServer && (hold.state === 'live' || hold.state === 'silent'));
     const untilUs = Math.max(grantUs, (isConfirmed ? workedUntilUs : undefined) ?? grantUs);
     const offset = this.#clocks.offsetOf(serverId, nowMs);
@@ -74,12 +74,12 @@ export class SplitBrains {
     // While both go on, the next confirmation may prove it.
     if (!isProven && !(isLikely && isOver)) return;
     const mark = isProven ? 'splitBrain' : 'likelySplitBrain';
-    const isTold = [first, second].every(({ hold }) => hold.is('splitBrain') || hold.is(mark));
-    // Reported before: now its length is known, or another than it seemed, as the report of the first end came last.
-    if (isTold && !(own.isOver && (!another.isOver || endOf(own) < endOf(another)))) return;
+    const isReported = [first, second].every(({ hold }) => hold.is('splitBrain') || hold.is(mark));
+    // Reported again only when its length becomes known, or changes because the earlier end was reported last.
+    if (isReported && !(own.isOver && (!another.isOver || endOf(own) < endOf(another)))) return;
     for (const { hold } of [first, second]) hold.mark(mark);
     const finding = this.#describe(first, second, { ...span, certain: isProven });
-    findings.push(isTold ? { ...finding, kind: 'split_brain_end' } : finding);
+    findings.push(isReported ? { ...finding, kind: 'split_brain_end' } : finding);
   }
 
   #describe(first: Confirmed, second: Confirmed, span: SplitSpan): SplitBrain {

@@ -18,7 +18,11 @@ export class SuspectWindows {
     this.#servers = servers;
   }
 
-  /** The window as far as it is known now. @param reported others that are known without it. @param grantUs of one of them */
+  /**
+   * The window as far as it is known.
+   * @param reported other holders that the caller knows
+   * @param grantUs grant time of one of them
+   */
   windowOf(
     hold: Hold,
     serverId: string | undefined,
@@ -29,13 +33,13 @@ export class SuspectWindows {
     const workedUs = hold.workedServer === serverId ? hold.workedUntilUs : undefined;
     // The work was on when the last of those was granted, at least.
     const boundUs = workedUs ?? Math.max(...reported.map((one) => grantOn(one, serverId) ?? 0), grantUs ?? 0);
-    const outlived = this.#table.forgottenDuring(hold, serverId, boundUs);
+    const forgotten = this.#table.forgottenDuring(hold, serverId, boundUs);
     const known = [
-      ...outlived.others,
+      ...forgotten.others,
       ...this.#laterOf(hold, serverId, boundUs),
       ...reported.map((one) => this.#identify(hold, one)),
     ];
-    const { others, moreOthers } = listOthers(known, outlived.moreOthers);
+    const { others, moreOthers } = listOthers(known, forgotten.moreOthers);
     const grants = [grantUs, ...others.map((one) => grantOn(one, serverId))].filter((us) => us !== undefined);
     const fromUs = grants.length === 0 ? undefined : Math.min(...grants);
     return { serverId, fromUs, untilUs, others, moreOthers };
@@ -75,8 +79,8 @@ export class SuspectWindows {
   }
 
   /**
-   * Whether the first other that is known may not be the first that reported: one before it cannot be told from one before the
-   * hold itself, whose grant is not known, or was by another server.
+   * Whether the window may begin before `fromUs`. Earlier grants cannot be ordered against the hold when its own grant
+   * is unknown or came from another server.
    */
   mayBeginEarlier(hold: Hold, serverId: string | undefined, fromUs: number): boolean {
     if (hold.grantUs === undefined) return true;
@@ -90,7 +94,7 @@ export class SuspectWindows {
     return count >= HOLDS_PER_LOCK;
   }
 
-  /** Who an answer knew by the fence only may have reported since. */
+  /** Completes a holder that was known only by its fence, if it has reported since. */
   #identify(hold: Hold, party: Party): Party {
     const { owner, fence, grantUs } = party;
     const known = owner === undefined ? this.findByFence(hold, fence, grantUs) : undefined;

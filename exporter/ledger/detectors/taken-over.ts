@@ -1,11 +1,9 @@
 import type { Hold } from '../holds/hold.js';
 
 /**
- * Whether another than the silent `hold` has been granted its lock since: by a sample on the master, or by a report of the server
- * that had granted `hold`. Another server's clock does not tell which of two grants was the later one, nor does the order in which
- * they are heard of: a report may come late.
- *
- * @param holds of the lock
+ * Whether someone else was granted the lock after the silent `hold`, according to a sample or to a grant by the same
+ * server. Grants of different servers cannot be ordered, by their clocks or by the arrival of their reports.
+ * @param holds all holds of the lock
  */
 export function isTakenOver(hold: Hold, holds: readonly Hold[]): boolean {
   if (hold.suspicion?.found !== undefined) return true;

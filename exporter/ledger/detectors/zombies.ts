@@ -5,7 +5,7 @@ import type { HoldTable } from '../holds/hold-table.js';
 import { partyOf } from '../holds/party.js';
 import type { SeenKey } from '../ports.js';
 
-/** Keys watched at a time, 200 bytes each. They are few: of releases that failed, and of goodbyes without one. */
+/** Most keys watched at a time, 200 bytes each. Only failed releases and shutdowns without a release add keys. */
 const MAX_WATCHED = 10_000;
 /** An expiry that moved by less may be a slow answer of Redis, or of this process. */
 const LEAST_RISE_MS = 50;
@@ -15,25 +15,22 @@ const US_PER_MS = 1000;
 /** A full table is searched for expired keys at this interval, not for each key that does not fit. */
 const CLEAN_EVERY_MS = 1000;
 
-/**
- * What was read within so long after the giving up is known may have been read before it, with ordinary renewals still to follow:
- * an answer of Redis takes its time to come, and so does its turn in this process.
- */
+/** A reading that arrives this soon after a release may predate it, so ordinary renewals may still show. */
 const SETTLE_MS = 3000;
 
 /** When a key expires, by two clocks. */
 interface Expiry {
-  /** By Redis's. */
+  /** By Redis's clock. */
   expiresUs: number;
   /** By this process's monotonic one. */
   expiresMs: number;
 }
 
-/** What is known of a key whose owner gave it up. */
+/** State of a key whose owner gave it up. */
 interface Watched extends Expiry {
-  /** What is read from this awake time on was surely read after the giving up. */
+  /** Readings from this awake time on are certainly later than the release. */
   readonly fromMs: number;
-  /** Something was: rises count from then on. */
+  /** There was such a reading, so rises of the expiry count. */
   isSettled: boolean;
   rises: number;
 }
@@ -46,11 +43,11 @@ export interface Moment {
 }
 
 /**
- * Watches the expiry of keys whose owner gave the lock up.
+ * Finds keys that are still renewed after their owner gave the lock up.
  *
- * A rise counts when two clocks agree on it: Redis's (its time and the key's remaining life, read together) and this process's
- * monotonic one. So neither makes one that is none: a Redis whose clock was set, or a replica or a new master whose clock differs;
- * an answer that came late; or the wall clock of this machine, which dates the sample where Redis may not be asked for its time.
+ * A rise of the expiry counts only when Redis's clock and this process's monotonic clock agree on it. That rules out a
+ * Redis clock that was set, a new master with another time, a late answer, and a jump of the local wall clock, which
+ * dates the sample when TIME is forbidden.
  */
 export class Zombies {
   readonly #table: HoldTable;
@@ -61,7 +58,7 @@ export class Zombies {
     this.#table = table;
   }
 
-  /** Takes a sample of a key. @param now when `leftMs` was left */
+  /** Applies a reading of a key. @param now the moment that `leftMs` counts from */
   see(key: SeenKey, now: Moment): ZombieRenewal | undefined {
     const { owner, leftMs, expiresUs, seenUs } = key;
     const hold = owner === null ? undefined : this.#table.find(owner);
@@ -103,7 +100,7 @@ export class Zombies {
     return { kind: 'zombie_renewal', resource, lock, holder: partyOf(hold) };
   }
 
-  /** When there are too many, those whose key has gone are forgotten, and no more are taken. */
+  /** A full table first drops expired keys. If it is still full, the key is not watched. */
   #watch(hold: Hold, seen: Expiry, now: Moment): void {
     if (this.#watched.size >= MAX_WATCHED) this.#clean(now.monoMs);
     if (this.#watched.size >= MAX_WATCHED) return;
@@ -118,7 +115,7 @@ export class Zombies {
   }
 }
 
-/** Its owner had said so when it was sampled, as far as that is known. */
+/** Whether the owner had given the lock up at the time of the reading. */
 function isGivenUp(hold: Hold, { seenUs }: SeenKey): boolean {
   if (!hold.is('givenUp') && !hold.producer.closed) return false;
   return hold.releasedUs === undefined || seenUs > hold.releasedUs;

@@ -4,13 +4,13 @@ export const MARKS = {
   settled: 1,
   /** `workedUntilUs` is the end of the work, to one round trip, and not just a lower bound. */
   endKnown: 2,
-  /** Its owner sent a release, or said goodbye. */
+  /** Its owner sent a release, or shut down. */
   givenUp: 4,
-  /** Redis took the lock back from its owner: nobody else had it before. */
+  /** Redis confirmed the release, so nobody else had the lock in between. */
   returned: 8,
   /** A watchdog renews its lease. */
   watchdog: 16,
-  /** Its client stopped renewing: it had the lock for as long as it may. */
+  /** Its client stopped renewing at `maxHoldMs`. */
   reachedMaxHold: 32,
   /** Several masters granted it, with one token: a majority lock, which does so on purpose. */
   onManyMasters: 64,

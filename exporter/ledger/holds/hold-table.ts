@@ -27,7 +27,7 @@ export const HOLDS_PER_LOCK = 12;
 const SHARED_HOLDS_PER_LOCK = 128;
 /** Holds that have not ended may exceed their limit by this share before they are cut back to it, since that walks over all. */
 const EVICT_SHARE = 1 / 16;
-/** An ended hold is remembered for so long beyond its lease, unless it is evicted: late reports and samples refer to it. */
+/** An ended hold is remembered this long after its lease, unless it is evicted: late reports and samples refer to it. */
 const KEEP_ENDED_MS = 600_000;
 /** Ended holds whose age is checked in one second. */
 const MAX_CHECKS = 1000;
@@ -37,7 +37,7 @@ const MAX_SHARED = 1024;
 
 const NO_HOLDS: readonly Hold[] = Object.freeze([]);
 
-/** All holds, by owner and by lock. A hold is active, which is to say listed with its client, until it has ended. */
+/** All holds, by owner and by lock. A hold is active, and listed with its client, until it has ended. */
 export class HoldTable {
   readonly #limits: LedgerLimits;
   /** In the order in which they became known. */
@@ -46,9 +46,9 @@ export class HoldTable {
   readonly #byLock = new Map<string, Hold | Hold[]>();
   readonly #resources = new Map<string, string>();
   readonly #active = new Map<Producer, LinkedList<Hold>>();
-  /** In the order in which they ended, but for those that {@link age} put back. */
+  /** In the order in which they ended, except for holds that {@link age} moved to the end. */
   readonly #ended = new LinkedList<Hold>();
-  /** The hold that was found last: most events come next to another one of the same hold. */
+  /** Cache of the last lookup, because consecutive events are often about the same hold. */
   #found: Hold | undefined = undefined;
   readonly #forgottenGrants = new ForgottenGrants();
   readonly #evicted: Evicted;
@@ -158,7 +158,7 @@ export class HoldTable {
     }
   }
 
-  /** Each report brings its own copy of the name. */
+  /** Interns the name, because each report brings its own copy. */
   #shareResource(resource: string): string {
     const known = this.#resources.get(resource);
     if (known !== undefined) return known;
@@ -197,7 +197,9 @@ export class HoldTable {
     }
   }
 
-  /** Evicts the oldest ended hold of a lock. A busy lock does so all the time, so that only holds that have not ended are counted. */
+  /**
+   * Evicts the oldest ended hold of a lock. That is routine on a busy lock, so only evicted active holds are counted.
+   */
   #evictFrom(holds: readonly Hold[]): void {
     const oldest = holds.length - 1;
     let index = oldest;

@@ -23,8 +23,8 @@ export interface Suspicion {
   /** Digest of the other owner. */
   readonly found: string | undefined;
   /**
-   * One batch that was surely built later still reported the hold. A client that stood still may send it before it reads the
-   * answer to its release, which had long come: the next batch is built after that.
+   * One batch that was built after the sample still reported the hold. A second is needed, because a paused client may
+   * send a batch before it reads the pending answer to its release.
    */
   isStillHeld: boolean;
 }
@@ -169,9 +169,9 @@ export class Hold implements Linked<Hold> {
 }
 
 /**
- * A summary of the remembered holds of one lock, from the second hold on. It knows the latest time that any of them reported, so that
- * a hold that was granted after all of these times need not be compared with each of them. On a busy lock that is nearly every hold,
- * and the others are mostly in no cache of the processor.
+ * A summary of the remembered holds of one lock, from the second hold on. It knows the latest time that any of them
+ * reported, so that a hold that was granted after all of these times need not be compared with each of them. On a busy
+ * lock that is nearly every hold.
  */
 export class LockHistory {
   readonly #holds: Hold[];
@@ -206,7 +206,7 @@ export class LockHistory {
     else this.#holds.splice(this.#holds.indexOf(hold), 1);
   }
 
-  /** Takes in a grant that has just become known. */
+  /** Records a new grant. */
   granted(hold: Hold): void {
     const { grantUs = Number.NEGATIVE_INFINITY, fence } = hold;
     if (hold.serverId !== this.#serverId) {
@@ -226,15 +226,15 @@ export class LockHistory {
   }
 
   /**
-   * Takes in until when the work of a hold went on. A hold that is not the front is now compared with all others, the
-   * front included. Times of another server's clock say nothing here: then there is no front.
+   * Records how long the work of a hold ran. A time from another server's clock cannot be compared, so it clears the
+   * front.
    */
   worked({ workedUntilUs = Number.NEGATIVE_INFINITY, workedServer }: Hold): void {
     if (workedServer !== this.#serverId) this.#front = undefined;
     else if (workedUntilUs > this.#latestUs) this.#latestUs = workedUntilUs;
   }
 
-  /** From now on the clock of this server counts. Collects what all holds but `granted` reported by it. */
+  /** Switches to this server's clock, and recomputes the summary from all holds except `granted`. */
   #changeServer(serverId: string | undefined, granted?: Hold): void {
     this.#serverId = serverId;
     this.#latestUs = Number.NEGATIVE_INFINITY;

@@ -1,13 +1,10 @@
 import { ClientClock } from '../clocks/server-clocks.js';
 import type { BatchFacts } from '../ports.js';
+import { SAME_START_MS } from '../producer-table.js';
 
-/** Starts that differ by less are one run: some emitters work theirs out anew for each batch. */
-const SAME_START_MS = 1000;
-
-/** Awake times before everything. */
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** What the ledger knows of one client. */
+/** State of one client. */
 export class Producer {
   readonly name: string;
   readonly app: string;
@@ -21,10 +18,10 @@ export class Producer {
   heardMs = NEVER;
   /** The present batch was built after this awake time; -Infinity when that is not known. */
   builtAfterMs = NEVER;
-  /** The present batch came after a later one. */
-  late = false;
-  /** What it holds is known: from its first batch on, or since its last full set, without a gap and without lost events. */
-  sure = false;
+  /** The current batch arrived after a later one. */
+  isOutOfOrder = false;
+  /** All its holds are known: no batch or event is missing since its first batch or its last full set. */
+  hasFullSet = false;
   closed = false;
   /** Some of its holds are marked `silent`. */
   hasSilent = false;
@@ -32,7 +29,7 @@ export class Producer {
   readonly liveHolds = new Map<string, number>();
   /** Awake time before which no lease of its holds ends. */
   leasesEndFromMs = Number.POSITIVE_INFINITY;
-  /** Those of the holds known at its beginning that a set, which is not complete yet, has named so far, by their order. */
+  /** While a full set arrives in parts: the `order` of each hold that it has named so far. */
   pendingSet: Set<number> | undefined = undefined;
   /** Order of the youngest hold known when that set began. */
   pendingOrder = 0;
@@ -45,17 +42,17 @@ export class Producer {
     this.commandTimeoutMs = commandTimeoutMs;
   }
 
-  /** Takes in that a batch came. */
+  /** Records the arrival of a batch. */
   hear(batch: BatchFacts, nowMs: number): void {
     const { seq, eventsLost } = batch;
-    this.late = seq <= this.lastSeq;
-    if (this.late) {
+    this.isOutOfOrder = seq <= this.lastSeq;
+    if (this.isOutOfOrder) {
       this.builtAfterMs = NEVER;
       return;
     }
     const inOrder = seq === this.lastSeq + 1;
-    if (this.lastSeq === 0) this.sure = seq === 1 && !eventsLost;
-    else if (!inOrder || eventsLost) this.sure = false;
+    if (this.lastSeq === 0) this.hasFullSet = seq === 1 && !eventsLost;
+    else if (!inOrder || eventsLost) this.hasFullSet = false;
     if (!inOrder) this.pendingSet = undefined;
     this.builtAfterMs = inOrder ? this.heardMs : NEVER;
     this.clock.hear(batch, inOrder);
@@ -79,55 +76,10 @@ export class Producer {
   }
 
   /**
-   * The set names a hold. One that became known since it began need not be remembered, as no set ends it: so a set that never
-   * comes to its end needs no more memory than there were holds.
+   * Records that the pending set names a hold. Holds newer than the set are skipped, because it cannot end them. This
+   * bounds the memory of a set that is never completed.
    */
   nameInSet({ order }: { readonly order: number }): void {
     if (order <= this.pendingOrder) this.pendingSet?.add(order);
-  }
-}
-
-/** Clients in the order of their last batches. */
-export class ProducerTable {
-  readonly #known = new Map<string, Producer>();
-  readonly #limit: number;
-  readonly #onForget: (producer: Producer, isEvicted: boolean) => void;
-
-  /** @param onForget called with each that is forgotten; `isEvicted` when the table was full */
-  constructor(limit: number, onForget: (producer: Producer, isEvicted: boolean) => void) {
-    this.#limit = limit;
-    this.#onForget = onForget;
-  }
-
-  get size(): number {
-    return this.#known.size;
-  }
-
-  values(): Iterable<Producer> {
-    return this.#known.values();
-  }
-
-  /** The producer of a batch that has just come. */
-  meet(facts: BatchFacts, nowMs: number): Producer {
-    let producer = this.#known.get(facts.producer);
-    if (producer?.isOtherRun(facts)) this.forget(producer);
-    if (producer === undefined || producer.isOtherRun(facts)) producer = new Producer(facts);
-    this.#known.delete(producer.name);
-    this.#known.set(producer.name, producer);
-    producer.hear(facts, nowMs);
-    if (this.#known.size > this.#limit) this.#forgetOldest();
-    return producer;
-  }
-
-  forget(producer: Producer, isEvicted = false): void {
-    this.#known.delete(producer.name);
-    this.#onForget(producer, isEvicted);
-  }
-
-  #forgetOldest(): void {
-    for (const oldest of this.#known.values()) {
-      this.forget(oldest, true);
-      return;
-    }
   }
 }

@@ -35,7 +35,6 @@ export interface HotReport {
   readonly locks: readonly HotLock[];
 }
 
-/** How hot locks are looked for. */
 export interface HotKeysOptions {
   /** Length of a window. */
   readonly windowMs: number;
@@ -74,13 +73,12 @@ export class HotKeys {
     };
   }
 
-  /** Takes an accepted event. */
   applyEvent(event: LockEvent, nowMonoMs: number): void {
     if (nowMonoMs >= this.endsMonoMs) this.tick(nowMonoMs);
     this.#window.applyEvent(event, nowMonoMs);
   }
 
-  /** Takes readings of held keys, a part of a sample: without its key, a holder holds no lock, whatever was reported. */
+  /** Applies a part of a sample. A hold whose key is gone stops counting as busy time. */
   heldKeysRead(readings: readonly HeldKeyReading[], nowMonoMs: number): void {
     this.tick(nowMonoMs);
     for (const reading of readings) {
@@ -114,7 +112,7 @@ export class HotKeys {
     return this.#report;
   }
 
-  /** Those of the report that get series: the hottest. */
+  /** The locks that get their own series. */
   hottest(): readonly HotLock[] {
     return this.#report.locks.slice(0, this.#options.shown);
   }

@@ -11,7 +11,6 @@ export interface CountedLock extends Counter<Readonly<LockCounts>> {
 /** Weight of a lock that is counted only because it is held: it is removed first. */
 const NO_ATTEMPT = Number.MIN_VALUE;
 
-/** The hold of a lock that is on. */
 interface RunningHold {
   readonly owner: string;
   readonly isShared: boolean;
@@ -27,7 +26,7 @@ class LockCounts {
   contended = 0;
   holds = 0;
   workMs = 0;
-  /** Of the holds that have ended. */
+  /** Sum over the holds that have ended. */
   heldMs = 0;
   running: RunningHold | undefined = undefined;
 }
@@ -62,8 +61,8 @@ export class HotWindow {
   }
 
   /**
-   * Takes the owner that a sample found at a lock; undefined: nobody. A hold that was reported since the last sample ended may
-   * be younger than the reading, and stays.
+   * Applies the owner that a sample found at a lock; undefined: nobody. A hold that was reported since the last sample
+   * ended may be younger than the reading, and stays.
    */
   keyRead(lock: string, owner: string | undefined, lastSampleMs: number, nowMs: number): void {
     const counts = this.#find(lock);
@@ -98,7 +97,7 @@ export class HotWindow {
     if (outcome === 'contended' || outcome === 'timeout') counts.contended += attempts;
     if (outcome !== 'acquired') return;
     counts.contended += attempts - 1;
-    // Of holds that share the lock the first is measured, so that no time counts twice.
+    // Only the first of several shared holds is measured, so that no time counts twice.
     if (isShared(event.form) && counts.running?.isShared && counts.running.untilMs > nowMs) return;
     this.#stop(counts, nowMs);
     counts.running = {
@@ -125,7 +124,7 @@ export class HotWindow {
     counts.holds += 1;
     counts.workMs += holdMs;
     if (counts.running?.owner !== owner) return;
-    // Between two reports is the time between two batches. Only the client knows how long it was.
+    // Receipt times only show the gap between batches, so the client's own measurement is used.
     counts.running.sinceMs = nowMs - holdMs;
     this.#stop(counts, nowMs);
   }
@@ -136,7 +135,7 @@ export class HotWindow {
     counts.running = undefined;
   }
 
-  /** For how long the running hold has been on in this window. */
+  /** Duration of the running hold within this window. */
   #runningMs({ running }: LockCounts, nowMs: number): number {
     if (!running) return 0;
     return Math.max(0, Math.min(nowMs, running.untilMs) - Math.max(this.startMs, running.sinceMs));

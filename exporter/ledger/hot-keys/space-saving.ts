@@ -22,7 +22,7 @@ export class SpaceSaving<Facts> {
   readonly #capacity: number;
   readonly #createFacts: () => Facts;
   readonly #counters = new Map<string, OpenCounter<Facts>>();
-  /** The key that was found last: most events come next to another one of the same key. */
+  /** Cache of the last lookup, because consecutive events are often about the same key. */
   #found: OpenCounter<Facts> | undefined = undefined;
   #highestRemoved = 0;
   #total = 0;
@@ -46,14 +46,10 @@ export class SpaceSaving<Facts> {
     return this.#total / this.#capacity;
   }
 
-  find(key: string): Counter<Facts> | undefined {
-    return this.#find(key);
-  }
-
   /** Adds to the count of a key. @param weight above 0 */
   add(key: string, weight: number): Counter<Facts> {
     this.#total += weight;
-    const counter = this.#find(key) ?? this.#begin(key);
+    const counter = this.find(key) ?? this.#begin(key);
     counter.count += weight;
     return counter;
   }
@@ -63,7 +59,7 @@ export class SpaceSaving<Facts> {
     return [...this.#counters.values()].sort((a, b) => b.count - a.count).slice(0, limit);
   }
 
-  #find(key: string): OpenCounter<Facts> | undefined {
+  find(key: string): OpenCounter<Facts> | undefined {
     if (this.#found?.key !== key) this.#found = this.#counters.get(key);
     return this.#found;
   }

@@ -4,9 +4,9 @@ import type { TimelineEntry } from './timeline-entry.js';
 /**
  * The entries of one lock, at most `limit` of them.
  *
- * A new entry replaces the oldest one, until something is found of a hold. Then the log keeps what led to the finding (half of the
- * limit), what comes next (a quarter), and all that is reported of this hold later, as far as a quarter is left for new entries. On a
- * busy lock all of it would be gone within a second, long before somebody can read it.
+ * A new entry replaces the oldest one. After a finding, the log pins the entries before it (half of the limit), the
+ * entries after it (a quarter), and later reports about the same hold, as long as a quarter remains for new entries.
+ * Otherwise a busy lock would overwrite the evidence within a second.
  */
 export class LockLog implements Linked<LockLog> {
   readonly lock: string;
@@ -32,7 +32,6 @@ export class LockLog implements Linked<LockLog> {
     this.#limit = limit;
   }
 
-  /** Something was found of the lock. */
   get hasFinding(): boolean {
     return this.#hasFinding;
   }
@@ -46,7 +45,7 @@ export class LockLog implements Linked<LockLog> {
     return [...this.#kept, ...this.#newest];
   }
 
-  /** So many of the first entries are kept. */
+  /** Number of pinned entries, which come first. */
   get kept(): number {
     return this.#kept.length;
   }
@@ -68,7 +67,10 @@ export class LockLog implements Linked<LockLog> {
     if (this.#keepNext > 0) this.#keepNext -= 1;
   }
 
-  /** The newest entry is a finding about this owner's hold. What was kept for another hold is removed if entries are missing after it. */
+  /**
+   * Pins the entries around the newest one, a finding about this owner's hold. Entries pinned for another hold are
+   * removed if a gap follows them.
+   */
   keep(owner: string | undefined): void {
     this.#hasFinding = true;
     if (owner !== undefined && owner === this.#keptFor) return;

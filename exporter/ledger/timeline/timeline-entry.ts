@@ -9,7 +9,7 @@ export type NotedFinding = Exclude<Finding, OverlapOther>;
 export interface TimelineEntry {
   readonly kind: LockEvent['kind'] | NotedFinding['kind'];
   readonly outcome: string | undefined;
-  /** Of a finding: its probable cause. */
+  /** Probable cause of a finding. */
   readonly cause: string | undefined;
   readonly reason: string | undefined;
   /** Redis's clock when it answered, of `serverId`; the only time to order by, within one server. */
@@ -24,7 +24,7 @@ export interface TimelineEntry {
   /** Redis's clock when the work settled, or when an overlap ended. */
   readonly settledUs: number | undefined;
   readonly leaseMs: number | undefined;
-  /** Of an acquire: how long it waited. Of later events: since the grant. Of an overlap's end: its length. */
+  /** Wait time of an acquire, time since the grant for later events, or length of an overlap. */
   readonly spanMs: number | undefined;
   readonly attempts: number | undefined;
   readonly loopDelayMs: number | undefined;
@@ -33,7 +33,7 @@ export interface TimelineEntry {
   readonly instance: string | undefined;
 }
 
-/** All fields of events that an entry shows. No event has two of those that share a field of the entry. */
+/** The event fields that an entry shows. Fields that share an entry field never occur in the same event. */
 export interface ReportedEvent {
   readonly kind: LockEvent['kind'];
   readonly atMs: number;
@@ -55,7 +55,6 @@ export interface ReportedEvent {
   readonly loopDelayMs?: number;
 }
 
-/** The entry of an event. */
 export function entryOfEvent(event: ReportedEvent, batch: BatchFacts): TimelineEntry {
   return {
     kind: event.kind,

@@ -9,7 +9,7 @@ import { entryOfEvent, entryOfFinding, type TimelineEntry } from './timeline-ent
 export interface Timeline {
   /** In the order of their arrival, the oldest first; none when nothing is known. */
   readonly entries: readonly TimelineEntry[];
-  /** Entries removed from between: so many behind the first `after` ones. */
+  /** A gap: `entries` entries were removed after the first `after` ones. */
   readonly omitted: { readonly after: number; readonly entries: number } | null;
   /** Entries removed from before the first. */
   readonly forgotten: number;
@@ -17,11 +17,11 @@ export interface Timeline {
 
 /** Bounds of the timelines. */
 export interface TimelineLimits {
-  /** Entries of one lock; the oldest is removed first, but for those around the last finding. At least 4. */
+  /** Entries of one lock, at least 4. The oldest is removed first, except around the last finding. */
   readonly perLock: number;
   /**
-   * Entries of all locks. The log of the lock that was quiet for the longest time is evicted first, as a whole. Locks with findings
-   * have half of the entries to themselves, and what the others leave; among them the oldest finding is evicted first.
+   * Entries of all locks. The least recently used log is evicted first, as a whole. Half of the entries are reserved
+   * for locks with findings, which may also use the free rest; there the oldest finding is evicted first.
    */
   readonly total: number;
 }
@@ -69,7 +69,7 @@ class LogGroup {
 export class Timelines {
   readonly #limits: TimelineLimits;
   readonly #logs = new Map<string, LockLog>();
-  /** Of the last event: most events come next to another one of the same lock. */
+  /** Cache of the last lookup, because consecutive events are often about the same lock. */
   #last: LockLog | undefined = undefined;
   readonly #ordinary = new LogGroup();
   readonly #withFindings = new LogGroup();
@@ -93,14 +93,14 @@ export class Timelines {
   }
 
   /**
-   * Notes a finding, at this exporter's wall time. Further facts about an overlap move its entry to the time at which it began; only
-   * the last of them, its end, gets an entry of its own.
+   * Adds a finding at this exporter's wall time. Updates of an overlap change its existing entry; only its end gets a
+   * new one.
    */
   noteFinding(finding: Finding, wallMs: number): void {
     if (finding.kind === 'overlap_other' || finding.kind === 'overlap_end') this.#moveOverlap(finding);
     if (finding.kind === 'overlap_other') return;
     const entry = entryOfFinding(finding, wallMs);
-    // One that was only likely before is proven now.
+    // A proven split brain replaces its earlier, likely entry.
     const isNoted =
       finding.kind === 'split_brain' &&
       this.#logs.get(finding.lock)?.replace(
@@ -140,7 +140,7 @@ export class Timelines {
     return log;
   }
 
-  /** Moves a log to the end of its group. With findings it moves only for a further one, however much happens to its lock. */
+  /** Moves a log to the end of its group. A log with findings moves only for a new finding. */
   #groupFor(log: LockLog, isFinding: boolean): LogGroup {
     if (log.hasFinding) {
       if (isFinding) this.#withFindings.moveToEnd(log);
@@ -187,7 +187,7 @@ export class Timelines {
   }
 }
 
-/** Whether the entry is the same split brain, noted before as likely. Either of the two may have been called the first then. */
+/** Whether the entry is the same split brain, noted before as likely. The two holders may have been in either order. */
 function isKnownAsLikely(
   { holder, other }: SplitBrain,
   { kind, reason, owner, latestGrantUs }: TimelineEntry,

@@ -14,14 +14,14 @@ const MS_PER_SECOND = 1000;
 
 const COUNT = {
   source: 'events',
-  birth: 'eager',
+  created: 'eager',
   unit: 'count',
   labels: RESOURCE,
 } as const;
 const SECONDS = { ...COUNT, unit: 'seconds' } as const;
 const RATIO = { ...COUNT, unit: 'ratio' } as const;
-const LAZY = { birth: 'lazy' } as const;
-const OF_RENEWALS = { birth: 'lazy', feature: 'renewals' } as const;
+const LAZY = { created: 'lazy' } as const;
+const OF_RENEWALS = { created: 'lazy', feature: 'renewals' } as const;
 
 /**
  * Metrics of what clients report. Rare reasons are not seeded: the first increments of a series that appears late are

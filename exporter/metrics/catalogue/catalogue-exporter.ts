@@ -3,8 +3,8 @@ import { DROP_REASONS } from '../../../contract/outcomes.js';
 import { BATCH_RESULTS, REJECT_REASONS } from '../../../contract/refusals.js';
 import type { FamilyTable } from './family-spec.js';
 
-const OWN = { source: 'exporter', birth: 'eager' } as const;
-/** What a listener may refuse apart from batches, which have their own counter. */
+const OWN = { source: 'exporter', created: 'eager' } as const;
+/** Reasons for refused requests. Batches have their own counter. */
 const REFUSALS_OF = {
   metrics: ['overloaded', 'not_ready'],
   local: ['unauthorized', 'forbidden', 'bad_query', 'shutting_down'],
@@ -21,7 +21,7 @@ const REFUSALS_OF = {
 const COUNTER = { ...OWN, type: 'counter', unit: 'count', labels: [] } as const;
 const GAUGE = { ...OWN, type: 'gauge', unit: 'count', labels: [] } as const;
 
-/** What the exporter says about itself. Not held back: these start at 0 with the process, before the first scrape. */
+/** The exporter's own metrics. Not held back: these start at 0 with the process, before the first scrape. */
 export const EXPORTER_FAMILIES = {
   exporter_build_info: {
     ...GAUGE,
@@ -31,7 +31,7 @@ export const EXPORTER_FAMILIES = {
   },
   exporter_sampling_info: {
     ...GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'info',
     labels: ['mode'],
     help: 'Always 1; in the label is what the exporter samples, as --sample-mode says: sweep, held or off.',
@@ -106,13 +106,13 @@ export const EXPORTER_FAMILIES = {
   },
   exporter_values_refused_total: {
     ...COUNTER,
-    birth: 'lazy',
+    created: 'lazy',
     labels: ['family'],
     help: 'Values that are not finite or below 0 and were left out of a family.',
   },
   exporter_render_errors_total: {
     ...COUNTER,
-    birth: 'lazy',
+    created: 'lazy',
     labels: ['family'],
     help: 'Families left out of a page of metrics because they could not be rendered.',
   },

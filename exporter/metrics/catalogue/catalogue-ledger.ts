@@ -6,15 +6,15 @@ const MS_PER_SECOND = 1000;
 
 const EAGER = {
   source: 'both',
-  birth: 'eager',
+  created: 'eager',
   unit: 'count',
   labels: RESOURCE,
 } as const;
-const LAZY = { ...EAGER, birth: 'lazy' } as const;
+const LAZY = { ...EAGER, created: 'lazy' } as const;
 const GAUGE = { ...LAZY, type: 'gauge' } as const;
 const HOT = { ...GAUGE, source: 'events', labels: [...RESOURCE, 'lock'] } as const;
 
-/** Metrics of what follows from events and samples together. */
+/** Metrics derived from events and samples together. */
 export const LEDGER_FAMILIES = {
   holders: {
     ...GAUGE,

@@ -3,25 +3,25 @@ import type { FamilyTable } from './family-spec.js';
 const RESOURCE = ['store', 'resource'] as const;
 const POLICY = { source: 'exporter', type: 'gauge' } as const;
 
-/** What the configuration says of a resource, for rules to join. */
+/** The configured policy of a resource, for rules to join. */
 export const POLICY_FAMILIES = {
   resource_info: {
     ...POLICY,
-    birth: 'eager',
+    created: 'eager',
     unit: 'info',
     labels: [...RESOURCE, 'kind', 'page', 'expiry', 'events'],
     help: 'Always 1; the policy of a resource is in the labels: what it is for, whether its alerts page, whether its keys must expire, whether clients report events about it. Every resource has it, by the configuration or by default.',
   },
   resource_listed: {
     ...POLICY,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'boolean',
     labels: RESOURCE,
     help: '1 for each resource that has a policy of its own in the settings file.',
   },
   resource_interval_seconds: {
     ...POLICY,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'seconds',
     labels: RESOURCE,
     help: 'Longest time between two acquires that the policy of a cron resource allows.',

@@ -1,6 +1,6 @@
 import type { FamilySpec } from './family-spec.js';
 
-const PROCESS = { source: 'exporter', birth: 'eager' } as const;
+const PROCESS = { source: 'exporter', created: 'eager' } as const;
 const GC_SECONDS = [0.001, 0.01, 0.1, 1, 2, 5] as const;
 
 /**
@@ -15,7 +15,7 @@ export const LEFT_OUT_PROCESS_FAMILIES = [
   'nodejs_eventloop_lag_min_seconds',
 ] as const;
 
-/** Our own in place of those of prom-client, with their names. */
+/** Our replacements for metrics of prom-client, under the same names. */
 export const LOOP_DELAY_FAMILIES = {
   nodejs_eventloop_lag_seconds: 'How long a turn of the event loop took during this scrape.',
   nodejs_eventloop_lag_max_seconds: 'The longest event loop delay of the last one to two minutes.',

@@ -2,7 +2,7 @@ import type { FamilyTable } from './family-spec.js';
 
 const MS_PER_SECOND = 1000;
 
-const SAMPLED = { source: 'sample', birth: 'eager', unit: 'count' } as const;
+const SAMPLED = { source: 'sample', created: 'eager', unit: 'count' } as const;
 const RESOURCE = ['store', 'resource'] as const;
 const STORE = ['store'] as const;
 const RESOURCE_GAUGE = { ...SAMPLED, type: 'gauge', labels: RESOURCE } as const;
@@ -22,14 +22,14 @@ export const SAMPLE_FAMILIES = {
   },
   watching: {
     ...STORE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'boolean',
     labels: BY_REASON,
     help: '1 with reason="ok" while every change of a lock key is seen as it happens, else 0 with the reason: "starting", "refused" (no right to it, or an older server), "too_many_changes" (more than --watch-limit), "patterns" (no key has a literal beginning), "partly" (some keys are only swept; the log names them). Sweeps go on in any case. Absent unless --sample-mode is watch.',
   },
   watching_since_timestamp_seconds: {
     ...STORE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'timestamp_seconds',
     help: 'Since when every change of a watched lock key was seen. Absent while that is not so.',
   },
@@ -45,26 +45,26 @@ export const SAMPLE_FAMILIES = {
   },
   foreign_keys: {
     ...RESOURCE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     help: 'Lock keys at the last sample about which nobody reports events: those of other libraries. Also those of older clients that post to another exporter.',
     value: { standings: ({ foreign }) => foreign },
   },
   reporting_keys_without_expiry: {
     ...RESOURCE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     help: 'Lock keys without an expiry at the last sample whose clients report events.',
     value: { standings: ({ reportingWithoutExpiry }) => reportingWithoutExpiry },
   },
   library_keys: {
     ...STORE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     labels: ['store', 'library'],
     help: 'Lock keys at the last sample by the library that wrote them; "unknown" where the content does not say.',
     value: { sample: ({ libraries }) => libraries },
   },
   waiters: {
     ...RESOURCE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     help: 'Callers that wait for a lock at the last sample. Absent where no library keeps them in Redis; fair locks of Redisson and redis_queued_locks do.',
     value: { resource: ({ waiters }) => waiters },
   },
@@ -91,7 +91,7 @@ export const SAMPLE_FAMILIES = {
   },
   oldest_renewed_hold_seconds: {
     ...RESOURCE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'seconds',
     help: 'The same as redis_lock_oldest_hold_seconds of the locks that were seen to be renewed. Absent without any.',
     merge: Math.max,
@@ -147,7 +147,7 @@ export const SAMPLE_FAMILIES = {
   },
   sample_incomplete: {
     ...STORE_GAUGE,
-    birth: 'lazy',
+    created: 'lazy',
     unit: 'boolean',
     labels: BY_REASON,
     help: '1 for each reason why the last sample did not read every key itself: time_limit (its 10 s were up), max_keys (more lock keys than --sample-max-keys), unreadable_keys, node_failed (a server of the cluster did not answer), moved (another server has some keys), cluster_down (no server has them). Absent when the sample is complete.',

@@ -7,23 +7,23 @@ import type { Occurrence, ValueInputs } from './inputs.js';
 export const METRIC_PREFIX = 'redis_lock_';
 
 /**
- * What a value measures. `seconds`: a duration; `timestamp_seconds`: seconds since the epoch; `ratio`: a share,
- * which may exceed 1; `boolean`: 0 or 1; `info`: always 1, the facts are in the labels; `count`: a number of things.
+ * Unit of a value. `seconds`: a duration; `timestamp_seconds`: seconds since the epoch; `ratio`: a share, which may
+ * exceed 1; `boolean`: 0 or 1; `info`: always 1, the facts are in the labels; `count`: a number of things.
  */
 export type Unit = 'seconds' | 'timestamp_seconds' | 'ratio' | 'count' | 'boolean' | 'info' | 'bytes';
 
 /**
- * Where values come from: `events` of clients, `sample` of Redis, `both` joined, or the `exporter` itself.
- * What does not come from the exporter itself holds its first increments back.
+ * Where values come from: `events` of clients, `sample` of Redis, `both` joined, or the `exporter` itself. All sources
+ * except the exporter hold their first increments back.
  */
 export type Source = 'events' | 'sample' | 'both' | 'exporter';
 
-/** `eager`: with a resource's (or store's, or the process's) first sign; `lazy`: with the first use of the feature. */
-export type Birth = 'eager' | 'lazy';
+/** When series are created. `eager`: as soon as their resource, store or process is known. `lazy`: on first use. */
+export type Creation = 'eager' | 'lazy';
 
 /**
- * What happens to a resource changes its metrics: one function for each kind of event or finding that does. `series` are
- * those of the resource, `nowS` gives the wall time.
+ * One function for each kind of event or finding that changes the metric. `series` belongs to the event's resource, and
+ * `nowS` gives the wall time.
  */
 type Reactions<S extends Series> = {
   readonly [K in Occurrence['kind']]?: (
@@ -33,7 +33,7 @@ type Reactions<S extends Series> = {
   ) => void;
 };
 
-/** Gives the value from what is reported again and again as a whole. Without a value there is no series. */
+/** Gives the value from a periodic report. Without a value there is no series. */
 type Values<K extends keyof ValueInputs> = {
   readonly [I in K]?: (input: ValueInputs[I]) => number | undefined;
 };
@@ -51,7 +51,7 @@ interface CommonRow {
   /** Values of the metric's own labels whose series exist from the start, each tuple in the order of `labels`. */
   readonly seeds?: readonly (readonly string[])[];
   readonly source: Source;
-  readonly birth: Birth;
+  readonly created: Creation;
   /** Lazy metrics of one feature appear together. */
   readonly feature?: string;
   /** Also counts locks whose clients report nothing, from their changes in Redis. Default false. */

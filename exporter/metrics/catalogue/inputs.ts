@@ -2,7 +2,7 @@ import type { LockEvent } from '../../../contract/event.js';
 import type { ObservedChanges } from '../../sampler/known-keys/observed-changes.js';
 import type { SampledResource } from '../../sampler/ports.js';
 
-/** What the ledger found, as far as it is counted. */
+/** The fields of findings that metrics count. */
 export type MetricFinding = { readonly resource: string } & (
   | {
       readonly kind:
@@ -27,7 +27,7 @@ export interface HolderCount {
   readonly unsure: number;
 }
 
-/** Sampled keys of one resource whose owner is not a client that is heard of. */
+/** Sampled keys of one resource whose owner is not a reporting client. */
 export interface KeyStandings {
   readonly resource: string;
   readonly foreign: number;
@@ -47,7 +47,7 @@ export interface HotLockValues {
   readonly meanHoldMs: number | null;
 }
 
-/** Reports about one resource that come again and again: each replaces the one before, but for `changes`, which add up. */
+/** Periodic reports about one resource. Each replaces the previous one, except `changes`, which add up. */
 export interface ValueInputs {
   readonly resource: SampledResource;
   readonly changes: ObservedChanges;

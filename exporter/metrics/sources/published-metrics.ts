@@ -55,7 +55,7 @@ export function createPublishers(
         if (value !== undefined) family.publish(rowsOf(value));
       }
     },
-    // All that the last sample showed disappears, but for its time.
+    // All that the last sample showed disappears, except its time.
     withdrawSample: (reason) => {
       seed();
       replace('resource', []);

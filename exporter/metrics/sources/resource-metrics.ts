@@ -3,13 +3,13 @@ import type { Family } from '../storage/families.js';
 import type { ResourceNames } from '../storage/label-names.js';
 import { ResourceSeries } from '../storage/resource-series.js';
 
-/** How an occurrence changes one metric; `index` is the metric's place among all. */
+/** How an occurrence changes one metric; `index` is the metric's position in `families`. */
 interface Reaction {
   readonly index: number;
   readonly react: (occurrence: Occurrence, series: ResourceSeries, nowS: () => number) => void;
 }
 
-/** Lets events and findings change the metrics of their resource, by the functions of the catalogue. */
+/** Applies events and findings to the metrics of their resource, using the functions of the catalogue. */
 export class ResourceMetrics {
   readonly #families: readonly Family[];
   /** For each metric, those whose series appear with its first one. */
@@ -17,7 +17,7 @@ export class ResourceMetrics {
   readonly #names: ResourceNames;
   readonly #nowS: () => number;
   readonly #reactions = new Map<string, Reaction[]>();
-  /** Those of metrics that also react to what is observed in Redis. */
+  /** Reactions of the metrics that also count changes observed in Redis. */
   readonly #toObserved = new Map<string, Reaction[]>();
   /** By resource: one for each metric, in the order of the metrics. */
   readonly #series = new Map<string, readonly ResourceSeries[]>();
@@ -43,7 +43,7 @@ export class ResourceMetrics {
     this.#apply(this.#reactions, occurrence);
   }
 
-  /** Takes an event that was made from changes in Redis: it says nothing of waits, failures and losses. */
+  /** Applies an event derived from changes in Redis, which shows no waits, failures or losses. */
   recordObserved(occurrence: Occurrence): void {
     this.#apply(this.#toObserved, occurrence);
   }
@@ -66,9 +66,9 @@ export class ResourceMetrics {
 
   #create(resource: string): ResourceSeries[] {
     return this.#families.map((family, index) => {
-      const { birth, labels } = family.spec;
+      const { created, labels } = family.spec;
       const base = labels.includes('resource') ? [resource] : [];
-      if (birth === 'eager' && base.length > 0) family.seed(resource);
+      if (created === 'eager' && base.length > 0) family.seed(resource);
       return new ResourceSeries(family, base, this.#together[index] ?? []);
     });
   }

@@ -5,7 +5,7 @@ export interface KnownFamily {
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly labels: readonly string[];
-  /** Label values that are shown as 0 from the family's birth on. */
+  /** Label values that are shown as 0 from the family's creation on. */
   readonly seeds: readonly (readonly string[])[];
   readonly buckets: readonly number[];
   readonly source: string;

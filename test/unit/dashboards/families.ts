@@ -4,7 +4,7 @@ import { plannedSpecs } from '../../../dashboards/source/planned-families.js';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
 import type { FamilySpec } from '../../../exporter/metrics/catalogue/family-spec.js';
 
-const SCRAPED = { source: 'exporter', birth: 'eager', help: '' } as const;
+const SCRAPED = { source: 'exporter', created: 'eager', help: '' } as const;
 
 /** What Prometheus itself adds to each scrape. */
 const OF_PROMETHEUS: readonly FamilySpec[] = [

@@ -2,7 +2,7 @@ import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../known-families.js';
 import type { Lint, Pack } from './lint.js';
 
-/** A counter that an event alert picks by a label's value is shown as 0 from its birth on, or the first one is not seen. */
+/** A counter that an event alert picks by a label's value is shown as 0 from its creation on, or the first one is not seen. */
 export const seededWords: Lint = {
   name: 'seeded-words',
   check: (pack) =>

@@ -6,7 +6,6 @@ import {
   type IngestResult,
   type ReportPort,
 } from '../../../../exporter/ingest/ingest.js';
-import type { ProducerLimits } from '../../../../exporter/ingest/producers.js';
 import type { BatchFacts, HoldsPart } from '../../../../exporter/ledger/ports.js';
 import { FakeClock } from '../../../support/clocks.js';
 
@@ -40,7 +39,7 @@ export interface IngestBench {
 
 /** Makes an ingest that writes down what its port is handed, unless a test replaces a part of the port. */
 export function makeIngest(
-  limits: Partial<ProducerLimits> = {},
+  limits: NonNullable<IngestOptions['limits']> = {},
   replace: Partial<ReportPort> = {},
   options: Partial<IngestOptions> = {},
 ): IngestBench {

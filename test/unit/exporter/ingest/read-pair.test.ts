@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { eventSchema, type LockEvent, MAX_DURATION_MS } from '../../../../contract/event.js';
 import { MAX_LEASE_MS } from '../../../../contract/outcomes.js';
 import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair } from '../../../../contract/pair.js';
-import { LockWatch } from '../../../../exporter/correlation/lock-watch.js';
+import { LockTracker } from '../../../../exporter/correlation/lock-tracker.js';
 import { readEvents } from '../../../../exporter/ingest/read-event.js';
 import { EXAMPLE_EVENTS, eventsOfPair, examplePair } from '../../../contract/examples.js';
 import { FakeClock } from '../../../support/clocks.js';
@@ -237,7 +237,7 @@ function makeExporter() {
   };
   const log = { debug() {}, info() {}, warn() {}, error() {} };
   const about = { store: 'orders', clock, random: () => 0.5, log, metrics };
-  const watch = new LockWatch({ ...about, reportFault: fail, sampledKeys: () => [] });
+  const watch = new LockTracker({ ...about, reportFault: fail, sampledKeys: () => [] });
   const { ingest } = makeIngest({}, {}, { port: watch, count: metrics.count, reportFault: fail });
   const receive = (seq: number, events: (Pair | LockEvent)[]) =>
     answerOf(ingest.receive(batch({ seq, serverId: 's1', events })));

@@ -53,7 +53,7 @@ export async function readSeries(metrics: Metrics): Promise<Map<string, number>>
 }
 
 /**
- * The lock series that `act` moved or gave birth to with a value, without prefix, store and resource, and by how
+ * The lock series that `act` moved or created with a value, without prefix, store and resource, and by how
  * much. The policy of a resource, which comes from the configuration, is left out.
  */
 export async function movedBy(metrics: Metrics, act: () => void): Promise<Record<string, number>> {

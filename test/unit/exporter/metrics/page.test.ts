@@ -23,7 +23,7 @@ const ROW = {
   unit: 'count',
   labels: ['word'],
   source: 'exporter',
-  birth: 'eager',
+  created: 'eager',
 } as const;
 
 function counters(name: string, count: number): CounterFamily {

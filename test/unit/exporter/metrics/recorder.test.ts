@@ -54,7 +54,7 @@ describe('the whole page', () => {
 });
 
 describe('first increments', () => {
-  it('a loss right after the birth of its resource shows as 0 first and as 1 after the hold', async () => {
+  it('a loss right after the creation of its resource shows as 0 first and as 1 after the hold', async () => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(GRANT, 'stock'));

@@ -136,7 +136,7 @@ describe('a published sample', () => {
     );
   });
 
-  it('gives birth to no event family', async () => {
+  it('creates no event family', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     expect([...(await readSeries(metrics)).keys()].join('\n')).not.toMatch(

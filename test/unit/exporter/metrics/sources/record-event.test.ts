@@ -235,7 +235,7 @@ describe('an event moves exactly its families', () => {
   });
 });
 
-describe('what an event gives birth to', () => {
+describe('what an event creates', () => {
   it('seeds the known label values of a fresh resource with 0', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent(RELEASE);

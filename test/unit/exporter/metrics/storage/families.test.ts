@@ -5,7 +5,7 @@ const COMMON = {
   help: 'Help.',
   unit: 'count',
   source: 'events',
-  birth: 'eager',
+  created: 'eager',
   labels: ['group', 'word'],
 } as const;
 const TABLE = {

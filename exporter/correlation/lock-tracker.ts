@@ -14,28 +14,28 @@ import { RecentFindings } from './findings.js';
 import { KeyJoin, type KeyJoinOptions } from './key-join.js';
 import { localBatch } from './local-batch.js';
 
-export interface LockWatchOptions extends KeyJoinOptions {
+export interface LockTrackerOptions extends KeyJoinOptions {
   readonly store: string;
   readonly log: Log;
 }
 
 const TICK_MS = 1000;
 
-/** Follows every lock by what clients report and what is seen in Redis: ledger, findings, timelines and hot keys together. */
-export class LockWatch {
-  readonly #options: LockWatchOptions;
+/** Passes client reports and Redis samples to the metrics, timelines, hot keys and ledger, and publishes findings. */
+export class LockTracker {
+  readonly #options: LockTrackerOptions;
   readonly #sinceAtMs: number;
   readonly #ledger: Ledger;
   readonly #timelines: Timelines;
   readonly #hotKeys: HotKeys;
-  /** What the series of hot locks show. */
+  /** The report that the hot-lock metrics currently show. */
   #shownHot: HotReport;
   readonly #findings: RecentFindings;
   readonly #findingLog: FindingLog;
   #timer: Timer | undefined;
   readonly #keyJoin: KeyJoin;
 
-  constructor(options: LockWatchOptions) {
+  constructor(options: LockTrackerOptions) {
     this.#options = options;
     this.#sinceAtMs = options.clock.wallMs();
     this.#ledger = new Ledger();
@@ -60,7 +60,6 @@ export class LockWatch {
     this.#findingLog.end();
   }
 
-  /** Takes an accepted event, and counts it. */
   applyEvent(event: LockEvent, batch: BatchFacts): void {
     const { metrics } = this.#options;
     // A loss that a sample has shown before is counted already.
@@ -140,7 +139,7 @@ export class LockWatch {
     this.#keyJoin.sampleWithdrawn();
   }
 
-  /** Finds what time alone brings, and publishes the gauges. Called every second. */
+  /** Runs the time-based detectors and publishes the gauges. Called every second. */
   tick(): void {
     const { clock, metrics } = this.#options;
     const nowMs = clock.monoMs();
@@ -178,7 +177,7 @@ export class LockWatch {
   hot(limit: number) {
     const { store, clock } = this.#options;
     this.#hotKeys.tick(clock.monoMs());
-    // Whoever compares the answer with the series of this moment finds the same window in both.
+    // Keeps the answer and the metrics on the same window.
     this.#publishHotLocks();
     const { endedMonoMs, locks, ...report } = this.#hotKeys.report();
     const wallOf = (monoMs: number) => clock.wallMs() - clock.monoMs() + monoMs;
@@ -227,7 +226,7 @@ export class LockWatch {
     }
   }
 
-  /** Any event, and any question, may have closed the window before the tick came. */
+  /** An event or an API request may have closed the window before the tick. */
   #publishHotLocks(): void {
     const report = this.#hotKeys.report();
     if (report === this.#shownHot) return;

@@ -17,17 +17,17 @@ export function mayBeSilent({ closed, heardMs }: Producer, nowMs: number): boole
   return closed || nowMs - heardMs >= silenceMs(0);
 }
 
-/** Whether the hold's client has not been heard of for three heartbeats, or has said goodbye. */
+/** Whether the hold's client has missed three heartbeats or has shut down. */
 export function isSilent({ producer, leaseMs }: Hold, nowMs: number): boolean {
   return producer.closed || nowMs - producer.heardMs >= silenceMs(leaseMs);
 }
 
 /**
- * Says whose a sampled key is.
+ * Classifies a sampled key by its owner.
  *
- * An orphan's owner was reported here, and its client has been silent for three heartbeats of this process's own uptime. It
- * cannot see whether that client is dead or only cannot reach this exporter. A foreign key may be another library's, another
- * exporter's client's, or one whose hold was evicted.
+ * An orphan's owner was reported here, and its client has been silent for three heartbeats of this process's own
+ * uptime. That client may be dead, or only unable to reach this exporter. A foreign key may be another library's,
+ * another exporter's client's, or one whose hold was evicted.
  */
 export function standingOf(key: SeenKey, table: HoldTable, nowMs: number): KeyStanding {
   const hold = key.owner === null ? undefined : table.find(key.owner);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LockWatch } from '../../../../exporter/correlation/lock-watch.js';
+import { LockTracker } from '../../../../exporter/correlation/lock-tracker.js';
 import type { BatchFacts, SweptKey } from '../../../../exporter/ledger/ports.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { acquired, HOLD, lost } from '../ledger/events.js';
@@ -13,7 +13,7 @@ function makeWatch(sampledKeys: () => SweptKey[] = () => []) {
   const clock = new FakeClock();
   const metrics = makeMetrics({ clock, store: 'orders' });
   const warnings: string[] = [];
-  const watch = new LockWatch({
+  const watch = new LockTracker({
     store: 'orders',
     clock,
     log: { debug() {}, info() {}, warn: (msg) => warnings.push(msg), error() {} },
