@@ -4,13 +4,12 @@ import { lockKeys } from '../sampler/queries/lock-keys.js';
 import { FoundLocks } from './found-locks.js';
 import { type KeysRead, readAllKeys, sleep } from './read-all-keys.js';
 
-/** How far a search is. */
 export interface Progress extends KeysRead {
-  /** Locks for certain among the keys. */
+  /** Number of keys that are certainly locks. */
   readonly locks: number;
 }
 
-/** What a search found. */
+/** Result of a search for locks. */
 export interface Discovery extends Progress {
   readonly found: FoundLocks;
   /** The time was up before all keys were read. */
@@ -18,7 +17,6 @@ export interface Discovery extends Progress {
   readonly tookMs: number;
 }
 
-/** What a search works with. */
 export interface DiscoveryOptions {
   readonly deployment: Pick<Deployment, 'nodes'>;
   readonly clock: Clock;
@@ -28,7 +26,7 @@ export interface DiscoveryOptions {
 }
 
 const ALL_KEYS = lockKeys([['', '']]);
-/** Short locks are free for part of the time, so a Redis with up to so many keys is read several times. */
+/** Short locks are free for part of the time, so a Redis with fewer keys than this is scanned several times. */
 const FEW_KEYS = 10_000;
 const PASSES = 8;
 const PAUSE_MS = 250;

@@ -5,31 +5,31 @@ import { LAYOUTS } from '../layouts/layouts.js';
 import { LockRecognizer } from '../layouts/recognizer.js';
 import { type KeyGroup, KeyGroups } from './key-groups.js';
 
-/** Locks of one library, or keys that may be locks. */
+/** The locks that were found for one library. */
 export interface FoundLibrary {
   readonly layout: Layout;
   readonly keys: number;
   readonly groups: readonly KeyGroup[];
 }
 
-/** Keys that hold a random token and expire, so that they may be locks. */
+/** Keys that may be locks, because they hold a random token and expire. */
 export interface PossibleLocks extends KeyGroup {
   /** Libraries that write such tokens. */
   readonly libraries: readonly Layout[];
 }
 
-/** Few locks live longer. Sessions and caches do. */
+/** A key with a longer TTL is more likely a session or a cache entry than a lock. */
 const LONGEST_LEASE_MS = 24 * 3_600_000;
-/** Libraries whose applications name the locks, and whose tokens others write too. */
+/** Libraries that have neither key names nor a token format of their own. */
 const UNNAMED = LAYOUTS.filter(({ keys, isDistinct }) => keys.length === 0 && !isDistinct);
 
-/** Sorts the keys of a Redis: locks of known libraries, keys that may be locks, and others. */
+/** Classifies the keys of a Redis: locks of known libraries, possible locks, and others. */
 export class FoundLocks {
   readonly #recognizer = new LockRecognizer();
   readonly #groups = new KeyGroups();
   readonly #keys = new Map<string, number>();
 
-  /** Takes a key. @returns whether it is a lock for certain */
+  /** Classifies a key, and returns whether it is certainly a lock. */
   add(name: string, live: LiveKey): boolean {
     const { type, reply, leftMs } = live;
     const content = readContent(type, reply);
@@ -51,7 +51,7 @@ export class FoundLocks {
     return false;
   }
 
-  /** Libraries with locks for certain, those with most keys first. */
+  /** Libraries whose locks were recognised, those with most keys first. */
   libraries(): readonly FoundLibrary[] {
     const found = LAYOUTS.filter(({ id }) => this.#keys.has(id)).map((layout) => {
       const groups = this.#groups.groupsOf(layout.id);

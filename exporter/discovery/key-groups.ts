@@ -1,11 +1,10 @@
 import type { KeyPattern } from '../layouts/key-pattern.js';
 
-/** What divides names of keys into parts. */
 const DIVIDERS = /[:/|#]/;
-/** More beginnings than that are counted together. */
+/** Further prefixes are ignored. */
 const MAX_BEGINNINGS = 10_000;
 
-/** Keys of one kind whose names begin alike. */
+/** Keys of one kind with a common prefix. */
 export interface KeyGroup {
   readonly pattern: KeyPattern;
   readonly keys: number;
@@ -15,7 +14,7 @@ export interface KeyGroup {
 
 interface Beginning {
   keys: number;
-  /** The end that all names share; undefined once two differ. */
+  /** The suffix that all names share; undefined once two differ. */
   end: string | undefined;
 }
 
@@ -24,7 +23,7 @@ export class KeyGroups {
   readonly #wanted = new Map<string, Map<string, Beginning>>();
   readonly #others = new Map<string, number>();
 
-  /** Takes a key of a kind. @param name one character for each byte */
+  /** @param name one character for each byte */
   add(kind: string, name: string): void {
     const beginnings = this.#wanted.get(kind) ?? new Map<string, Beginning>();
     this.#wanted.set(kind, beginnings);
@@ -39,7 +38,7 @@ export class KeyGroups {
     if (known.end !== end) known.end = undefined;
   }
 
-  /** Takes a key that is of no kind. */
+  /** Counts a key that is not a lock. */
   addOther(name: string): void {
     const beginning = beginningOf(name);
     const count = this.#others.get(beginning);
@@ -56,7 +55,7 @@ export class KeyGroups {
     const groups = [...(this.#wanted.get(kind) ?? [])].map(([beginning, { keys, end }]): KeyGroup => {
       const others = this.#others.get(beginning) ?? 0;
       if (beginning === '' || end === '') return { pattern: [beginning], keys, others: 0 };
-      // The end divides locks such as user:17:lock from other keys of user:17.
+      // The suffix distinguishes locks such as user:17:lock from other keys of user:17.
       if (others > 0 && end !== undefined) return { pattern: [beginning, end], keys, others: 0 };
       return { pattern: [beginning, ''], keys, others };
     });
@@ -64,7 +63,7 @@ export class KeyGroups {
   }
 }
 
-/** Up to the first divider; of a name without one, up to its first digit. */
+/** The name up to its first separator or, without one, up to its first digit. */
 function beginningOf(name: string): string {
   const divider = DIVIDERS.exec(name);
   if (divider) return name.slice(0, divider.index + 1);
@@ -72,7 +71,7 @@ function beginningOf(name: string): string {
   return digit && digit.index > 0 ? name.slice(0, digit.index) : name;
 }
 
-/** The last part of a name with three or more, with its divider. Empty when the beginning is the whole name. */
+/** The last part of a name of three or more parts, with its separator. Empty when the prefix is the whole name. */
 function endOf(name: string, beginning: string): string | undefined {
   if (name === beginning) return '';
   const [end] = /[:/|#][^:/|#]*$/.exec(name.slice(beginning.length)) ?? [];

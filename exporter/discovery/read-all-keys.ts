@@ -6,11 +6,11 @@ import { DutyBudget } from '../sampler/sweep/duty-budget.js';
 import { READY_MS } from '../sampler/sweep/node-sweeper.js';
 import { StepSize } from '../sampler/sweep/step-size.js';
 
-/** How far a pass through all keys is. */
+/** Progress of a pass through all keys. */
 export interface KeysRead {
   /** Keys read. */
   readonly keys: number;
-  /** Keys in Redis when the pass began; 0 when Redis does not say. */
+  /** Keys in Redis when the pass began; 0 when Redis refuses DBSIZE. */
   readonly total: number;
 }
 
@@ -26,7 +26,7 @@ export interface AllKeysOptions {
   readonly onProgress: (read: KeysRead) => void;
 }
 
-/** Largest share of a server's time. A person waits for the answer, once. */
+/** Largest share of a server's time. High, because this is a one-off command and a user is waiting. */
 const DUTY_SHARE = 0.25;
 
 /**

@@ -7,16 +7,16 @@ import { choosePrefixes } from '../layouts/watched-prefixes.js';
 import type { Discovery } from './discover.js';
 import type { KeyGroup } from './key-groups.js';
 
-/** A value of a setting, and what is said beside it. */
+/** A value of a setting, with its YAML comment. */
 interface Line {
   readonly value: string;
   readonly comment: string;
 }
 
-/** Most patterns; more are rare, and a person can make one of them wider. */
+/** More patterns are rare, and the user can then widen one of them. */
 const MAX_PATTERNS = 50;
 
-/** Writes what was found as settings, ready for `--config`. @param redis its address, without a password */
+/** Formats the result as a file for `--config`. @param redis address of Redis, without a password */
 export function settingsText(discovery: Discovery, redis: string): string {
   const { found } = discovery;
   const libraries = found.libraries();
@@ -31,14 +31,14 @@ export function settingsText(discovery: Discovery, redis: string): string {
     const titles = group.libraries.map(({ title }) => title).join(' or ');
     return patternLine(group, `looks like ${titles}; drop this line if it is something else`);
   });
-  // The first are watched. Libraries with bare tokens mostly have no watchdog, so their locks expire most often.
+  // Only the first patterns are watched. Locks with bare tokens lead, as they seldom have a watchdog and expire most.
   const lines = [...possible.slice(0, Math.max(0, MAX_PATTERNS - certain.length)), ...certain].slice(
     0,
     MAX_PATTERNS,
   );
   const unique = lines.filter(({ value }, at) => lines.findIndex((line) => line.value === value) === at);
   const unwatched = unwatchedOf(unique, locksOf);
-  // The default prefix needs a line only to keep its rank.
+  // The default prefix needs a line only to keep its priority for the watch.
   const keyPatterns = unique.filter(
     ({ value }) => unwatched.length > 0 || !value.startsWith(DEFAULT_KEY_PREFIX),
   );
@@ -56,7 +56,7 @@ export function settingsText(discovery: Discovery, redis: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** Beginnings of keys that an exporter with these settings does not watch. */
+/** Key prefixes that an exporter with these settings does not watch. */
 function unwatchedOf(keyPatterns: readonly Line[], locksOf: readonly Line[]): readonly string[] {
   const patterns = selectedPatterns({
     keyPrefixes: [DEFAULT_KEY_PREFIX],
@@ -85,7 +85,7 @@ function summary({ keys, total, isCut, tookMs }: Discovery, redis: string, hasLo
   ].join('\n');
 }
 
-/** Nothing for names that a settings file cannot have. */
+/** Returns no line for a pattern that a settings file cannot express. */
 function patternLine({ pattern, keys, others }: KeyGroup, about: string): Line[] {
   const value = textOf(pattern);
   if (value === undefined) return [];
@@ -93,7 +93,7 @@ function patternLine({ pattern, keys, others }: KeyGroup, about: string): Line[]
   return [{ value, comment: `${count(keys, 'key')}, ${about}${more}` }];
 }
 
-/** A comma would divide the pattern into two. */
+/** Undefined for invalid UTF-8, a NUL, or a comma, which would split the pattern in two. */
 function textOf(pattern: KeyPattern): string | undefined {
   const bytes = Buffer.from(pattern.join('*'), 'latin1');
   const text = bytes.toString();

@@ -11,15 +11,15 @@ export interface FoundHolder extends Holder {
   readonly owner: string;
 }
 
-/** A lock as it stands in Redis, for a person who may read it. */
+/** A lock as stored in Redis, tokens included, for a user who is allowed to read it. */
 export interface FoundLock extends KeyWithCompanions {
   readonly resource: string;
   readonly type: string | null;
   /** Undefined: not known. */
   readonly library: Layout | undefined;
-  /** Empty when the content names nobody, or may not be read. */
+  /** Empty when the content identifies no holder, or may not be read. */
   readonly holders: readonly FoundHolder[];
-  /** A client of ours wrote it, which reports its events to an exporter. */
+  /** The holder is a client of this package that reports events to an exporter. */
   readonly isReporting: boolean;
 }
 
@@ -29,13 +29,13 @@ export interface ReadLockOptions {
   readonly recognizer: LockRecognizer;
   /** Redis's clock. */
   readonly serverUs: number;
-  /** The user selected the key, so that it is a lock whatever it holds. */
+  /** The user selected the key, so it counts as a lock even if no library is recognised. */
   readonly isSelected: boolean;
 }
 
 const US_PER_MS = 1000;
 
-/** Reads a key; undefined when it is no lock. @param name one character for each byte */
+/** Reads a key; undefined when it is not a lock. @param name one character for each byte */
 export function readFoundLock(name: string, live: LiveKey, options: ReadLockOptions): FoundLock | undefined {
   const { recognizer, serverUs, isSelected, classify } = options;
   const { type, leftMs, reply } = live;

@@ -17,7 +17,7 @@ export interface InspectorOptions {
   readonly classify: (key: Buffer) => string;
   /** Keys that are read. */
   readonly searched: LockKeys;
-  /** Keys that are locks whatever they hold. */
+  /** Keys that count as locks even if no library is recognised. */
   readonly selected: LockKeys;
 }
 
@@ -28,16 +28,16 @@ export interface FoundLocks extends KeysRead {
   readonly isCut: boolean;
 }
 
-/** A connected inspector, and what to tell a person when it fails. */
+/** A connected inspector, with messages for its failures. */
 export interface Inspection {
   readonly inspector: Pick<Inspector, 'findAll' | 'find' | 'free' | 'close'>;
   /** The address without its password. */
   readonly redis: string;
-  /** Why Redis could not be asked, in words. Throws what is no failure of Redis. */
+  /** Describes a failure of Redis for the user. Rethrows any other error. */
   readonly explain: (error: unknown) => string;
 }
 
-/** Reads the locks of a Redis for a person, and frees one when asked to. All methods reject with {@link StepFailure}. */
+/** Reads and frees the locks of a Redis for the command line. All methods reject with {@link StepFailure}. */
 export class Inspector {
   readonly #options: InspectorOptions;
 
@@ -65,7 +65,7 @@ export class Inspector {
     return { ...read, locks: [...locks.values()] };
   }
 
-  /** Reads one key; undefined when it does not exist, or is no lock. @param name one character for each byte */
+  /** Reads one key; undefined when it does not exist or is not a lock. @param name one character for each byte */
   async find(name: string): Promise<FoundLock | undefined> {
     const node = await this.#nodeOf(name);
     const { readings, serverUs } = await node.query([Buffer.from(name, 'latin1')]);
@@ -78,14 +78,14 @@ export class Inspector {
     return lock;
   }
 
-  /** Frees a lock in one step, if this holder still has it, and wakes those who wait. */
+  /** Frees a lock atomically, if this holder still has it, and wakes the waiters. */
   async free({ name, library }: FoundLock, { token }: FoundHolder): Promise<FreeResult> {
     const node = await this.#nodeOf(name);
     const result = await this.#freeKey(name, token);
     if (result === 'free')
       for (const key of library?.allKeysOf?.(name) ?? []) await this.#freeKey(key, token);
     const wake = library?.wake?.(name) ?? [];
-    // An older server knows no sharded channels, and the user may have no right to others: they ask again at the end of the lease.
+    // Refusals (no sharded channels, no permission) are ignored, because waiters retry at the end of the lease.
     if (result === 'free' && wake.length > 0)
       await node.ask(wake.map(([command, ...args]) => [command, ...args.map(toBytes)]));
     return result;

@@ -1,10 +1,10 @@
 /**
- * Names of keys: literal texts with any text between them. `lock:*` is `['lock:', '']`. One character stands for each byte, as in
- * all names of sampled keys.
+ * A pattern of key names, as the literal parts between its wildcards: `lock:*` is `['lock:', '']`. One character stands
+ * for each byte, as in all names of sampled keys.
  */
 export type KeyPattern = readonly string[];
 
-/** Most `*` between two texts: each multiplies the time that a long name may take. */
+/** Maximum number of `*` inside a pattern, because each multiplies the time to match a long name. */
 export const MAX_INNER_STARS = 3;
 
 /** Reads a pattern in which `*` stands for any text, an empty one included. No other character is special. */
@@ -22,19 +22,19 @@ export function beginningOf([beginning = '']: KeyPattern): string {
   return beginning;
 }
 
-/** An expression for whole names. */
+/** A regular expression that matches the whole name. */
 export function toRegExp(pattern: KeyPattern): RegExp {
   const escaped = pattern.map((text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
   return new RegExp(`^${escaped.join('.*')}$`, 's');
 }
 
-/** A pattern of Lua that finds the same names. */
+/** The equivalent Lua pattern. */
 export function toLuaPattern(pattern: KeyPattern): Buffer {
   const escaped = pattern.map((text) => text.replace(/[!-/:-@[-`{-~]/g, '%$&').replaceAll('\0', '%z'));
   return Buffer.from(`^${escaped.join('.*')}$`.replace(/^\^\.\*/, '').replace(/\.\*\$$/, ''), 'latin1');
 }
 
-/** A pattern of SCAN MATCH that finds the same names. */
+/** The equivalent pattern for SCAN MATCH. */
 export function toScanPattern(pattern: KeyPattern): Buffer {
   return Buffer.from(pattern.map((text) => text.replace(/[*?[\]\\^-]/g, '\\$&')).join('*'), 'latin1');
 }

@@ -5,12 +5,12 @@ import type { LiveKey } from '../../lua/sampling-scripts.js';
 import type { Companion, Holder } from './layout.js';
 import type { LockRecognizer } from './recognizer.js';
 
-/** What the content of a key says of its lock. Without tokens, so that it may be kept. */
+/** Facts about a lock from its key's content. They include no tokens, so they are safe to keep. */
 export interface LockFacts {
   /** Undefined: not known. */
   readonly library: string | undefined;
   readonly holders: number;
-  /** What is known of the owner; undefined when the content says nothing but its token. */
+  /** Details of the owner; undefined when the content has only a token. */
   readonly owner: Omit<Holder, 'token'> | undefined;
   /** See `isTokenReused` in {@link Layout}. */
   readonly isOwnerReused: boolean;
@@ -21,13 +21,13 @@ export interface LockFacts {
   readonly companions: readonly Companion[];
 }
 
-/** A lock as it was read. `owner`: digest of one of the holders; `null` when nobody is named. */
+/** A lock as it was read. `owner`: digest of one of the holders; `null` when the content has none. */
 export interface ReadLock {
   readonly owner: string | null;
   readonly facts: LockFacts;
 }
 
-/** Of a lock whose content is not known. */
+/** Facts of a lock whose content is unknown. */
 export const UNREAD: LockFacts = {
   library: undefined,
   holders: 0,
@@ -37,13 +37,13 @@ export const UNREAD: LockFacts = {
   reports: 'unknown',
   companions: [],
 };
-/** Types in which no library keeps a lock. A set is one only where its members are recognised. */
+/** Redis types that are not locks. The exception is a set whose members are recognised. */
 const HELPER_TYPES: ReadonlySet<string | null> = new Set(['list', 'set', 'stream']);
 
 /** Reads locks of all libraries. */
 export class LockReader {
   readonly #recognizer: LockRecognizer;
-  /** Most locks of a library say nothing but a token. They share these, which saves 100 bytes for each lock. */
+  /** Most locks store only a token. Those of one library share one facts object, to save memory. */
   readonly #plainFacts = new Map<string, LockFacts>();
 
   constructor(recognizer: LockRecognizer) {
@@ -51,7 +51,7 @@ export class LockReader {
   }
 
   /**
-   * Returns undefined for a key that is no lock.
+   * Returns undefined for a key that is not a lock.
    * @param name one character for each byte
    * @param nowMs wall time: holds that ended before are left out
    * @param before the last reading of the same key. As long as its owner is among the holders, it stays the owner
@@ -82,12 +82,12 @@ export class LockReader {
     };
   }
 
-  /** Whether the name alone shows that the key is no lock. */
+  /** Whether the name alone shows that the key is not a lock. */
   isHelper(name: string): boolean {
     return this.#recognizer.isHelper(name);
   }
 
-  /** The one key that stands for the lock, where a library keeps a lock in several keys. */
+  /** The key that represents a lock with several keys. */
   mainKeyOf(name: string): string {
     return this.#recognizer.mainKeyOf(name);
   }
@@ -102,7 +102,7 @@ export class LockReader {
   }
 }
 
-/** V8 keeps the whole text of which a digest is a part, so that each would take three times its size. */
+/** A digest is a slice of a longer string, which V8 would retain. That would triple its memory. */
 function copyOf(digest: string | undefined): string | undefined {
   return digest && Buffer.from(digest, 'latin1').toString('latin1');
 }

@@ -6,7 +6,7 @@ export const HEX_32 = '[0-9a-f]{32}';
 
 const MS_PER_SECOND = 1000;
 
-/** A string is the lock of one holder. Groups of the pattern with the names of {@link HOLDER_TEXTS} describe it, `started` is an ISO time. */
+/** Reads a string as one holder. Groups named in {@link HOLDER_TEXTS} describe it; group `started` is an ISO time. */
 export function valueLike(pattern: RegExp): ReadHolders {
   return (content) => {
     const holder = content.type === 'string' ? readToken(content.value, pattern) : undefined;
@@ -49,7 +49,7 @@ export function setLike(pattern: RegExp): ReadHolders {
     content.type === 'set' ? someOf(content.members.map((member) => readToken(member, pattern))) : undefined;
 }
 
-/** The first reader that knows the content. */
+/** Uses the first reader that recognises the content. */
 export function either(...readers: readonly ReadHolders[]): ReadHolders {
   return (content) => {
     for (const read of readers) {
@@ -60,7 +60,7 @@ export function either(...readers: readonly ReadHolders[]): ReadHolders {
   };
 }
 
-/** Unix time in seconds, with decimals, as ms. */
+/** Converts Unix time in fractional seconds to ms. */
 export function fromSeconds(text: string | undefined): number | undefined {
   const seconds = Number(text);
   return text && Number.isFinite(seconds) ? Math.round(seconds * MS_PER_SECOND) : undefined;

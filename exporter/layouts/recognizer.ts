@@ -3,11 +3,10 @@ import { readPattern, toRegExp } from './key-pattern.js';
 import type { HelperKeys, Holder, Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';
 
-/** What name and content say of a lock. */
 export interface RecognisedLock {
   /** Undefined: no library is known to store locks like this. */
   readonly layout: Layout | undefined;
-  /** Empty when the content names nobody. */
+  /** Empty when the content identifies no holder. */
   readonly holders: readonly Holder[];
 }
 
@@ -17,12 +16,12 @@ interface NamedLayout {
   readonly names: readonly RegExp[];
 }
 
-/** Fields of hand-written reentrant locks count the entries of a holder. */
+/** In a hand-written reentrant lock, the value of a hash field is the holder's entry count. */
 const COUNT = /^[1-9]\d{0,8}$/;
 
 /**
- * Recognises the library of a lock. Its name decides where a library names its locks itself, or its content where no other library
- * writes the same. A token such as a UUID says nothing: then it is one of the libraries that were selected, or none.
+ * Recognises the library of a lock: by the key name if the library chooses it, or by content that no other library
+ * writes. A generic token such as a UUID is attributed only to a library that the user selected.
  */
 export class LockRecognizer {
   readonly #named: readonly NamedLayout[];
@@ -45,13 +44,13 @@ export class LockRecognizer {
     this.#helpers = layouts.flatMap(({ helpers = [] }) => helpers);
   }
 
-  /** Whether a library keeps this key beside its locks. */
+  /** Whether this is a library's helper key and not a lock. */
   isHelper(name: string, content?: KeyContent): boolean {
     const value = content?.type === 'string' ? content.value : '';
     return this.#helpers.some((helper) => helper.name.test(name) && (helper.value?.test(value) ?? true));
   }
 
-  /** The one key that stands for the lock, where a library keeps a lock in several keys. */
+  /** The key that represents a lock with several keys. */
   mainKeyOf(name: string): string {
     const layout = this.#withManyKeys.find(({ names }) =>
       names.some((pattern) => pattern.test(name)),
@@ -59,18 +58,18 @@ export class LockRecognizer {
     return layout?.mainKeyOf?.(name) ?? name;
   }
 
-  /** @param name one character for each byte; of no helper. @returns undefined for a key that is no lock */
+  /** Returns undefined for a key that is not a lock. @param name one character for each byte; not a helper key */
   recognise(name: string, content: KeyContent): RecognisedLock | undefined {
     const named = this.#named.filter(({ names }) => names.some((pattern) => pattern.test(name)));
     const byName = named.map(({ layout }) => layout);
     const own = byName.filter(({ hasCommonNames }) => !hasCommonNames);
-    // A name that others use too says less than any content.
+    // A name that several libraries use is weaker evidence than any content.
     const common = byName.filter(({ hasCommonNames }) => hasCommonNames);
     for (const layout of [...own, ...this.#distinct, ...this.#unnamed, ...common]) {
       const holders = layout.read(content);
       if (holders) return { layout: this.#hasTwin(layout, content) ? undefined : layout, holders };
     }
-    // A hash or a set under the name of a lock has other data: results of huey, for one.
+    // An unrecognised hash or set that is named like a lock holds other data, such as huey's results.
     if (own.length > 0 && content.type !== 'string') return undefined;
     const holders = readUnknown(content);
     return holders && { layout: undefined, holders };

@@ -8,7 +8,7 @@ import { beginningOf, type KeyPattern, prefixPattern, readPattern, toRegExp } fr
 import type { Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';
 
-/** The settings that say which keys are locks, and what they are called. */
+/** Settings that select the lock keys and name their resources. */
 export interface SelectionSettings {
   readonly keyPrefixes: readonly string[];
   readonly keyPatterns: readonly string[];
@@ -34,8 +34,8 @@ export function selectedPatterns({
 }
 
 /**
- * Makes the function that names the resource of a key, as Redis stores it. The first of these decides: a rule of the user; the
- * segment after a prefix; what the library says of its keys; the literal beginning of the pattern that found the key.
+ * Creates the function that maps a key, as Redis stores it, to its resource. Order of precedence: a rule of the user,
+ * the segment after a prefix, the library's naming scheme, the literal prefix of the matching pattern.
  */
 export function createLockClassifier(settings: SelectionSettings): (key: Buffer) => string {
   const { keyPrefixes, keyPatterns, locksOf, resourceRules, resources } = settings;
@@ -62,7 +62,7 @@ function layoutsOf(ids: readonly string[]): readonly Layout[] {
   return LAYOUTS.filter(({ id }) => ids.includes(id));
 }
 
-/** `order:*` is `order`. */
+/** Resource of a pattern: `order` for `order:*`. */
 function nameOf(pattern: string): string {
   const beginning = beginningOf(pattern.split('*'));
   return cleanResourceName(beginning.replace(/[^\p{L}\p{N}]+$/u, ''));

@@ -1,17 +1,17 @@
 import { beginningOf, type KeyPattern } from './key-pattern.js';
 
-/** Redis compares every changed key with every prefix: more would slow down all writes. */
+/** Redis compares every changed key with every prefix, so more would slow down all writes. */
 const MAX_PREFIXES = 4;
 
-/** Literal beginnings of lock keys, one character for each byte. */
+/** Literal prefixes of lock keys, one character for each byte. */
 export interface Prefixes {
-  /** None begins with another, because Redis refuses that. */
+  /** No prefix begins with another, because Redis refuses overlapping prefixes. */
   readonly watched: readonly string[];
-  /** These locks are only swept. A pattern that begins with `*` has an empty beginning. */
+  /** These locks are only swept. A pattern that begins with `*` has an empty prefix. */
   readonly unwatched: readonly string[];
 }
 
-/** Chooses the prefixes for which Redis names changes. Earlier patterns come first. */
+/** Chooses the prefixes for which Redis reports changes. Earlier patterns have priority. */
 export function choosePrefixes(patterns: readonly KeyPattern[]): Prefixes {
   const beginnings = [...new Set(patterns.map(beginningOf))];
   const literal = beginnings.filter(Boolean);

@@ -2,17 +2,17 @@ import { createTask, type Logger, validateDetailed } from 'node-cron';
 import type { Clock, Random, Timer } from '../../contract/clock.js';
 import type { Schedule, StartSchedule } from './ports.js';
 
-/** In UTC no hour is missing or comes twice. */
+/** UTC has no daylight saving time, so no hour is skipped or repeated. */
 const TIME_ZONE = 'Etc/UTC';
-/** Exporters with the same schedule must not all sample at the same moment; more would surprise who set the time. */
+/** Spreads out exporters with the same schedule. A longer delay would surprise the user who chose the time. */
 const MAX_PHASE_MS = 5000;
-/** A clock that was set is noticed after this. */
+/** A jump of the wall clock is noticed within this time. */
 const MAX_NAP_MS = 10_000;
 
-/** node-cron prints by itself unless it is given a logger. */
+/** node-cron logs to the console unless it is given a logger. */
 const SILENT: Logger = { info() {}, warn() {}, error() {}, debug() {} };
 
-/** What is wrong with a cron expression, in words that follow its name; undefined when nothing is. */
+/** Describes why a cron expression is invalid, in words that follow the option's name; undefined when it is valid. */
 export function scheduleFault(expression: string): string | undefined {
   const { valid, errors } = validateDetailed(expression);
   if (valid) return undefined;
@@ -20,7 +20,7 @@ export function scheduleFault(expression: string): string | undefined {
   return `is no cron expression, such as */15 * * * * *: ${[...new Set(faults)].join('; ')}`;
 }
 
-/** By node-cron's names of the fields. */
+/** Keyed by node-cron's field names. */
 const FIELDS: Readonly<Record<string, string>> = {
   second: 'second (0 to 59)',
   minute: 'minute (0 to 59)',
@@ -38,17 +38,17 @@ function describeField(field: string, value: unknown, expression: string): strin
 }
 
 /**
- * A schedule by a cron expression of five fields, or of six that begin with the second, in UTC. Ticks come late by
- * a phase that is drawn once. They come also while the one before is under way, so that whoever ticks can count it.
+ * Schedules ticks by a cron expression in UTC: five fields, or six with seconds first. All ticks are delayed by the
+ * same random phase. A tick fires even while the previous one runs, so that the caller can count it as skipped.
  */
 export function cronSchedule(expression: string, clock: Clock, random: Random): StartSchedule {
   return (tick) => new CronSchedule(expression, clock, random, tick);
 }
 
 /**
- * node-cron only says when the next run is; it never runs the task. Its own timers floor a time by
- * `Date.setMilliseconds`, which in the hour that comes twice gives the time of an hour before: where TZ has such an
- * hour, it would spin through all of it without one run, whatever zone the expression is for.
+ * Uses node-cron only to compute the next run. Its own timers round down with `Date.setMilliseconds`, which is an hour
+ * off in the repeated hour at the end of daylight saving time. If TZ has such an hour, node-cron would spin through it
+ * without one run, whatever the time zone of the expression.
  */
 class CronSchedule implements Schedule {
   readonly #clock: Clock;
@@ -85,7 +85,7 @@ class CronSchedule implements Schedule {
     return this.#task.getNextRuns(1)[0]?.getTime();
   }
 
-  /** In short naps, so that a clock that was set is noticed: set back by an hour, it would sleep an hour more. */
+  /** Sleeps in short steps, so that a jump of the wall clock is noticed and does not delay the next run. */
   #sleepOn(): void {
     this.#dueAtMs = this.#nextRunMs();
     if (this.#dueAtMs === undefined) return;

@@ -1,13 +1,13 @@
 import type { Clock, Random, Timer } from '../../contract/clock.js';
 import type { Schedule, StartSchedule } from './ports.js';
 
-/** Held keys are sampled this often: well within the leases that people give to locks that matter. */
+/** Held keys are sampled this often: well within the usual lease of an important lock. */
 export const HELD_INTERVAL_MS = 5000;
 
 /** Keys whose leases are about to end are sampled this often. */
 export const LEASE_END_INTERVAL_MS = 100;
 
-/** Ticks at an even interval of the monotonic clock, the first after a part of it that is drawn once. */
+/** Ticks at a fixed interval of the monotonic clock. The first tick comes after a random part of the interval. */
 export function intervalSchedule(intervalMs: number, clock: Clock, random: Random): StartSchedule {
   return (tick) => {
     let dueMs = clock.monoMs() + random() * intervalMs;
@@ -16,7 +16,7 @@ export function intervalSchedule(intervalMs: number, clock: Clock, random: Rando
       timer = clock.setTimer(run, dueMs - clock.monoMs());
     };
     const run = () => {
-      // A process that stood still goes on from now instead of making up for what it missed.
+      // After a stall, continue from now instead of catching up on all missed ticks.
       dueMs = Math.max(dueMs, clock.monoMs() - intervalMs) + intervalMs;
       arm();
       void tick();

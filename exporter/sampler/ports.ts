@@ -9,18 +9,18 @@ export interface SampledResource {
   /** Wall times in ms by this machine's clock; left out when no key expires. */
   readonly earliestExpiryMs?: number;
   readonly latestExpiryMs?: number;
-  /** Since the longest held key was first seen with its present owner: a lower bound of its age. */
+  /** Age of the oldest hold, counted from its first reading: a lower bound. */
   readonly oldestHoldS?: number;
-  /** The same of the longest held key that was renewed; left out without any. */
+  /** Age of the oldest hold that was renewed; left out when there is none. */
   readonly oldestRenewedHoldS?: number;
-  /** Callers that wait; left out where no library says so. */
+  /** Waiting callers; left out when no library stores them. */
   readonly waiters?: number;
 }
 
 /**
- * Why a sample did not see every lock key itself. `time_limit`: its time was up. `max_keys`: there are more than are kept.
- * `unreadable_keys`: the server refused to say anything of some. `node_failed`: a server of the cluster did not answer.
- * `moved`: another server has some of the slots. `cluster_down`: no server has some of them.
+ * Why a sample did not read every lock key. `time_limit`: it ran out of time. `max_keys`: there are too many keys.
+ * `unreadable_keys`: the server denied access to some keys. `node_failed`: a cluster node did not answer. `moved`:
+ * another server has some of the slots. `cluster_down`: some slots have no server.
  */
 export type IncompleteReason =
   | 'time_limit'
@@ -34,15 +34,15 @@ export interface SampleReport {
   /** Wall time of the sample's end. */
   readonly takenAtMs: number;
   readonly durationMs: number;
-  /** This sample did not read every key itself: it was cut, went on where one was cut, or a part of it failed. */
+  /** This sample did not read every key: it hit a limit, resumed a sweep that had hit one, or partly failed. */
   readonly truncated: boolean;
   /** Why it is truncated; empty when it is not. */
   readonly incomplete: readonly IncompleteReason[];
   /** Servers of a cluster that did not answer. */
   readonly failedNodes: number;
-  /** Lock keys that the server refused to say anything of. */
+  /** Lock keys to which the server denied access. */
   readonly unreadableKeys: number;
-  /** Keys with the name of a lock that are none by their type or content. */
+  /** Keys that are named like locks, but whose type or content shows that they are not. */
   readonly ignoredKeys: number;
   /** Lock keys by library, or `unknown`. */
   readonly libraries: Readonly<Record<string, number>>;
@@ -50,20 +50,17 @@ export interface SampleReport {
   readonly changes: Iterable<ObservedChanges>;
 }
 
-/**
- * Why there is no sample: what Redis said; `starting` before the first sample has ended; `stale` when none ended
- * for too long.
- */
+/** Why there is no sample: a Redis error, `starting` until the first one ends, or `stale` when the next is overdue. */
 export type DownReason = RedisReason | 'starting' | 'stale';
 
-/** Why a tick of the schedule was skipped: the share of the server's time was spent, or a sample was running. */
+/** Why a tick was skipped. `duty`: the budget of server time was used up. `busy`: a sample was running. */
 export type SkipReason = 'duty' | 'busy';
 
-/** Where samples go. Called in one synchronous turn per sample, so that nobody sees half of one. */
+/** Receives samples. All calls for one sample are made in one synchronous turn, so no scrape sees half a sample. */
 export interface SamplePort {
   /** Replaces the last sample. */
   publishSample(report: SampleReport): void;
-  /** The last sample is no longer true, or there is none yet. Also called once at start. */
+  /** The last sample is out of date, or there is none yet. Also called once at start. */
   withdrawSample(reason: DownReason): void;
   /** A sample, or a part of one, failed. Withdraws nothing. */
   sampleError(reason: RedisReason): void;
@@ -71,9 +68,9 @@ export interface SamplePort {
 }
 
 export interface HeldSamplePort extends OwnersPort {
-  /** Takes the readings of one answer. Keys whose state is not known are left out. */
+  /** Receives the readings of one reply. Keys whose state is unknown are left out. */
   heldKeysRead(readings: readonly HeldKeyReading[]): void;
-  /** All held keys were read, as far as their servers answered. */
+  /** All held keys were read, except those on servers that did not answer. */
   heldSampleEnded(): void;
 }
 
@@ -84,11 +81,11 @@ export interface LeaseEndPort {
   leaseEndsRead(readings: readonly HeldKeyReading[]): void;
 }
 
-/** Reports of owners, joined with the sweeps of their keys. */
+/** Joins the events of lock owners with the samples of their keys. */
 export interface OwnersPort {
   /** A key of this owner was gone before its expiry. */
   freed(owner: string): void;
-  /** Whether this owner reported that it gave its lock back: a key that then expires was no loss. */
+  /** Whether this owner reported a release. If its key expires afterwards, that is not a loss. */
   hasReturned(owner: string): boolean;
 }
 
@@ -101,7 +98,7 @@ export interface FollowedLock {
   readonly library: string | undefined;
   /** Whether its client reports events. */
   readonly reports: 'yes' | 'no' | 'unknown';
-  /** Longest life that it was given; 0: it never expires. */
+  /** Longest TTL seen with this owner; 0: the key never expires. */
   readonly leaseMs: number;
   /** Redis's clock at the grant, the renewal or the end. */
   readonly atUs: number;
@@ -109,7 +106,7 @@ export interface FollowedLock {
 
 /** The end of a hold whose grant was seen as well. */
 export interface FollowedEnd {
-  /** `expired`: the holder died, or worked on without the lock. Both look alike. */
+  /** `expired`: the holder died, or kept working without the lock. Redis cannot distinguish the two. */
   readonly how: 'released' | 'expired';
   readonly holdMs: number;
   readonly renewals: number;
@@ -117,30 +114,30 @@ export interface FollowedEnd {
   readonly peakUse: number;
 }
 
-/** Is notified of locks as they change in Redis, whoever takes them. */
+/** Receives the changes of locks in Redis, whichever client holds them. */
 export interface FollowPort {
   granted(lock: FollowedLock): void;
-  /** @param leftMs of the lease before the renewal */
+  /** @param leftMs remaining lease before the renewal */
   renewed(lock: FollowedLock, leftMs: number): void;
   ended(lock: FollowedLock, end: FollowedEnd): void;
 }
 
 /**
- * Why locks are not followed as they change. `starting`: not yet, or not any more and soon again. `refused`: the user has no right to
- * it, or the server does not know it. `too_many_changes`: more than `--watch-limit`. `patterns`: no key has a
- * literal beginning. `partly`: some keys are watched, and others only swept.
+ * State of the watch. `starting`: connecting or reconnecting. `refused`: the user lacks permission, or the server lacks
+ * support. `too_many_changes`: more than `--watch-limit`. `patterns`: no key pattern has a literal prefix. `partly`:
+ * some keys are watched, and others only swept.
  */
 export type WatchReason = 'ok' | 'partly' | 'starting' | 'refused' | 'too_many_changes' | 'patterns';
 
-/** Hears whether locks are followed as they change. */
+/** Receives the state of the watch and the changes that it counted. */
 export interface WatchPort {
-  /** @param sinceMs wall time since when every change was seen; undefined while `reason` is neither `ok` nor `partly` */
+  /** @param sinceMs wall time since which no change was missed; undefined unless `reason` is `ok` or `partly` */
   watchChanged(reason: WatchReason, sinceMs: number | undefined): void;
-  /** Takes what happened since the last call, between two samples. */
+  /** Receives the changes since the last call, between two samples. */
   changesSeen(changes: Iterable<ObservedChanges>): void;
 }
 
-/** Calls `tick` again and again. */
+/** Calls `tick` repeatedly. */
 export interface Schedule {
   /** Ms until the next tick by the schedule; undefined when there is none. */
   msToNext(): number | undefined;

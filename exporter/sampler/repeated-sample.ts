@@ -2,13 +2,13 @@ import type { Schedule, StartSchedule } from './ports.js';
 
 export interface RepeatOptions {
   readonly schedule: StartSchedule;
-  /** Called for a fault of this program: what a sample rejected with. */
+  /** Called when a sample rejects, which means a bug in the exporter. */
   readonly reportFault: (error: unknown) => void;
   /** Called when a tick comes while a sample is running. */
   readonly onBusy?: () => void;
 }
 
-/** Takes a sample by a schedule, one at a time. */
+/** Runs samples on a schedule, one at a time. */
 export class RepeatedSample {
   readonly #options: RepeatOptions;
   readonly #sample: () => Promise<void>;
@@ -43,7 +43,7 @@ export class RepeatedSample {
     return this.run();
   }
 
-  /** One sample, or the one that is running. Never rejects. */
+  /** Starts a sample, or joins the running one. Never rejects. */
   run(): Promise<void> {
     this.#running ??= this.#sample()
       .catch(this.#options.reportFault)

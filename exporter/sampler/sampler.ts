@@ -20,9 +20,9 @@ export interface SamplerOptions {
   readonly deadlineMs: number;
   readonly clock: Clock;
   readonly port: SamplePort;
-  /** Called for a fault of this program: the sample that it broke counts as failed with reason `other`. */
+  /** Called for a bug in the exporter. The affected sample counts as failed with reason `other`. */
   readonly reportFault: (error: unknown) => void;
-  /** Called when sampling begins to fail or to work, or other parts are missing than before; not for each sample. */
+  /** Called when sampling starts to fail or to work, or when its gaps change; not for each sample. */
   readonly onChange?: (state: SamplerState, before: SamplerState) => void;
 }
 
@@ -32,24 +32,23 @@ export interface LastSample extends SweepCounts {
   readonly truncated: boolean;
   /** Why it is truncated; empty when it is not. */
   readonly incomplete: readonly IncompleteReason[];
-  /** What failed in a part of it. */
+  /** Reasons of partial failures. */
   readonly faults: readonly RedisReason[];
   /** Addresses of the servers of a cluster that failed. */
   readonly failedNodes: readonly string[];
-  /** Lock keys known, those of earlier samples of the same round included. */
+  /** Number of known lock keys, including those from earlier samples of the same round. */
   readonly known: number;
 }
 
-/** State of the sampler. `stale`: no sample ended when one should have, and the last one was withdrawn. */
+/** State of the sampler. `stale`: the next sample is overdue, and the last one was withdrawn. */
 export interface SamplerState {
   readonly status: 'starting' | 'ok' | 'failed' | 'stale' | 'stopped';
   /** Why there is no good sample; undefined when there is one. */
   readonly reason: DownReason | undefined;
-  /** With reason `cluster_down`: addresses of the servers that did not answer. Empty with others; undefined while samples succeed. */
+  /** Addresses of servers that did not answer. Empty unless the reason is `cluster_down`; undefined while samples work. */
   readonly failedNodes?: readonly string[] | undefined;
   /** The last good sample, also while later ones fail. */
   readonly last: LastSample | undefined;
-  /** Ticks left out. */
   readonly skippedTicks: number;
   readonly failedLooks: number;
 }
@@ -59,11 +58,11 @@ export interface FoundLocks {
   readonly locks: readonly SampledLock[];
 }
 
-/** Keys that are added up in one turn of the event loop: some milliseconds. */
+/** Keys added up in one turn of the event loop, so that the turn stays short. */
 const KEYS_PER_TURN = 10_000;
 const SOON_MS = 50;
 
-/** Samples the lock keys of one Redis again and again. Nothing is sent before `start()`. */
+/** Samples the lock keys of one Redis on a schedule. Nothing is sent before `start()`. */
 export class Sampler {
   readonly #options: SamplerOptions;
   #state: SamplerState = {
@@ -90,12 +89,12 @@ export class Sampler {
     );
   }
 
-  /** Begins with a sample at once. */
+  /** Starts the schedule and takes the first sample at once. */
   start(): void {
     const { port, onReady } = this.#options;
     port.withdrawSample('starting');
     this.#samples.start();
-    // Back again: no need to wait for the schedule to say so.
+    // After a reconnect, do not wait for the next tick.
     onReady(() => {
       if (this.#state.status === 'failed') void this.#samples.run();
     });
@@ -111,12 +110,12 @@ export class Sampler {
     await this.#samples.stop();
   }
 
-  /** One sample, unless one is running or the share of the server's time is spent. Never rejects. */
+  /** Runs a sample, unless one is running or the budget of server time is used up. Never rejects. */
   tick(): Promise<void> {
     return this.#samples.tick();
   }
 
-  /** Takes a sample outside the schedule, as soon as the share of the server's time allows. */
+  /** Runs an extra sample as soon as the budget of server time allows. */
   sampleSoon(): void {
     const { clock, source } = this.#options;
     if (this.#stopping.signal.aborted) return;
@@ -134,7 +133,7 @@ export class Sampler {
     return this.#state;
   }
 
-  /** The locks of the present sample, as far as joining them with events needs it; none while there is no good one. */
+  /** The locks of the current sample, for joining with events. Empty while there is no good sample. */
   *sweptKeys(): Iterable<SweptKey> {
     if (this.#state.status !== 'ok') return;
     const { source, clock } = this.#options;
@@ -142,8 +141,8 @@ export class Sampler {
   }
 
   /**
-   * Locks of the present sample, of this resource or of all, and how many there are beyond the limit too: first those without expiry,
-   * then those held for longest.
+   * Lists up to `limit` locks of the current sample, of one resource or of all: first those without expiry, then the
+   * longest held. `matching` also counts the locks beyond the limit.
    */
   find(resource: string | undefined, limit: number): FoundLocks {
     const { store, clock, source } = this.#options;
@@ -158,7 +157,7 @@ export class Sampler {
     return { matching, locks: notable.list().map((key) => sampledLock(key, store, clock.monoMs())) };
   }
 
-  /** Those of these keys that the present sample has. @param keys as Redis stores them */
+  /** Looks up keys in the current sample. @param keys as Redis stores them */
   findKeys(keys: readonly Buffer[]): FoundLocks {
     const { store, clock, source } = this.#options;
     if (this.#state.status !== 'ok') return { matching: 0, locks: [] };
@@ -178,7 +177,7 @@ export class Sampler {
     }
     const startMs = clock.monoMs();
     const outcome = await source.sample(this.#stopping.signal);
-    // While stopping nothing is published any more, and nothing withdrawn: the last sample is still true.
+    // During shutdown nothing is published or withdrawn, because the last sample is still valid.
     if (this.#state.status === 'stopped' || outcome.kind === 'stopped') return;
     if (outcome.kind === 'failed') this.#fail(outcome.reason, outcome.failedNodes);
     else await this.#succeed(outcome, startMs);
@@ -190,7 +189,7 @@ export class Sampler {
     this.#options.port.sampleSkipped(reason);
   }
 
-  /** A fault of this program ends one sample, not the process, nor all samples to come. */
+  /** A bug in the exporter fails one sample, but neither the process nor later samples. */
   #break(error: unknown): void {
     const { reportFault, source } = this.#options;
     reportFault(error);
@@ -206,7 +205,7 @@ export class Sampler {
     const { port } = this.#options;
     this.#stale?.cancel();
     const failedLooks = this.#state.failedLooks + 1;
-    // First the state, so that it is true even if the port or a listener throws.
+    // Update the state first, so that it is correct even if the port or a listener throws.
     const announce = this.#change({ status: 'failed', reason, failedNodes, failedLooks });
     port.sampleError(reason);
     port.withdrawSample(reason);
@@ -249,7 +248,7 @@ export class Sampler {
     this.#change({ status: 'ok', reason: undefined, failedNodes: undefined, last })();
   }
 
-  /** The next sample is due after the next tick that the budget allows; then it may take its time. */
+  /** Allows for the wait for budget, the next tick, and the duration of the next sample. */
   #watchAge(): void {
     const { clock, source, deadlineMs } = this.#options;
     const gapMs = this.#samples.msToNext();
@@ -274,7 +273,7 @@ export class Sampler {
   }
 }
 
-/** Missing parts of a sample, without those that may come and go from one to the next. */
+/** Identifies the gaps of a sample. Ignores `time_limit`, which can differ from one sample to the next. */
 function gapsOf(last: LastSample | undefined): string {
   const lasting = last?.incomplete.filter((reason) => reason !== 'time_limit') ?? [];
   return [...lasting, ...(last?.failedNodes ?? [])].join();

@@ -24,7 +24,7 @@ export interface ConnectionContext {
   readonly readFile: ReadFile;
 }
 
-/** Begins to connect to the Redis of the settings: a server, what the Sentinels name, or a cluster. */
+/** Starts connecting to the configured Redis: a standalone server, a Sentinel setup, or a cluster. */
 export function connectDeployment(
   settings: Settings,
   context: ConnectionContext,
@@ -58,7 +58,7 @@ export function connectDeployment(
   return singleServer(swept, master, readShare(swept.redis));
 }
 
-/** Once for all servers and connections: the refusal is the same each time, and harms nothing. */
+/** Logs once for all servers and connections, because the refusal is harmless and always the same. */
 function fallbackLog(log: Log): (refusal: string) => void {
   let isLogged = false;
   return (refusal) => {
@@ -68,7 +68,10 @@ function fallbackLog(log: Log): (refusal: string) => void {
   };
 }
 
-/** Its first line, or its code: two refused addresses are one error without words. Errors of a connection hold no keys. */
+/**
+ * The first line of a connection error, which never contains keys. Falls back to the code, because the error for
+ * several refused addresses has no message.
+ */
 export function describeRedisError(error: Error): string {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : error.name;
   return error.message.split('\n')[0]?.slice(0, 200) || code;

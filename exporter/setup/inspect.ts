@@ -10,8 +10,8 @@ import { type ConnectionContext, connectDeployment, describeRedisError } from '.
 import { samplingHint } from './sampling-hint.js';
 
 /**
- * Connects to the Redis of the settings, to read its locks once. Unless the user selected keys, all keys are read, and those
- * that are locks for certain are found.
+ * Connects to the configured Redis, to read its locks once. Unless the user selected keys, it scans all keys and finds
+ * those that are certainly locks.
  */
 export function openInspection(settings: Settings, context: ConnectionContext): Inspection {
   let lastError: string | undefined;
@@ -44,7 +44,7 @@ function hasSelection({ keyPrefixes, keyPatterns, locksOf }: Settings): boolean 
   return keyPatterns.length + locksOf.length > 0 || keyPrefixes.join() !== 'lock:';
 }
 
-/** `order:4711` is `order`: nobody has selected the key, so that no rule names its resource. */
+/** Resource of a key that no rule covers: `order` for `order:4711`. */
 function firstPart(key: Buffer): string {
   const [first, ...others] = key.toString().split(':');
   return first && others.length > 0 ? cleanResourceName(first) : DEFAULT_RESOURCE;

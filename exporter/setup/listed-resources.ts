@@ -6,9 +6,9 @@ import type { Settings } from '../config/settings.js';
 type NamingSettings = Pick<Settings, 'store' | 'keyPrefixes' | 'resourceRules' | 'policies'>;
 
 /**
- * Lets the policy of `nightly-report` cover events about `lock:nightly-report`. Clients do not know which resources
- * are listed here, and report that lock as `default`; its lock id says which one it is. A resource that a client
- * chose itself stays.
+ * Lets the policy of `nightly-report` cover events about `lock:nightly-report`. Clients do not know the exporter's
+ * resources and report that lock as `default`, so it is recognised by its lock id. A resource that a client chose
+ * itself is kept.
  */
 export function createResourceNamer(settings: NamingSettings) {
   const byLock = listLocks(settings);
@@ -18,7 +18,7 @@ export function createResourceNamer(settings: NamingSettings) {
   };
 }
 
-/** Resources by lock id: of each listed name after each prefix. */
+/** Resources by lock id, for every combination of a key prefix and a configured resource name. */
 function listLocks(settings: NamingSettings): ReadonlyMap<string, string> {
   const { store, keyPrefixes, resourceRules, policies } = settings;
   const names = [...policies.keys(), ...resourceRules.map((rule) => rule.name)];

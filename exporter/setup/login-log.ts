@@ -23,7 +23,7 @@ export function ignoredLoginLog(log: Log, settings: Settings): (part: IgnoredLog
   };
 }
 
-/** The option that wins. */
+/** The option that supplied this part of the login. */
 function optionOf(part: IgnoredLogin, settings: Settings): string | undefined {
   const { redisUrl, redisUser, redisPassword, redisPasswordFile } = OPTIONS;
   if (part === 'user') return (settings.redisUser === undefined ? redisUrl : redisUser).flag ?? undefined;

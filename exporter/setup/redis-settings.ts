@@ -3,13 +3,13 @@ import type { Settings } from '../config/settings.js';
 import type { ReadFile } from '../process/read-regular-file.js';
 import type { ConnectionSettings } from '../sampler/redis/connection.js';
 
-/** How to log in, and how to encrypt: the same for each server of a deployment. */
+/** Login and TLS settings, shared by all servers of a deployment. */
 export type RedisLogin = Pick<
   ConnectionSettings,
   'db' | 'user' | 'readPassword' | 'readSentinelPassword' | 'readTls'
 >;
 
-/** Turns the options about Redis into a login. Its files are read at each connect. */
+/** Builds the login from the settings. Password and certificate files are read at each connect. */
 export function redisLogin(settings: Settings, readFile: ReadFile): RedisLogin {
   const { db, user } = settings.redisUrl;
   return {
@@ -21,14 +21,14 @@ export function redisLogin(settings: Settings, readFile: ReadFile): RedisLogin {
   };
 }
 
-/** The file's, else the variable's, else the URL's. */
+/** Order of precedence: file, environment variable, URL. */
 function passwordReader(settings: Settings, readFile: ReadFile): () => string | undefined {
   const { redisPasswordFile, redisPassword, redisUrl } = settings;
   if (redisPasswordFile === undefined) return () => (redisPassword ?? redisUrl.password)?.reveal();
   return fileReader(redisPasswordFile, readFile);
 }
 
-/** A file that cannot be read for a moment, as while it is replaced, leaves the last password in force. */
+/** Keeps the last password while the file cannot be read, for example while it is being replaced. */
 function fileReader(path: string | undefined, readFile: ReadFile): () => string | undefined {
   if (path === undefined) return () => undefined;
   let last: string | undefined;
@@ -36,20 +36,20 @@ function fileReader(path: string | undefined, readFile: ReadFile): () => string 
     try {
       last = dropLineEnd(readFile(path));
     } catch {
-      // Said by the connection itself, should the last one be refused.
+      // If Redis refuses the last password, the connection reports it.
     }
     return last;
   };
 }
 
-/** Drops one line end, which editors and `echo` add; any other space may belong to a secret. */
+/** Drops one trailing newline, which editors and `echo` add. Any other whitespace may belong to the secret. */
 export function dropLineEnd(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
 /**
- * Certificates are renewed while the exporter runs, one file after the other. Files that cannot be used together leave
- * the last ones in force: with such a pair ioredis would give up the connection for good.
+ * Certificates are renewed while the exporter runs, one file after the other. While the files do not match, the last
+ * valid set is kept, because a mismatch would make ioredis give up the connection permanently.
  */
 function tlsReader(settings: Settings, readFile: ReadFile): () => ConnectionOptions | undefined {
   const { redisUrl, redisCa, redisCert, redisKey } = settings;
@@ -65,7 +65,7 @@ function tlsReader(settings: Settings, readFile: ReadFile): () => ConnectionOpti
       createSecureContext(tls);
       last = tls;
     } catch {
-      // Reported by the connection itself, should Redis refuse the last ones.
+      // If Redis refuses the last certificates, the connection reports it.
     }
     return last;
   };

@@ -3,19 +3,19 @@ import { toScanPattern } from '../layouts/key-pattern.js';
 import { selectedPatterns } from '../layouts/selection.js';
 import type { LastSample, SamplerState } from '../sampler/sampler.js';
 
-/** OpenSSL's words for a certificate that no trusted authority vouches for. */
+/** OpenSSL's messages for a certificate that no trusted authority has signed. */
 const UNTRUSTED = /self[- ]signed certificate|unable to (get (local )?issuer|verify the first) certificate/;
 
-/** Patterns that a hint names; more are rare, and the line is for people. */
+/** Limits the patterns in a hint, to keep it readable. More are rare. */
 const MAX_PATTERNS = 16;
 
 type HintSettings = Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf' | 'redisUrl'> &
   Partial<Pick<Settings, 'redisCa'>>;
 
 /**
- * What to do about a sampling that does not work, where the reason alone does not say it.
+ * Suggests a fix for failing samples, if the reason alone does not make it obvious.
  * @param error text of the connection's last error
- * @param last the last good sample: a server that gave one is asked in the right way
+ * @param last the last good sample, which proves that the URL has the right scheme
  */
 export function samplingHint(
   reason: SamplerState['reason'],
@@ -43,7 +43,7 @@ function connectionHint(
   last: LastSample | undefined,
 ): string | undefined {
   const isEncrypted = address.kind !== 'unix' && address.tls;
-  // A port that does not speak TLS says nothing to a handshake, and no error comes of it.
+  // A port without TLS ignores the handshake, so there is no error.
   if (error === undefined)
     return isEncrypted
       ? 'the server did not answer the TLS handshake: if its port speaks no TLS, begin --redis-url with redis:// instead of rediss://'

@@ -28,7 +28,7 @@ import { type ConnectionContext, connectDeployment, describeRedisError } from '.
 import { samplingHint } from './sampling-hint.js';
 import { UnusedKeys } from './unused-keys.js';
 
-/** Mode `held` finds no keys by their names. */
+/** Mode `held` does not select keys by pattern. */
 const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };
 
 export interface SamplingContext extends ConnectionContext {
@@ -42,18 +42,18 @@ export interface Sampling {
   readonly sampler: Sampler;
   /** Must get all events and reported holds. */
   readonly heldKeys: HeldKeys;
-  /** Resources whose locks expired lately, against their policy and unreported, and whether all expiries are seen. */
+  /** Resources with recent unreported expiries that their policy does not expect, and whether all expiries are seen. */
   expiries(withinMs: number): { readonly resources: readonly string[]; readonly isComplete: boolean };
   start(): void;
   /** Waits for the running samples. Never rejects. */
   stop(): Promise<void>;
-  /** Ends all connections for good. May be repeated. */
+  /** Closes all connections permanently. Safe to repeat. */
   close(): void;
 }
 
 const SWEEP_DEADLINE_MS = 10_000;
 
-/** Builds what `--sample-mode` asks for. Begins to connect; samples nothing before `start()`. */
+/** Builds the samplers for `--sample-mode`. Starts connecting, but samples nothing before `start()`. */
 export function makeSampling(settings: Settings, context: SamplingContext): Sampling {
   const { clock, random, reportFault, heldPort } = context;
   const { store, sampleDuty } = settings;
@@ -169,7 +169,7 @@ const NODE_HINT =
 
 const MAX_KEYS_HINT = 'there are more lock keys than --sample-max-keys: raise it';
 
-/** @param error text of the last error of a connection; logged only for reasons that come from one */
+/** @param error text of the last connection error; logged only if the reason concerns the connection */
 function logSampling(
   log: Log,
   { state, before }: Readonly<Record<'state' | 'before', SamplerState>>,

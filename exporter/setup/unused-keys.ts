@@ -5,7 +5,7 @@ import { prefixPattern, readPattern, toRegExp } from '../layouts/key-pattern.js'
 import type { Log, LogFields } from '../process/log.js';
 import type { SamplerState } from '../sampler/sampler.js';
 
-/** A new or idle Redis has no lock for a while. Longer than this, and the selection itself is in doubt. */
+/** A new or idle Redis may have no locks for a while. After this time the selection is probably wrong. */
 export const NO_KEY_MS = 5 * 60_000;
 
 export interface KeyContext {
@@ -21,8 +21,8 @@ interface Selector {
 }
 
 /**
- * Finds key prefixes and patterns that no key has: a misspelt one matches nothing, and nothing else would show it. Each is reported
- * once: at the first complete sample when others have keys, else after {@link NO_KEY_MS}.
+ * Warns about key prefixes and patterns that match no key, because nothing else would reveal a typo. Each is reported
+ * once: at the first complete sample if others match keys, otherwise after {@link NO_KEY_MS}.
  */
 export class UnusedKeys {
   readonly #context: KeyContext;
@@ -35,7 +35,7 @@ export class UnusedKeys {
     this.#unused = new Set(selectorsOf(settings));
   }
 
-  /** Notes a key of a sweep, and returns it. */
+  /** Marks the selectors that match this key as used, and returns the key. */
   see(key: Buffer): Buffer {
     this.#isInUse = true;
     const name = this.#unused.size > 0 ? key.toString('latin1') : '';
@@ -71,7 +71,7 @@ export class UnusedKeys {
   }
 }
 
-/** Without the default prefix where the user selected other keys: nobody may have locks of that name. */
+/** Skips the default prefix if the user selected other keys, because then it may well be unused. */
 function selectorsOf({
   keyPrefixes,
   keyPatterns,

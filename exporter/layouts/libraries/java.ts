@@ -1,12 +1,12 @@
 import type { Layout } from '../layout.js';
 import { either, fieldsLike, HEX_32, UUID, valueLike } from '../read-holders.js';
 
-/** Redisson puts a name in braces, so that all keys of a lock share a slot, unless it has braces itself. */
+/** Redisson wraps the lock name in braces, unless it already has some, so that all keys of a lock share a slot. */
 function besideRedissonLock(beginning: string): (lockKey: string) => string {
   return (name) => (name.includes('{') ? `${beginning}:${name}` : `${beginning}:{${name}}`);
 }
 
-/** Redisson waits for a message on a channel, in a cluster of Redis 7 on a sharded one. */
+/** Redisson's waiters listen on a channel, which is sharded in a Redis 7 cluster. */
 const wakeRedisson: NonNullable<Layout['wake']> = (key) => {
   const channel = besideRedissonLock('redisson_lock__channel')(key);
   return [
@@ -15,7 +15,7 @@ const wakeRedisson: NonNullable<Layout['wake']> = (key) => {
   ];
 };
 
-/** A writer's field ends in `:write`; the field `mode` is no holder. */
+/** A writer's field ends in `:write`. The field `mode` is not a holder. */
 const redissonHolders = fieldsLike(new RegExp(`^(?<process>${UUID}):(?<thread>\\d+)(?::write)?$`));
 
 export const JAVA: readonly Layout[] = [

@@ -1,7 +1,7 @@
 import type { Layout } from '../layout.js';
 import { either, HEX_32, membersLike, UUID, valueLike } from '../read-holders.js';
 
-/** A suffix is the application's own. */
+/** The application may add a suffix. */
 const SEMAPHORE_TOKEN = new RegExp(`^${UUID}(?:-(?<name>.+))?$`, 's');
 
 export const NODE: readonly Layout[] = [

@@ -5,7 +5,7 @@ const DISTRIBUTED_LOCK = new RegExp(`^(?<host>.+)_(?<process>\\d+)_${HEX_32}$`, 
 /** Keys of one lock with a KeyMajority of 8; the default is 2. */
 const MAX_RUEIDIS_KEYS = 15;
 
-/** Go, .NET, PHP, and what every language can use. */
+/** Go, .NET, PHP, and language-independent libraries. */
 export const OTHERS: readonly Layout[] = [
   {
     id: 'redsync',

@@ -12,7 +12,7 @@ const COMMON = {
   expiry: 'given by the caller; renewed at each third of it with `watchdog`',
 } as const;
 
-/** An absent queue says nothing, because it has another name under an ioredis `keyPrefix`. */
+/** A missing queue does not mean zero waiters, because it has another name under an ioredis `keyPrefix`. */
 const QUEUE: Companion = {
   says: 'waiters',
   command: 'ZCARD',
@@ -29,7 +29,7 @@ const NOTES: Readonly<Record<LockForm, string>> = {
   redlock: 'An exporter or a command sees only the master that it is connected to.',
 };
 
-/** The locks of this package's client. The plain lock comes last, because every form may have its mark. */
+/** The locks of this package's client. The plain lock comes last, because its pattern can match other forms too. */
 export const OWN: readonly Layout[] = [
   ...LOCK_FORMS.map(layoutOf),
   {

@@ -57,7 +57,7 @@ export const PYTHON: readonly Layout[] = [
     title: 'celery-once',
     language: 'Python',
     keys: ['qo_*'],
-    // Arguments of the task follow: they would make a resource of each call.
+    // Stop before the task's arguments, which would create one resource per call.
     name: /^qo_(?<resource>(?:\w+\.)*[A-Za-z0-9]+)/,
     read: redisPyToken,
     expiry: 'one hour, never renewed',

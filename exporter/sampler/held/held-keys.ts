@@ -6,9 +6,9 @@ import { ReportingResources } from '../known-keys/reporting-resources.js';
 
 export interface HeldKeysSize {
   readonly keys: number;
-  /** Evicted because there were too many, since the start. */
+  /** Total of locks that were evicted at the size limit. */
   readonly evicted: number;
-  /** Refused because the key is not the one that the lock id names, since the start. */
+  /** Total of locks that were refused because their key did not match their lock id. */
   readonly refused: number;
 }
 
@@ -19,26 +19,26 @@ export interface HeldLock {
   readonly name: string;
   readonly resource: string;
   owner: string;
-  /** Digests of others that report to hold it too; undefined for nearly all locks. */
+  /** Digests of other owners that also report holding the lock; undefined for nearly all locks. */
   others: string[] | undefined;
   /** The lock id was compared with the key's name. */
   isVerified: boolean;
-  /** In how many samples in a row the key was gone. */
+  /** Number of consecutive samples in which the key was gone. */
   goneSamples: number;
 }
 
 const MAX_KEYS = 100_000;
-/** Share of the locks that is evicted at once: after many deletions a Map needs long to find its first entry. */
+/** Locks are evicted in batches of this share, because a Map is slow to find its first entry after many deletions. */
 const EVICTED_SHARE = 0.01;
 /** More holders of one lock at a time are a sign of forged events. */
 const MAX_OTHERS = 15;
-/** After so many samples without the key its holder is dead, or will report the loss itself. */
+/** After this many samples without the key, its holder is dead or will report the loss itself. */
 const MAX_GONE_SAMPLES = 12;
 
 /** The fields of an event or of a reported hold that begin a hold. */
 type HoldBegin = Pick<Hold, 'lock' | 'owner' | 'resource' | 'keyBase64'>;
 
-/** The locks that clients report as held, by events and lists of holds, the longest known first. Never shown or logged. */
+/** The locks that clients report as held, in events or lists of holds, oldest first. Never shown or logged. */
 export class HeldKeys {
   /** Resources of all holds that were reported. */
   readonly resources = new ReportingResources();
@@ -53,13 +53,13 @@ export class HeldKeys {
     this.#maxKeys = maxKeys;
   }
 
-  /** Takes an accepted event; only those that begin or end a hold matter. Never throws. */
+  /** Applies an accepted event; only those that begin or end a hold matter. Never throws. */
   applyEvent(event: LockEvent): void {
     if (event.kind === 'acquire' && event.outcome === 'acquired') this.#hold(event);
     else if (event.kind === 'release') this.#release(event.lock, event.owner);
   }
 
-  /** Takes holds that a client reported. Never throws. */
+  /** Adds holds that a client reported. Never throws. */
   applyHolds(holds: readonly Hold[]): void {
     for (const hold of holds) this.#hold(hold);
   }
@@ -68,14 +68,14 @@ export class HeldKeys {
     return [...this.#locks.values()];
   }
 
-  /** Those of these locks that are held now. @param locks lock ids */
+  /** Looks up lock ids, and skips those that are not held. */
   pick(locks: readonly string[]): HeldLock[] {
     return locks.flatMap((lock) => this.#locks.get(lock) ?? []);
   }
 
   /**
-   * Whether to read this lock's key. Not after its release, nor when its id belongs to another key: a forged event could
-   * make the exporter read what is no lock.
+   * Whether to read this lock's key. False after its release, and when the lock id does not match the key, because a
+   * forged event could make the exporter read a key that is not a lock.
    */
   mayRead(held: HeldLock): boolean {
     if (!this.#isHeld(held)) return false;
@@ -92,7 +92,7 @@ export class HeldKeys {
     if (held.goneSamples >= MAX_GONE_SAMPLES && this.#isHeld(held)) this.#locks.delete(held.lock);
   }
 
-  /** The resource that a client gave the lock of this key, if one holds it. Takes a SHA-256. */
+  /** The resource that a client reported for this key, if one holds it. Costs a SHA-256. */
   resourceOf(key: Buffer): string | undefined {
     return this.#locks.size === 0 ? undefined : this.#locks.get(lockId(this.#store, key))?.resource;
   }

@@ -12,7 +12,7 @@ import type { HeldKeys, HeldLock } from './held-keys.js';
 
 export interface HeldSampleResult {
   readonly costUs: number;
-  /** What failed, each reason once. */
+  /** Distinct reasons of failures. */
   readonly faults: readonly RedisReason[];
   readonly failedNodes: readonly string[];
   readonly hasFailed: boolean;
@@ -30,13 +30,13 @@ export interface HeldSamplerOptions {
 
 export type TakeReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
 
-/** Keys that are checked and divided among the nodes in one turn of the event loop: a few milliseconds. */
+/** Keys checked and assigned to nodes in one turn of the event loop, so that the turn stays short. */
 const KEYS_PER_TURN = 1000;
 
 /**
- * Reads the keys of held locks on their masters, all nodes at a time. Readings are handed on answer by answer, so that no turn
- * of the event loop deals with all keys. Without any lock it asks the nodes whether they answer. Rejects only with a fault
- * of this program.
+ * Reads the keys of held locks on their masters, all nodes in parallel. Readings are passed on reply by reply, so that
+ * no turn of the event loop handles all keys. Without any lock it checks that the nodes answer. Rejects only for a bug
+ * in the exporter.
  */
 export async function sampleHeldKeys(
   options: HeldSamplerOptions,
@@ -60,7 +60,7 @@ export async function sampleHeldKeys(
   return { ...sample.sums, faults: [...faults], failedNodes, hasFailed };
 }
 
-/** Hands the readings on, and adds them up. */
+/** Passes the readings on, and adds them up. */
 class HeldSample {
   readonly sums = {
     costUs: 0,
@@ -88,7 +88,7 @@ class HeldSample {
       this.#take(held, reading, time);
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
-      // The spread comes last: V8 keeps a description of its own for each object that begins with one.
+      // The spread comes last, because V8 creates a hidden class for each object that begins with one.
       reports.push({ lock, resource, serverUs, serverId, ...reading });
     }
     port.heldKeysRead(reports);

@@ -19,7 +19,7 @@ export class HeldSource implements SampleSource {
   readonly #options: HeldSourceOptions;
   readonly #duty: DutyBudget;
   readonly #part = new KeyspacePart();
-  /** The last sample had no fault, so a key that has vanished since counts. */
+  /** The last sample had no failure, so a key that has vanished since counts as released or expired. */
   #isSteady = false;
   #evicted = 0;
   #unreadable = 0;
@@ -64,7 +64,7 @@ export class HeldSource implements SampleSource {
     this.#part.end = { kind: 'failed' };
   }
 
-  /** A lock that its client has released is not read any more, and has vanished from the view before its expiry. */
+  /** A lock that its client has released is no longer read, so it vanishes from the view before its expiry. */
   #endOf({ faults, hasFailed, counts, serverUs }: HeldSampleResult): PartEnd {
     const { clock, heldKeys } = this.#options;
     const { evicted } = heldKeys.size();
@@ -77,7 +77,7 @@ export class HeldSource implements SampleSource {
   }
 }
 
-/** Where no node was asked, there is one fault and no name. */
+/** If the nodes could not be determined, there is one reason and no node name. */
 function failedHeldSample({ faults, failedNodes }: HeldSampleResult): SampleOutcome {
   return failedSample(faults.map((reason, at) => ({ name: failedNodes[at] ?? '', reason })));
 }

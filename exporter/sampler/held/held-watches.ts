@@ -11,10 +11,7 @@ export interface HeldWatchOptions extends HeldSourceOptions, RepeatOptions {
   readonly samples: Pick<SamplePort, 'sampleError' | 'sampleSkipped'>;
 }
 
-/**
- * Samples the keys that clients hold between two sweeps, and updates the sweeps' view. A sample that fails withdraws nothing;
- * that is up to the sweeps.
- */
+/** Samples held keys between two sweeps, and updates the view. A failure withdraws nothing; only sweeps do that. */
 export function watchHeldKeys(options: HeldWatchOptions): RepeatedSample {
   const { samples, clock, view, heldKeys, dutyShare } = options;
   const duty = new DutyBudget(dutyShare);
@@ -39,7 +36,7 @@ export function watchHeldKeys(options: HeldWatchOptions): RepeatedSample {
   });
 }
 
-/** Pause after a sample that no server answered: each may connect anew. */
+/** Pause after a sample that no server answered, because each such sample may force a reconnect. */
 const PAUSE_AFTER_FAILURE_MS = 5000;
 
 export interface LeaseEndWatchOptions extends Omit<HeldSamplerOptions, 'port' | 'deployment'>, RepeatOptions {
@@ -50,8 +47,8 @@ export interface LeaseEndWatchOptions extends Omit<HeldSamplerOptions, 'port' | 
 }
 
 /**
- * Samples held keys whose leases are about to end. Other samples report that a server does not answer, and count what they skip:
- * here the next tick makes up for one that was skipped.
+ * Samples held keys whose leases are about to end. Failures are not reported, because the other samples report them.
+ * Skipped ticks are not counted, because the next tick makes up for them.
  */
 export function watchLeaseEnds(options: LeaseEndWatchOptions): RepeatedSample {
   const { clock, heldKeys, leaseEnds, deployment, dutyShare } = options;

@@ -9,7 +9,7 @@ export class HoldFollower {
     this.#port = port;
   }
 
-  /** The key has just been granted to its present owner. */
+  /** The key has just been granted to its current owner. */
   begin(key: KnownKey, { monoMs }: ReadingTime): void {
     key.hold = { state: 'granted', sinceMs: monoMs, extendedMs: monoMs, renewals: 0, peakUse: 0 };
     this.#port.granted(lockOf(key));
@@ -27,12 +27,12 @@ export class HoldFollower {
     this.#port.renewed(lockOf(key), Math.max(0, leaseOf(key) - usedMs));
   }
 
-  /** An expired lock was held until its expiry at least: what its holder did then, Redis cannot say. */
+  /** An expired hold is counted up to its expiry, because Redis does not know how long the holder kept working. */
   end(key: KnownKey, how: 'released' | 'expired', { monoMs }: ReadingTime): void {
     const { hold } = key;
     if (hold?.state !== 'granted') return;
     const leaseMs = leaseOf(key);
-    // Redis ends every hold with its lease, however late the exporter hears of it.
+    // A hold never outlasts its lease, however late the exporter is notified.
     const endMs = Math.min(monoMs, hold.extendedMs + leaseMs);
     const peakUse = Math.max(hold.peakUse, (endMs - hold.extendedMs) / leaseMs);
     const { renewals } = hold;
@@ -48,7 +48,7 @@ export class HoldFollower {
   }
 }
 
-/** A lock without an expiry has no lease to compare with: it never uses it up. */
+/** A lock without an expiry has an infinite lease, so the used share is always 0. */
 function leaseOf({ longestLeftMs }: KnownKey): number {
   return longestLeftMs > 0 ? longestLeftMs : Number.POSITIVE_INFINITY;
 }

@@ -12,13 +12,13 @@ export type PartEnd =
     }
   | { readonly kind: 'cut' | 'failed' | 'left' };
 
-/** A part of the keyspace that is swept by itself: the keys of one server. A round through it takes one or more sweeps. */
+/** The keys of one server, which are swept independently of the others. A round through them takes one or more sweeps. */
 export class KeyspacePart {
-  /** Number of the present sweep, from 1. */
+  /** Number of the current sweep, from 1. */
   sweep = 0;
-  /** The sweep in which the present round began. */
+  /** The sweep in which the current round began. */
   roundBegan = 1;
-  /** Keys that no sweep from this one on has seen belong to other data, and are not shown. */
+  /** Keys last seen before this sweep belong to a previous data set, and are hidden. */
   validFrom = 1;
   end: PartEnd = { kind: 'cut' };
 
@@ -28,7 +28,7 @@ export class KeyspacePart {
     if (isNewRound) this.roundBegan = this.sweep;
   }
 
-  /** The server has other data than before: no key of the part is shown until a sweep has seen it again. */
+  /** Hides each key of the part until a sweep sees it again, because the server's data was replaced. */
   invalidate(): void {
     this.validFrom = this.sweep + 1;
   }

@@ -22,7 +22,7 @@ import { whyVanished } from './vanished-key.js';
 const US_PER_MS = 1000;
 /** PTTL gives whole milliseconds. */
 const ROUNDING_US = 1000;
-/** The watch has read a lock this long after its expiry. */
+/** The watch reads a lock within this time after its expiry. */
 const WATCH_LAG_MS = 1000;
 const UNKNOWN_OWNERS: OwnersPort = { freed: () => {}, hasReturned: () => false };
 const NOBODY: FollowPort = { granted: () => {}, renewed: () => {}, ended: () => {} };
@@ -40,12 +40,12 @@ export class KeyspaceView {
   readonly #changes = new ChangeCounts();
   readonly #lastOwners = new LastOwners();
   readonly expiries = new RecentExpiries();
-  /** The server evicts keys: one that is gone before its expiry was not released for certain. */
+  /** The server is evicting keys, so a key that is gone before its expiry may not have been released. */
   isEvicting = false;
 
   /**
    * @param classify names the resource of a key seen for the first time
-   * @param owners by default nothing is known of them
+   * @param owners by default no owner reports events
    * @param reader by default no library was selected
    * @param follow is notified of locks whose every change is read
    */
@@ -61,7 +61,7 @@ export class KeyspaceView {
     this.#follower = new HoldFollower(follow);
   }
 
-  /** How many keys are known of a part. Walks over all. */
+  /** Counts the known keys of a part. Iterates over all keys. */
   countOf(part: KeyspacePart): number {
     let count = 0;
     for (const key of this.values()) if (key.part === part) count += 1;
@@ -69,8 +69,8 @@ export class KeyspaceView {
   }
 
   /**
-   * Takes a key of a sweep. `again`: the sweep has seen the lock already, since SCAN may return a key twice, and a lock may be
-   * several keys. `ignored`: the key is no lock.
+   * Records a key of a sweep. `again`: the sweep has seen the lock already, because SCAN may return a key twice and a
+   * lock may have several keys. `ignored`: the key is not a lock.
    */
   see(part: KeyspacePart, key: string, live: LiveKey, time: ReadingTime): 'first' | 'again' | 'ignored' {
     const { sweep } = part;
@@ -90,7 +90,7 @@ export class KeyspaceView {
     return isFirst ? 'first' : 'again';
   }
 
-  /** Takes a reading between two sweeps. A key that no sweep has seen stays unknown. */
+  /** Applies a reading between two sweeps. A key that no sweep has seen stays unknown. */
   recheck(name: string, resource: string, live: LiveKey, time: ReadingTime): void {
     const known = this.#keys.get(name);
     if (known === undefined || time.serverUs < known.lastSeen.serverUs) return;
@@ -101,8 +101,8 @@ export class KeyspaceView {
   }
 
   /**
-   * Takes a reading of a lock that has just changed. Every change is read, so nothing is in doubt: a lock that was gone before its
-   * expiry was released, one that was gone after it has expired. Returns the lock while it is held.
+   * Applies a reading of a lock that has just changed. Every change is read, so the outcome is certain: a lock that is
+   * gone before its expiry was released, otherwise it expired. Returns the lock while it is held.
    */
   follow(part: KeyspacePart, name: string, reading: KeyReading, time: ReadingTime): KnownKey | undefined {
     if (reading.state === 'elsewhere' || reading.state === 'unreadable') return undefined;
@@ -136,8 +136,8 @@ export class KeyspaceView {
   }
 
   /**
-   * Takes that a lock is gone, and why.
-   * @param grantedAt when a lock was granted that was gone before it could be read
+   * Records that a lock is gone, and why.
+   * @param grantedAt time of the grant, for a lock that was gone before it could be read
    */
   endNow(
     part: KeyspacePart,
@@ -157,32 +157,32 @@ export class KeyspaceView {
     }
   }
 
-  /** Changes may have been missed: of the present holds the beginning is not known any more. */
+  /** Discards the start times of the current holds, because changes may have been missed. */
   forgetFollowed(): void {
     for (const key of this.#keys.values()) key.hold = undefined;
   }
 
-  /** The server's data was flushed, or that of another database: the next sweep shows which locks are left. */
+  /** Called after a flush of any database. The next sweep finds the remaining locks. */
   forgetAll(): void {
     this.#keys.clear();
   }
 
-  /** Forgets a lock of which nobody can say how it ended. */
+  /** Removes a lock without counting it as released or expired. */
   forget(name: string): void {
     this.#keys.delete(name);
   }
 
-  /** The last state of a lock, also where it is not shown. */
+  /** The last state of a lock, even if {@link values} hides it. */
   get(name: string): KnownKey | undefined {
     return this.#keys.get(name);
   }
 
-  /** The one key that stands for a lock, where a library keeps a lock in several keys. */
+  /** The key that represents a lock with several keys. */
   mainKeyOf(name: string): string {
     return this.#reader.mainKeyOf(name);
   }
 
-  /** Takes that a key was gone at `serverUs`. */
+  /** Records that a key was gone at `serverUs`. */
   recheckGone(name: string, serverUs: number): void {
     const known = this.#keys.get(name);
     if (known === undefined || serverUs < known.lastSeen.serverUs) return;
@@ -191,9 +191,9 @@ export class KeyspaceView {
   }
 
   /**
-   * Ends the sweeps of all parts, each with its `end` set, and forgets what vanished. When a round is complete, that is every
-   * key that the round did not see. Before, only keys beyond their expiry, and those not seen by the last sweep while there
-   * are more than `maxKeys`.
+   * Removes vanished keys after the sweeps of all parts, whose `end` must be set. After a complete round it removes
+   * every key that the round did not see. During a round it removes a key that the last sweep did not see only if the
+   * key has expired or there are more than `maxKeys`.
    */
   endSweeps(nowMs: number, maxKeys: number): void {
     for (const key of this.#keys.values()) {
@@ -202,7 +202,7 @@ export class KeyspaceView {
       const hasVanished = end.kind === 'done' && sweep < part.roundBegan;
       const expiresMs = expiryMonoMs(key) ?? Number.POSITIVE_INFINITY;
       const hasExpired = expiresMs <= nowMs;
-      // The watch counts the end of a hold that it follows: it knows more than a sweep.
+      // Leave the end of a followed hold to the watch, which is more exact than a sweep.
       if (key.hold && hasExpired && nowMs - expiresMs < WATCH_LAG_MS) continue;
       if (hasVanished && end.isExplained && !key.hold) this.#countVanished(key, end.serverUs);
       const isEvicted = sweep < part.sweep && (hasExpired || this.#keys.size > maxKeys);
@@ -210,7 +210,7 @@ export class KeyspaceView {
     }
   }
 
-  /** All known keys, without those of a part that failed or has other data now. */
+  /** All known keys, except those of a part that failed or whose data was replaced. */
   *values(): IterableIterator<KnownKey> {
     for (const key of this.#keys.values()) if (isValid(key)) yield key;
   }
@@ -282,7 +282,7 @@ export class KeyspaceView {
     this.expiries.add(resource, expiryMonoMs(key) ?? lastSeen.monoMs);
   }
 
-  /** How the hold ended that was gone by `goneUs`. */
+  /** How a hold ended, given that it was gone by `goneUs`. */
   #endOf(key: KnownKey, goneUs: number): 'released' | 'expired' | undefined {
     const reason = whyVanished(key, goneUs);
     const isReturned = reason === 'expired' && key.owner !== null && this.#owners.hasReturned(key.owner);

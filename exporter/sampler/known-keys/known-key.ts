@@ -8,7 +8,7 @@ import type { KeyspacePart } from './keyspace-part.js';
 export interface ReadingTime {
   /** Monotonic, by this machine's clock. */
   readonly monoMs: number;
-  /** Redis's clock; this machine's where Redis could not be asked. */
+  /** Redis's clock; this machine's if Redis could not be asked. */
   readonly serverUs: number;
 }
 
@@ -31,28 +31,28 @@ export interface KnownKey {
   resource: string;
   type: string | null;
   owner: string | null;
-  /** Remaining life at `lastSeen`; `null`: without expiry. */
+  /** TTL at `lastSeen`; `null`: without expiry. */
   leftMs: number | null;
-  /** Longest remaining life seen with the present owner: a lower bound of its lease. */
+  /** Longest TTL seen with the current owner: a lower bound of its lease. */
   longestLeftMs: number;
-  /** First and last reading with the present owner. */
+  /** First and last reading with the current owner. */
   firstSeen: ReadingTime;
   lastSeen: ReadingTime;
-  /** The present hold is at least as old as this reading. Later than `firstSeen` where one owner may hold the lock again and again. */
+  /** The current hold began no later than this. After `firstSeen` if an owner may have reused its token for a new hold. */
   heldSince: ReadingTime;
-  /** The present hold was renewed. */
+  /** The current hold was renewed. */
   isRenewed: boolean;
   facts: LockFacts;
-  /** Callers that wait for the lock; undefined when its library does not say. */
+  /** Callers that wait for the lock; undefined when its library does not store them. */
   waiters: number | undefined;
-  /** The present hold, where its grant or a renewal was seen as it happened. */
+  /** The current hold, if the watch saw its grant or a renewal. */
   hold: FollowedHold | undefined;
   /** The part of the keyspace that it was last seen in, and the number of the part's sweep. */
   part: KeyspacePart;
   sweep: number;
 }
 
-/** A lock key of the present sample, for people. */
+/** A lock key of the current sample, as shown to users. */
 export interface SampledLock {
   /** Lock id. */
   readonly lock: string;
@@ -60,20 +60,20 @@ export interface SampledLock {
   readonly resource: string;
   /** Redis's name of the type. */
   readonly type: string | null;
-  /** Life left now, by the last reading; `null`: without expiry. 0: it should be gone by now. */
+  /** Current TTL, estimated from the last reading; `null`: without expiry. 0: the key should be gone by now. */
   readonly leftMs: number | null;
-  /** Digest of the owner token; `null` when the content names nobody, or is too large to read. */
+  /** Digest of the owner token; `null` when the content has no holder, or is too large to read. */
   readonly owner: string | null;
-  /** Redis's clock when the present owner was first seen. */
+  /** Redis's clock when the current owner was first seen. */
   readonly firstSeenUs: number;
   /** Redis's clock at the last reading. */
   readonly lastSeenUs: number;
-  /** How long the present hold lasts at least. */
+  /** Lower bound of the age of the current hold. */
   readonly heldMs: number;
-  /** Renewals of the present hold since it is watched; `null` where it is not. */
+  /** Renewals of the current hold that the watch saw; `null` if the hold is not followed. */
   readonly renewals: number | null;
   readonly facts: LockFacts;
-  /** Callers that wait for the lock; `null` when its library does not say. */
+  /** Callers that wait for the lock; `null` when its library does not store them. */
   readonly waiters: number | null;
 }
 
@@ -87,10 +87,7 @@ export function expiryUs({ lastSeen, leftMs }: KnownKey): number | null {
   return leftMs === null ? null : lastSeen.serverUs + leftMs * 1000;
 }
 
-/**
- * An expiry moves by the milliseconds between Redis's reading of its clock for TIME and for PTTL; a renewal moves
- * it by a good part of a lease.
- */
+/** A computed expiry jitters by the milliseconds between TIME and PTTL. A renewal moves it by much more. */
 const RENEWAL_TOLERANCE_US = 20_000;
 
 /** A reading of a key that is a lock. */
@@ -115,7 +112,7 @@ export function newKey(
   { name, resource, part, sweep }: Pick<KnownKey, 'name' | 'resource' | 'part' | 'sweep'>,
   { type, owner, facts, leftMs, time }: LockReading,
 ): KnownKey {
-  // Written out: V8 keeps a description of its own, three times the size of the object, for each object that begins with a spread.
+  // No spread: V8 gives each object that begins with one its own hidden class, three times the object's size.
   return {
     name,
     resource,
@@ -136,10 +133,10 @@ export function newKey(
 }
 
 /**
- * Updates a key by a further reading. The same owner keeps its first time; a key whose owner cannot be read keeps it as
- * long as the type stays. Returns what must have happened since the last reading, if anything: a lower bound, since two
- * renewals look like one. An owner that may hold the lock again and again has renewed it, or taken it anew: this is neither,
- * unless every change of the key is read.
+ * Updates a key with a new reading. `firstSeen` stays while owner and type are unchanged, even if the owner is
+ * unreadable. Returns the change since the last reading, if any: a lower bound, because two renewals appear as one. If
+ * the library reuses tokens, a later expiry may be a renewal or a new hold, and counts as neither unless every change
+ * of the key is read.
  */
 export function updateKey(key: KnownKey, reading: LockReading): 'renewals' | 'handovers' | undefined {
   const { owner, type, facts, time } = reading;
@@ -170,20 +167,20 @@ export function updateKey(key: KnownKey, reading: LockReading): 'renewals' | 'ha
   return undefined;
 }
 
-/** Whether a reading shows the release of a lock whose library then only brings the expiry forward. */
+/** Whether a reading shows a release, for libraries that release a lock by shortening its TTL. */
 export function isShortened(key: KnownKey, leftMs: number | null, { serverUs }: ReadingTime): boolean {
   if (!key.facts.staysAfterRelease || leftMs === null) return false;
   return serverUs + leftMs * 1000 < (expiryUs(key) ?? 0) - RENEWAL_TOLERANCE_US;
 }
 
-/** The life left by the key beside the lock, as it was read last, where the lock itself never expires. */
+/** Remaining lease of a lock without a TTL, according to the last reading of its companion key. */
 function statedLeftMs(key: KnownKey, time: ReadingTime): number | null {
   const isStated = key.facts.companions.some(({ says }) => says === 'expiry');
   const expiresUs = isStated ? expiryUs(key) : null;
   return expiresUs === null ? null : Math.max(0, (expiresUs - time.serverUs) / 1000);
 }
 
-/** The key as it is joined with events. Without lock id, which takes a SHA-256. */
+/** The key as it is joined with events. Has no lock id, which would cost a SHA-256. */
 export function sweptKey(key: KnownKey, nowMs: number): SweptKey {
   const { resource, owner, lastSeen, facts } = key;
   return {
@@ -196,7 +193,6 @@ export function sweptKey(key: KnownKey, nowMs: number): SweptKey {
   };
 }
 
-/** The key as it is shown to people. */
 export function sampledLock(known: KnownKey, store: string, nowMs: number): SampledLock {
   const key = Buffer.from(known.name, 'latin1');
   const { resource, type, owner, firstSeen, lastSeen, heldSince, hold, facts, waiters = null } = known;

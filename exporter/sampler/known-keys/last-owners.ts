@@ -1,4 +1,4 @@
-/** Locks that are taken again are soon remembered again, so all are evicted at once. */
+/** At this size all entries are evicted at once. Locks in active use are soon added again. */
 const MAX_LOCKS = 10_000;
 
 /** The last owner of each free lock. A watch sees the gap between two holders, which a sweep sees as one handover. */
@@ -10,7 +10,7 @@ export class LastOwners {
     if (owner !== null) this.#owners.set(name, owner);
   }
 
-  /** Takes a grant. Returns whether the lock had another owner before. */
+  /** Call at a grant. Returns whether the lock had a different owner before, and removes its entry. */
   isHandover(name: string, owner: string | null): boolean {
     const last = this.#owners.get(name);
     this.#owners.delete(name);

@@ -1,8 +1,8 @@
 import type { KnownKey } from './known-key.js';
 
 /**
- * Takes many keys, and keeps the few that most deserve a look: those without expiry, then those held for longest. Sorts only when
- * twice as many have come, so that 100,000 keys take some milliseconds.
+ * Keeps the top `limit` keys: those without expiry, then the longest held. Sorts only when it has twice that many,
+ * which is much cheaper than sorting all keys.
  */
 export class NotableKeys {
   readonly #limit: number;

@@ -3,11 +3,11 @@ export interface ObservedChanges {
   readonly resource: string;
   readonly renewals: number;
   readonly handovers: number;
-  /** Those to an owner that reports events by its token, or may do so. */
+  /** Handovers to an owner whose token shows that it reports events, or that it may. */
   readonly reportingHandovers: number;
   readonly released: number;
   readonly expired: number;
-  /** Those of locks whose clients report no events. */
+  /** Expiries of locks whose clients report no events. */
   readonly unreportedExpiries: number;
 }
 
@@ -34,7 +34,7 @@ export class ChangeCounts {
     counts[kind] += 1;
   }
 
-  /** All since the last call. */
+  /** Returns the counts and resets them. */
   take(): ObservedChanges[] {
     const taken = [...this.#byResource.values()];
     this.#byResource = new Map();

@@ -1,7 +1,7 @@
-/** A person reads no more names. */
+/** The list is shown to users, who would not read more names. */
 const MAX_RESOURCES = 200;
 
-/** When a lock of each resource last expired without a client that reports it. The resources longest without one are evicted. */
+/** Time of each resource's last expiry that no client reported. The least recently updated resource is evicted first. */
 export class RecentExpiries {
   readonly #lastMs = new Map<string, number>();
 
@@ -13,7 +13,7 @@ export class RecentExpiries {
     if (this.#lastMs.size > MAX_RESOURCES) this.#lastMs.delete(oldest);
   }
 
-  /** Resources with an expiry since then, by name. */
+  /** Resources with an expiry since `sinceMs`, sorted by name. */
   since(sinceMs: number): readonly string[] {
     return [...this.#lastMs].flatMap(([resource, atMs]) => (atMs >= sinceMs ? [resource] : [])).sort();
   }

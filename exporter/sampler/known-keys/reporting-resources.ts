@@ -1,11 +1,11 @@
 import type { FollowedLock, FollowPort } from '../ports.js';
 
-/** Far more than the metrics tell apart. */
+/** Far above the cardinality limit of the metrics. */
 const MAX_RESOURCES = 10_000;
 
 /**
- * Keeps short holds of reporting clients from being counted twice. A lock that was gone before it could be read shows no token,
- * so it is taken to report for itself if other locks of its resource do.
+ * Keeps short holds of reporting clients from being counted twice. A lock that was gone before it could be read has no
+ * token, so its client is assumed to report events if other locks of its resource are reported.
  */
 export class ReportingResources {
   readonly #resources = new Set<string>();
@@ -15,7 +15,7 @@ export class ReportingResources {
     if (this.#resources.size < MAX_RESOURCES) this.#resources.add(resource);
   }
 
-  /** Passes all locks on to `port`, the unread ones of these resources as reporting. */
+  /** Wraps `port`, and marks unread locks of these resources as reporting. */
   marking(port: FollowPort): FollowPort {
     return {
       granted: (lock) => port.granted(this.#mark(lock)),

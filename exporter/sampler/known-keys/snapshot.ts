@@ -12,7 +12,6 @@ interface Totals {
   earliestMonoMs: number;
   latestMonoMs: number;
   oldestMonoMs: number;
-  /** Of the holds that were renewed. */
   oldestRenewedMonoMs: number;
   waiters: number | undefined;
 }

@@ -2,12 +2,12 @@ import type { SampleRedis } from '../redis/connection.js';
 import { serverInfoReader } from '../redis/server-info.js';
 import { readSlots, SLOTS } from './slots.js';
 
-/** Whether a server has all keys there are; false: it is one of several masters of a cluster. Never rejects. */
+/** Whether a server has the whole keyspace; false for one of several masters of a cluster. Never rejects. */
 export type HasAllKeys = () => Promise<boolean>;
 
 /**
- * For a server that is named by itself. A cluster of one master is whole; where a cluster's node may not be asked
- * for its slots it counts as a part. Asked again at each sample of a cluster's node, since a cluster may grow.
+ * Checks a server that is configured as standalone. A cluster of one master has all keys; a node that refuses CLUSTER
+ * SLOTS is assumed not to. A cluster node is asked at every sample, because the cluster may grow.
  */
 export function readShare(redis: Pick<SampleRedis, 'batch' | 'connections'>): HasAllKeys {
   const readInfo = serverInfoReader(redis);

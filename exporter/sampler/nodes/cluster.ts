@@ -9,16 +9,16 @@ import { readSlots, SLOTS, type SlotRange } from './slots.js';
 export interface ClusterOptions {
   /** At least one node to ask for the others. */
   readonly seeds: readonly HostPort[];
-  /** Connects to a node. `readOnly`: it is a replica that is to answer for its master's keys. */
+  /** Connects to a node. `readOnly`: it is a replica that must serve its master's keys. */
   readonly connect: (address: HostPort, name: string, readOnly: boolean) => ConnectedNode;
-  /** Sweep a replica of each master that has one. Held keys are read on masters all the same. */
+  /** Sweep a replica of each master that has one. Held keys are still read on masters. */
   readonly sweepReplicas: boolean;
 }
 
-/** A node that does not answer is not waited for longer while others can be asked. */
+/** Longest wait for a node's connection before the next node is tried. */
 const SEED_READY_MS = 1000;
 
-/** A Redis Cluster. Asks for its masters before each sample, so that a failover or new nodes are known by the next. */
+/** A Redis Cluster. Reads the slot map before each sample, to pick up failovers and new nodes. */
 export class ClusterDeployment implements Deployment {
   readonly #options: ClusterOptions;
   readonly #nodes = new Map<string, ConnectedNode>();
@@ -32,7 +32,7 @@ export class ClusterDeployment implements Deployment {
     this.#connectSeeds();
   }
 
-  /** Samples that begin together share one answer. */
+  /** Concurrent samples share one request. */
   nodes(): Promise<NodeSet> {
     this.#asking ??= this.#find().finally(() => {
       this.#asking = undefined;
@@ -57,7 +57,7 @@ export class ClusterDeployment implements Deployment {
   async #find(): Promise<NodeSet> {
     const { ranges, reason } = await this.#askAll();
     if (ranges === undefined) {
-      // None of the known nodes answers: perhaps all were replaced, behind the names of the seeds.
+      // No known node answers. All may have been replaced, and the seed names may resolve to the new nodes.
       this.#connectSeeds();
       throw new StepFailure(reason);
     }
@@ -65,7 +65,7 @@ export class ClusterDeployment implements Deployment {
     return this.#known;
   }
 
-  /** One after the other, those that work first, until one answers. */
+  /** Asks the nodes in turn until one answers, those with a working connection first. */
   async #askAll(): Promise<{ ranges: SlotRange[] | undefined; reason: RedisReason }> {
     let reason: RedisReason = 'connection';
     const all = [...this.#nodes.values()];
@@ -76,7 +76,7 @@ export class ClusterDeployment implements Deployment {
       const ranges = readSlots(reply, addressOf(node.name));
       if (ranges !== undefined && ranges.length > 0) return { ranges, reason };
       reason = reply instanceof Error ? this.#reasonOf(node, reply) : 'bad_reply';
-      // A server that keeps silent does not recover by waiting.
+      // A connection that timed out may be dead, so waiting would not help.
       if (reason === 'command_timeout') node.redis.reconnect();
     }
     return { ranges: undefined, reason };
@@ -121,7 +121,7 @@ export class ClusterDeployment implements Deployment {
     for (const seed of this.#options.seeds) this.#node(seed, false);
   }
 
-  /** A node that changes its role gets another connection, since a replica must be asked in another way. */
+  /** A node that changes its role gets a new connection, because a replica needs READONLY. */
   #node(address: HostPort, readOnly: boolean): ConnectedNode {
     const name = nameOf(address, readOnly);
     const known = this.#nodes.get(name);

@@ -3,11 +3,11 @@ import type { BatchCommand, SampleRedis } from '../redis/connection.js';
 import { redisReasonOf } from '../redis/redis-reason.js';
 
 export interface DataSet {
-  /** Another name means other data: restart, failover, another master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
+  /** Changes with a restart, a failover, a new master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
   readonly name: string | null;
-  /** How often FLUSHDB was called, for whichever database. */
+  /** Calls of FLUSHDB, on any database. */
   readonly flushes: number;
-  /** How often MIGRATE was called. Only known of a cluster's node. */
+  /** Calls of MIGRATE. Set only for a cluster node. */
   readonly migrations?: number;
   /** Keys of the database that is sampled. */
   readonly keys: number;
@@ -15,15 +15,15 @@ export interface DataSet {
   readonly connection: number;
 }
 
-/** Reads what data a server has. Rejects with {@link StepFailure} and with nothing else. */
+/** Identifies the current data set of a server. Rejects only with {@link StepFailure}. */
 export type ReadDataSet = () => Promise<DataSet>;
 
-/** One section a call: servers before version 7 take no more. */
+/** One section per call, because servers before version 7 accept only one. */
 const SECTIONS: readonly BatchCommand[] = ['server', 'replication', 'commandstats', 'keyspace'].map(
   (section) => ['INFO', section],
 );
 
-/** What makes a name. Not seen: a great many single deletions, and evictions. */
+/** INFO fields that make up the name of a data set. They do not reveal evictions or mass deletion of single keys. */
 const MARKS: readonly RegExp[] = [
   /^run_id:(\w{1,40})\r?$/m,
   /^master_replid:(\w{1,40})\r?$/m,
@@ -31,7 +31,7 @@ const MARKS: readonly RegExp[] = [
   /^cmdstat_swapdb:calls=(\d+)/m,
 ];
 
-/** One round trip of some 100 µs of the server. @param db number of the database that is sampled */
+/** Each read is one cheap round trip. @param db number of the database that is sampled */
 export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>, db: number): ReadDataSet {
   return async () => {
     const connection = redis.connections();
@@ -50,8 +50,8 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
 }
 
 /**
- * Whether what was known `before` is of other data than those of `now`. FLUSHDB may have been for another database:
- * it counts when fewer keys are left than are known.
+ * Whether the server's data was replaced between two readings. FLUSHDB may have hit another database, so it counts only
+ * when the server has fewer keys than the sampler knows.
  */
 export function isOtherData(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
   if (before.name === null || now.name === null) return before.connection !== now.connection;
@@ -59,7 +59,7 @@ export function isOtherData(before: DataSet, now: DataSet, knownKeys: () => numb
   return before.flushes !== now.flushes && now.keys < knownKeys();
 }
 
-/** A server that does not answer will not answer a step either; one that refuses only this may. */
+/** A server that does not answer cannot be swept. One that only refuses INFO may be. */
 function failIfSilent(replies: readonly unknown[]): void {
   for (const reply of replies) {
     const reason = reply instanceof Error ? redisReasonOf(reply) : undefined;

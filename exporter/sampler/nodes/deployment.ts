@@ -6,41 +6,39 @@ import type { HasAllKeys } from './cluster-share.js';
 import type { ReadDataSet } from './data-set.js';
 
 export interface SampledNode extends Queries {
-  /** Tells the nodes of a deployment apart; stays while the server has its address. */
+  /** Unique within a deployment, and stable while the server keeps its address. */
   readonly name: string;
   readonly redis: Pick<SampleRedis, 'fault' | 'explain' | 'untilReady' | 'connections' | 'reconnect'>;
-  /** Names the data that it has now. */
   readonly readDataSet: ReadDataSet;
   readonly readServerInfo: ReadServerInfo;
-  /** Connects once more to the server, to hear which keys change. See {@link ChangeListener}. */
   readonly listen: Listen;
 }
 
-/** Makes a connection that hears which keys change. */
+/** Opens a second connection to the server, which receives key changes. */
 export type Listen = (handlers: ChangeHandlers) => ChangeListener;
 
 export interface NodeSet {
-  /** Those to sweep: each key is on one of them, and on one only. */
+  /** Nodes to sweep. Each key is on exactly one of them. */
   readonly sweep: readonly SampledNode[];
   readonly masters: readonly SampledNode[];
   /**
-   * Why they do not hold all keys: slots of a cluster have no server, or belong to masters that are not sampled.
-   * Undefined when they do. To be asked after the sample: it may ask a server. Never rejects.
+   * Why these nodes do not have all keys: some slots have no server, or belong to masters that are not sampled.
+   * Undefined when none are missing. Call it after the sample, because it may query a server. Never rejects.
    */
   missing(): Promise<'cluster_down' | 'moved' | undefined>;
   /** The master that has, or would have, a key; undefined while its slot has none. @param name one character for each byte */
   masterOf(name: string): SampledNode | undefined;
 }
 
-/** One Redis: a server, what the Sentinels name, or a cluster. */
+/** One Redis: a standalone server, a Sentinel setup, or a cluster. */
 export interface Deployment {
-  /** Rejects with {@link StepFailure} when it cannot be found out; with nothing else. */
+  /** Finds the current nodes. Rejects only with {@link StepFailure}. */
   nodes(): Promise<NodeSet>;
-  /** As {@link nodes} found them last. Asks only when nothing is known yet. */
+  /** The last result of {@link nodes}. Queries Redis only when there is none yet. */
   knownNodes(): Promise<NodeSet>;
   /** Calls back each time a connection works again. */
   onReady(callback: () => void): void;
-  /** Ends all connections for good. May be repeated. */
+  /** Closes all connections permanently. Safe to repeat. */
   close(): void;
 }
 
@@ -51,7 +49,7 @@ export interface ConnectedNode extends SampledNode {
 /**
  * A deployment of one server.
  * @param master where held keys are read, when another server is swept
- * @param hasAllKeys whether the server is not just one of a cluster's
+ * @param hasAllKeys detects a server that is only one node of a cluster
  */
 export function singleServer(
   swept: ConnectedNode,

@@ -14,13 +14,13 @@ export interface NodeOptions {
   readonly db?: number;
   /** `plain`: never by script. Default `auto`. */
   readonly commands?: 'auto' | 'plain';
-  /** Called when plain commands replace a script, with the server's refusal. It names no key. */
+  /** Called when plain commands replace a script, with the server's error, which has no key names. */
   readonly onFallback?: (refusal: string) => void;
-  /** Where it is not needed, it may be left out. */
+  /** Needed only for the watch. */
   readonly listen?: Listen;
 }
 
-/** Makes a node of a connection: asked by script, and by plain commands where the server refuses scripts. */
+/** Creates a node that queries by script, and falls back to plain commands if the server refuses scripts. */
 export function createNode(
   name: string,
   redis: SampleRedis,

@@ -10,7 +10,7 @@ export interface SlotRange {
 /** Slots of every cluster. */
 export const SLOTS = 16_384;
 
-/** Reads the reply of CLUSTER SLOTS; undefined when it is none. A node that does not know its own host is at the one asked. */
+/** Parses the reply of CLUSTER SLOTS; undefined when invalid. A node with an unknown host gets the host of `asked`. */
 export function readSlots(reply: unknown, asked: HostPort): SlotRange[] | undefined {
   if (!Array.isArray(reply)) return undefined;
   const ranges = reply.flatMap((entry: unknown) => {

@@ -9,17 +9,17 @@ import { stateOfRefusal } from './key-refusal.js';
 import { type Answers, MeteredCommands } from './metered-commands.js';
 import { KEYS_PER_QUERY, MAX_VALUE_BYTES, MOST_ITEMS, type Queries, StepFailure } from './queries.js';
 
-/** Commands that read a part of each type, enough for every holder of a lock. */
+/** For each Redis type, a command that reads a bounded part of the key, enough for every holder of a lock. */
 const READ_PART = new Map<string, (key: Buffer) => BatchCommand>([
   ['string', (key) => ['GETRANGE', key, 0, MAX_VALUE_BYTES]],
-  // It may be a lock that is granted meanwhile.
+  // The lock may have been granted since TYPE was sent.
   ['none', (key) => ['GETRANGE', key, 0, MAX_VALUE_BYTES]],
   ['hash', (key) => ['HSCAN', key, 0, 'COUNT', MOST_ITEMS]],
   ['set', (key) => ['SSCAN', key, 0, 'COUNT', MOST_ITEMS]],
   ['zset', (key) => ['ZRANGE', key, 0, MOST_ITEMS - 1, 'WITHSCORES']],
 ]);
 
-/** Asks by plain commands, where the server refuses scripts. A request takes several round trips. */
+/** Queries by plain commands, for servers that refuse scripts. A request takes several round trips. */
 export function createCommandQueries(
   redis: Pick<SampleRedis, 'batch' | 'connections'>,
   clock: Clock,
@@ -79,9 +79,9 @@ function countFromEarlier(reading: KeyReading, laterMs: number): KeyReading {
 }
 
 /**
- * Asks for the types first, since a command for another type counts as an error in the server's statistics. Then for remaining
- * life and content of each key, one directly after the other, so that both mostly belong to the same holder. A key without a type
- * may be a lock that is granted meanwhile, so only the remaining life says whether it is there.
+ * Reads the types first, because a command for the wrong type counts as an error in the server's statistics. Then reads
+ * TTL and content of each key back to back, so that both usually belong to the same holder. A key of type `none` may
+ * have been granted in between, so only the TTL decides whether it exists.
  */
 async function readKeys(
   commands: MeteredCommands,
@@ -109,7 +109,7 @@ function readerOf(type: unknown, rights: ContentRights): ((key: Buffer) => Batch
   return isString || rights.allowed === 'all' ? READ_PART.get(name) : undefined;
 }
 
-/** The name of the command stands in the refusal. */
+/** Redis names the refused command in its error. */
 function isPartRefused(reply: unknown): boolean {
   return reply instanceof Error && /NOPERM.*\b(hscan|sscan|zrange)\b/i.test(reply.message);
 }
@@ -128,7 +128,7 @@ function readingOf(type: unknown, left: unknown, reply: unknown): KeyReading {
   };
 }
 
-/** An empty value may also be a key that came back after its type was read, so it has no owner. */
+/** An empty reply may also mean that the key did not exist at that moment, so it has no owner. */
 function contentOf(type: string, reply: unknown): { owner: string | null; reply?: ContentReply | undefined } {
   if (Buffer.isBuffer(reply)) {
     const isReadable = reply.length > 0 && reply.length <= MAX_VALUE_BYTES;

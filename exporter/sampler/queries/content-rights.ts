@@ -2,8 +2,8 @@ import type { Contents } from '../../../lua/sampling-scripts.js';
 import type { SampleRedis } from '../redis/connection.js';
 
 /**
- * Which contents a user may read. One that was made before owners of hashes were read has no right to HSCAN, SSCAN and ZRANGE;
- * asked again and again, it would fill the server's ACL LOG. A new connection may have other rights.
+ * Tracks which key types the Redis user may read. An older ACL may lack HSCAN, SSCAN and ZRANGE, and retrying them
+ * would fill the server's ACL LOG. They are retried on a new connection, which may have other permissions.
  */
 export class ContentRights {
   readonly #redis: Pick<SampleRedis, 'connections'>;
@@ -17,7 +17,7 @@ export class ContentRights {
     return this.#refusedOn === this.#redis.connections() ? 'strings' : 'all';
   }
 
-  /** Notes how many contents of other types than strings the server refused. */
+  /** @param count refused reads of keys that are not strings */
   refused(count: number): void {
     if (count > 0) this.#refusedOn = this.#redis.connections();
   }

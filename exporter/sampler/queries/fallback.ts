@@ -2,15 +2,15 @@ import { isPassing } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 export interface FallbackOptions<Request> {
-  /** How often the connection was made. A new one may be to another server, or have other rights. */
+  /** Number of connects so far. A new connection may reach another server, or have other permissions. */
   readonly connections: () => number;
-  /** Called when plain commands answered what the script was refused for, with the server's refusal. */
+  /** Called with the server's error when plain commands succeeded after the script was refused. */
   readonly fellBack: (refusal: unknown, request: Request) => void;
 }
 
 /**
- * Asks by script; once the server refuses the script, for whatever reason, by plain commands. The script is tried
- * again over a new connection, and after the plain commands failed too.
+ * Queries by script, and falls back to plain commands once the server refuses the script for any reason. The script is
+ * retried on a new connection, and after the plain commands have failed too.
  */
 export function createFallback<Request, Reply>(
   byScript: (request: Request) => Promise<Reply>,

@@ -7,13 +7,13 @@ import {
   toScanPattern,
 } from '../../layouts/key-pattern.js';
 
-/** Which keys may be locks: those that match one of the patterns, and are no fence key. */
+/** Selects the keys that may be locks: those that match one of the patterns, except fence keys. */
 export interface LockKeys {
-  /** Pattern of SCAN MATCH that finds all of them in one pass, and few others. */
+  /** SCAN MATCH pattern that finds all selected keys in one pass, and few others. */
   readonly pattern: Buffer;
-  /** The patterns for Lua; empty where SCAN finds no other keys. */
+  /** The patterns for Lua; empty if SCAN finds no other keys. */
   readonly luaPatterns: readonly Buffer[];
-  /** Literal beginnings of the patterns: what a refusal of Redis may name. */
+  /** Literal prefixes of the patterns, which may appear in an error of Redis. */
   readonly beginnings: readonly Buffer[];
   /** Whether a key is a lock. @param name one character for each byte (`latin1`) */
   readonly matches: (name: string) => boolean;
@@ -40,7 +40,7 @@ export function lockKeys(patterns: readonly KeyPattern[]): LockKeys {
   };
 }
 
-/** Without patterns that find nothing beside the keys of a prefix. */
+/** Drops patterns that a prefix pattern already covers. */
 function withoutCovered(patterns: readonly KeyPattern[]): readonly KeyPattern[] {
   return patterns.filter(
     (pattern, at) =>
@@ -53,8 +53,8 @@ function withoutCovered(patterns: readonly KeyPattern[]): readonly KeyPattern[] 
 }
 
 /**
- * As far as all beginnings reach, one byte of each at every place: `[lb][ou][cl][kl]:*` for `lock:` and `bull:`. So
- * the server itself leaves out nearly all other keys in one pass, at no cost for each key left out.
+ * Builds one character class per position, up to the length of the shortest prefix: `[lb][ou][cl][kl]:*` for `lock:`
+ * and `bull:`. SCAN itself then filters out nearly all other keys in one pass, at no extra cost per key.
  */
 function scanPattern(beginnings: readonly Buffer[]): Buffer {
   const length = Math.min(...beginnings.map((beginning) => beginning.length));

@@ -4,15 +4,15 @@ import type { BatchCommand, SampleRedis } from '../redis/connection.js';
 import { isPassing, redisReasonOf } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
-/** Replies to some commands, strings as Buffers, and when they were given. */
+/** Replies to a batch of commands, strings as Buffers, with their time. */
 export interface Answers {
   readonly replies: readonly unknown[];
-  /** Clock after the commands: the server's, or this machine's where TIME is not allowed. */
+  /** Clock after the commands: the server's, or this machine's if TIME is not allowed. */
   readonly timeUs: number;
   readonly isServerTime: boolean;
 }
 
-/** Replies, with the server's clock after them; `null` where TIME is not allowed. */
+/** Replies, with the server's clock after them; `null` if TIME is not allowed. */
 interface TimedReplies {
   readonly replies: readonly unknown[];
   readonly endUs: number | null;
@@ -20,11 +20,11 @@ interface TimedReplies {
 }
 
 /**
- * Sends the commands of one request, and adds up what they cost the server. The round trip must not stand for the cost: over a
- * network, steps would become tiny, and the share of the server's time that sweeps may take would be spent by waiting.
+ * Sends the commands of one request, and adds up the server time that they cost. The round trip is a poor measure,
+ * because network latency would make steps tiny and use up the budget of server time.
  */
 export class MeteredCommands {
-  /** In µs; an upper bound where it could not be measured on the server. */
+  /** In µs; an upper bound if it could not be measured on the server. */
   costUs = 0;
   readonly #redis: Pick<SampleRedis, 'batch'>;
   readonly #clock: Clock;
@@ -44,8 +44,8 @@ export class MeteredCommands {
   }
 
   /**
-   * Sends a script whose reply says when it began. A script cannot say when it ends: from Redis 7.2 on the clock stands still
-   * while one runs (redis/redis#10300).
+   * Runs a script whose reply has its start time. A script cannot report its end time, because since Redis 7.2 the
+   * clock is frozen while it runs (redis/redis#10300).
    */
   async run<Reply extends { readonly serverUs: number }>(
     run: (connection: SampleConnection) => Promise<Reply>,
@@ -64,7 +64,7 @@ export class MeteredCommands {
     return reply;
   }
 
-  /** TIME goes in the same write, so that nothing of this connection comes between. */
+  /** TIME is sent in the same write, so that no other command on this connection comes between. */
   async #sendTimed(commands: readonly BatchCommand[]): Promise<TimedReplies> {
     const sentMs = this.#clock.monoMs();
     const replies = await this.#redis.batch([...commands, ['TIME']]);
@@ -73,7 +73,7 @@ export class MeteredCommands {
   }
 }
 
-/** A user that may not ask for the time can still ask for keys. */
+/** A refused TIME is not a failure, because the user may still be allowed to read keys. */
 function failIfSilent(time: unknown): void {
   const reason = time instanceof Error ? redisReasonOf(time) : undefined;
   if (reason === 'no_auth' || (reason !== undefined && isPassing(reason))) throw StepFailure.of(time);
@@ -87,8 +87,8 @@ function readTimeUs(reply: unknown): number | null {
 }
 
 /**
- * What lies between two readings of the server's clock, in µs. A clock that was set meanwhile, or could not be
- * read, gives nonsense: the round trip is then the upper bound.
+ * Time between two readings of the server's clock, in µs. Falls back to the round trip, an upper bound, if the clock
+ * jumped or could not be read.
  */
 function costBetween(startUs: number | null, { endUs, roundTripUs }: TimedReplies): number {
   if (startUs === null || endUs === null) return roundTripUs;

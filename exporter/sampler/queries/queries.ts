@@ -5,30 +5,30 @@ import { redisReasonOf } from '../redis/redis-reason.js';
 import type { LockKeys } from './lock-keys.js';
 
 export interface StepRequest {
-  /** Where to go on; `'0'` to start. */
+  /** SCAN cursor; `'0'` to start. */
   readonly cursor: string;
-  /** No other key is read: the user may have no right to it. */
+  /** No other key is read, because the user may lack permission for it. */
   readonly lockKeys: LockKeys;
-  /** How many slots of the table to go through. */
+  /** COUNT of SCAN. */
   readonly count: number;
 }
 
 export interface StepReply {
   /** Where the next step starts; `'0'` after the last. */
   readonly cursor: string;
-  /** Redis's clock; this machine's where TIME is not allowed. */
+  /** Redis's clock; this machine's if TIME is not allowed. */
   readonly serverUs: number;
-  /** What the step cost the server, in µs; an upper bound where it could not be measured there. */
+  /** Server time of the step, in µs; an upper bound if it could not be measured on the server. */
   readonly costUs: number;
   /** How many keys were read: all lock keys, and perhaps a few others. */
   readonly found: number;
-  /** Lock keys by their names, and no others. Reading them may throw a {@link StepFailure}. */
+  /** Only the keys that match `lockKeys`. Iterating may throw a {@link StepFailure}. */
   readonly keys: Iterable<NamedReading>;
 }
 
 export interface QueryReply {
   readonly serverUs: number;
-  /** Run id of the server; `null` where INFO or TIME is not allowed: then `serverUs` compares with no other time. */
+  /** Run id of the server. `null` if INFO or TIME is not allowed: then `serverUs` must not be compared with other times. */
   readonly serverId: string | null;
   /** As in {@link StepReply}. */
   readonly costUs: number;
@@ -36,28 +36,28 @@ export interface QueryReply {
   readonly readings: readonly KeyReading[];
 }
 
-/** How one server is asked for its keys. All reject with {@link StepFailure} and with nothing else. */
+/** Requests to one server. All reject only with {@link StepFailure}. */
 export interface Queries {
   /** Reads the lock keys in one part of the keyspace. */
   step(request: StepRequest): Promise<StepReply>;
-  /** Reads keys by name, at most {@link KEYS_PER_QUERY}. Without keys it asks whether the server answers. */
+  /** Reads keys by name, at most {@link KEYS_PER_QUERY}. Without keys it checks that the server answers. */
   query(keys: readonly Buffer[]): Promise<QueryReply>;
-  /** Sends plain commands that read. A refused one has an Error as its reply. */
+  /** Sends plain commands. A refused command has an Error as its reply. */
   ask(
     commands: readonly BatchCommand[],
   ): Promise<{ readonly replies: readonly unknown[]; readonly costUs: number }>;
 }
 
-/** A query of this size takes the server a few hundred µs. Between two of them other clients have their turn. */
+/** Keeps each query short, so that the server can serve other clients in between. */
 export const KEYS_PER_QUERY = 100;
 
-/** Values up to this many bytes are read for the holder; what libraries write is far shorter. */
+/** Longest value that is read to find the holder. Libraries write far shorter ones. */
 export const MAX_VALUE_BYTES = 1024;
 
-/** Most fields of a hash, or members of a set, that are read of a key. */
+/** Maximum number of hash fields or set members that are read per key. */
 export const MOST_ITEMS = 64;
 
-/** Why a request failed, as data. The message holds nothing of what Redis said, which may name keys. */
+/** A failed request. The message omits the error text of Redis, which may contain keys. */
 export class StepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly reason: RedisReason;
@@ -67,13 +67,13 @@ export class StepFailure extends Error {
     this.reason = reason;
   }
 
-  /** The failure of a command, by what Redis said or the connection met. */
+  /** Wraps an error reply or a connection error. */
   static of(error: unknown): StepFailure {
     return error instanceof StepFailure ? error : new StepFailure(redisReasonOf(error), { cause: error });
   }
 }
 
-/** The reason of a {@link StepFailure}. Throws what is none: a fault of this program. */
+/** Returns the reason of a {@link StepFailure}. Rethrows any other error, which is a bug in the exporter. */
 export function readFailure(error: unknown): { reason: RedisReason } {
   if (error instanceof StepFailure) return { reason: error.reason };
   throw error;

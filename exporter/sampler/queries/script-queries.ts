@@ -7,7 +7,7 @@ import { ContentRights } from './content-rights.js';
 import { MeteredCommands } from './metered-commands.js';
 import { MAX_VALUE_BYTES, type Queries, StepFailure } from './queries.js';
 
-/** Asks by scripts: one round trip for each request, and all its keys are read at the same moment. */
+/** Queries by scripts: one round trip for each request, and all its keys are read atomically. */
 export function createScriptQueries(
   redis: Pick<SampleRedis, 'batch' | 'connections'>,
   scripts: SamplingScripts,

@@ -3,18 +3,17 @@ import { hideSecrets } from '../../../contract/hide-secrets.js';
 import { accessOptions, type ConnectionSettings, connectionOptions } from './connection-settings.js';
 import { reportIgnoredLogin } from './ignored-login.js';
 
-/** Channel on which a server names changed keys to a client of protocol 2. */
+/** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
 
-/** Who a connection is to its server. */
 export interface ListenerIdentity {
-  /** Number of the client on the server. */
+  /** Reply of CLIENT ID. */
   readonly clientId: number;
-  /** Run id of the server; `null` where INFO is not allowed. */
+  /** Run id of the server; `null` if INFO is not allowed. */
   readonly serverId: string | null;
 }
 
-/** What a connection hears. Names have one character for each byte. */
+/** Callbacks of a listener. Key names have one character for each byte. */
 export interface ChangeHandlers {
   /** Some keys changed, by CLIENT TRACKING; `null` after FLUSHDB and FLUSHALL. */
   readonly onNames: (names: readonly string[] | null) => void;
@@ -25,14 +24,14 @@ export interface ChangeHandlers {
 }
 
 /**
- * A connection that hears which keys change. It never comes back by itself: ioredis would subscribe again, and nothing would arrive,
- * since the server names changes to a client that is gone.
+ * A connection that receives key changes. It never reconnects, because ioredis would subscribe again while the server
+ * still redirects changes to the old client id.
  *
- * Protocol 2 on purpose: the server cuts a stalled reader of protocol 2, and buffers without end for one of protocol 3.
+ * Uses RESP2 on purpose: the server disconnects a stalled RESP2 reader, but buffers without limit for RESP3.
  */
 export class ChangeListener {
   readonly #redis: Redis;
-  /** Before the name of the key, in the channels of notifications. */
+  /** Precedes the key name in the channel of a notification. */
   readonly #channelStart: string;
 
   constructor(settings: ConnectionSettings, { onNames, onEvent, onLost }: ChangeHandlers) {
@@ -40,7 +39,7 @@ export class ChangeListener {
     const once = { retryStrategy: () => null, autoResubscribe: false, lazyConnect: true };
     this.#channelStart = `__keyspace@${settings.db}__:`;
     this.#redis = new Redis({ ...options, ...accessOptions(settings), ...once });
-    // The other connection has reported it.
+    // The sampling connection has already reported an ignored login.
     reportIgnoredLogin(this.#redis, () => {});
     this.#redis.on('error', (error: Error) => hideSecrets(error));
     this.#redis.on('end', onLost);
@@ -60,12 +59,12 @@ export class ChangeListener {
     return { clientId, serverId: /^run_id:(\w{1,40})\r?$/m.exec(info)?.[1] ?? null };
   }
 
-  /** Hears the names of changed keys. Rejects where the user has no right to the channel. */
+  /** Subscribes to the messages of CLIENT TRACKING. Rejects if the user may not use the channel. */
   async hearNames(): Promise<void> {
     await this.#redis.subscribe(TRACKING);
   }
 
-  /** Hears notifications of keys that match these patterns of Redis. Rejects where the user has no right to the channels. */
+  /** Subscribes to notifications for keys that match these globs. Rejects if the user may not use the channels. */
   async hearEvents(patterns: readonly Buffer[]): Promise<void> {
     const channels = patterns.map((pattern) => Buffer.concat([Buffer.from(this.#channelStart), pattern]));
     await this.#redis.callBuffer('psubscribe', ...channels);

@@ -9,7 +9,7 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** One server, by its own address or as the Sentinels name it at each connect. */
+/** One server: a fixed address, or one that is resolved through the Sentinels at each connect. */
 export type ServerAddress =
   | ({ readonly kind: 'tcp' } & HostPort)
   | { readonly kind: 'unix'; readonly path: string }
@@ -27,22 +27,22 @@ export interface ConnectionSettings {
   readonly user: string | undefined;
   /** Called at each connect, so that a changed password needs no restart. Undefined: none. Must not throw. */
   readonly readPassword: () => string | undefined;
-  /** The same for the password of the Sentinels themselves. Default: they want none. */
+  /** Like `readPassword`, for the Sentinels themselves. Default: no password. */
   readonly readSentinelPassword?: () => string | undefined;
   /**
    * TLS settings, for Sentinels too; undefined for a plain connection. Called at each connect, like `readPassword`, so
    * that a renewed certificate needs no restart. Must not throw, and Node must accept them.
    */
   readonly readTls: () => ConnectionOptions | undefined;
-  /** Ask a replica of a cluster to answer for its master's keys. Default false. */
+  /** Sends READONLY, so that a cluster replica serves its master's keys. Default false. */
   readonly readOnly?: boolean;
-  /** No command is waited for longer. Default 2000. */
+  /** Default 2000. */
   readonly commandTimeoutMs?: number;
   readonly clock: Clock;
   readonly random: Random;
-  /** Gets each error of the connection itself (refused, lost, not let in), without secrets. */
+  /** Receives each connection error (refused, lost, login failed), without secrets. */
   readonly onError?: (error: Error) => void;
-  /** Called at each connect at which Redis has no use for a part of the login. */
+  /** Called at each connect at which Redis ignores a part of the login. */
   readonly onIgnoredLogin?: (part: IgnoredLogin) => void;
 }
 
@@ -52,7 +52,7 @@ type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 const COMMAND_TIMEOUT_MS = 2000;
 const CLOSE_TIMEOUT_MS = 500;
 
-/** Settings of ioredis for a connection of the sampler. `retryStrategy` is asked for the next pause in ms. */
+/** ioredis options for a connection of the sampler. `retryStrategy` returns the next backoff in ms. */
 export function connectionOptions(settings: ConnectionSettings, retryStrategy: () => number): PlainOptions {
   const { address, db, commandTimeoutMs = COMMAND_TIMEOUT_MS } = settings;
   return {
@@ -60,23 +60,23 @@ export function connectionOptions(settings: ConnectionSettings, retryStrategy: (
     ...accessOptions(settings),
     db,
     readOnly: settings.readOnly ?? false,
-    // Protocol 2 needs no HELLO, so that old servers and narrow ACLs serve too.
+    // RESP2 needs no HELLO, so it also works with old servers and narrow ACLs.
     protocol: 2,
     connectTimeout: commandTimeoutMs,
     commandTimeout: commandTimeoutMs,
     disconnectTimeout: CLOSE_TIMEOUT_MS,
-    // A sample that comes late describes the past: nothing is queued and nothing sent again.
+    // A late sample would be out of date, so commands are neither queued nor resent.
     enableOfflineQueue: false,
     autoResendUnfulfilledCommands: false,
     maxRetriesPerRequest: 0,
-    // The check asks for INFO and hides "loading" as a silent wait; the commands themselves say it.
+    // The ready check needs INFO and waits silently while Redis is loading. Commands report that state.
     enableReadyCheck: false,
     disableClientInfo: true,
     retryStrategy,
   };
 }
 
-/** Current credentials: user, passwords and certificates. To be put into its options before each connect. */
+/** Current user, passwords and certificates. Copy them into the ioredis options before each connect. */
 export function accessOptions(settings: ConnectionSettings): PlainOptions {
   const tls = settings.readTls();
   if (tls === undefined) return loginOf(settings);
@@ -100,9 +100,9 @@ function addressOptions(
         sentinels: [...address.hosts],
         name: address.master,
         role: address.role === 'replica' ? 'slave' : 'master',
-        // Not ioredis's failoverDetector: its own connections leave a rejection unhandled when they are dropped. The
-        // Sentinels end all connections of a master that they demote. One that they cannot reach is sampled until
-        // its connection breaks.
+        // The connections of ioredis's failoverDetector leave a rejection unhandled when they are dropped. It is seldom
+        // needed, because Sentinels close all connections of a master that they demote. A master that they cannot
+        // reach is sampled until its connection breaks.
         failoverDetector: false,
         sentinelRetryStrategy: retryStrategy,
         sentinelCommandTimeout: timeoutMs,
@@ -119,7 +119,7 @@ interface Login {
   sentinelPassword?: string;
 }
 
-/** A user without a password is one that needs none (`nopass`); left out, the login would be the default user's. */
+/** A `nopass` user gets an empty password. Without one, the connection would log in as the default user. */
 function loginOf({ user, readPassword, readSentinelPassword }: ConnectionSettings): Login {
   const password = readPassword();
   const asUser = user === undefined ? {} : { username: user, password: password ?? '' };

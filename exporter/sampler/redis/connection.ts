@@ -11,18 +11,18 @@ export type { ConnectionSettings, HostPort, ServerAddress } from './connection-s
 
 export type BatchCommand = readonly [name: string, ...args: (string | Buffer | number)[]];
 
-/** How CLIENT LIST names the connection. */
+/** Shown by CLIENT LIST. */
 const CONNECTION_NAME = 'redis-lock-exporter';
 
-/** Codes of a connection that the other side ended: they say that, and not why. */
+/** Error codes which show that the peer closed the connection, but not why. */
 const HANG_UPS: ReadonlySet<unknown> = new Set(['ECONNRESET', 'EPIPE']);
 
-/** Reasons of a failed command for which the connection is given up. */
+/** Command failures after which the connection is dropped. */
 const FATAL_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clients', 'command_timeout']);
 
 /**
- * A connection of the sampler: commands fail at once while it is down, and it comes back by itself, however long that takes.
- * Nothing is thrown when Redis is away.
+ * A connection of the sampler. It reconnects forever, and commands fail at once while it is down. Never throws because
+ * Redis is unreachable.
  */
 export class SampleRedis {
   readonly #redis: Redis;
@@ -34,13 +34,13 @@ export class SampleRedis {
   /** Redis has answered on this connection. */
   #isAnswered = false;
   #connections = 0;
-  /** Why the attempts to connect fail; undefined once one did not. */
+  /** Why connecting fails; undefined after a successful attempt. */
   #fault: RedisReason | undefined;
-  /** Why a connection was last lost, or never came about; undefined since a command was answered. */
+  /** Why the last connection was lost or could not be made; undefined once a command succeeds. */
   #lastFault: RedisReason | undefined;
-  /** The connection is being given up; ioredis calls it ready until it is closed. */
+  /** The connection is being dropped. ioredis reports it as ready until it is closed. */
   #leaving = false;
-  /** Why this connection is not on its database. ioredis goes on with database 0 then. */
+  /** Why SELECT failed. In that case ioredis continues on database 0. */
   #selectFault: RedisReason | undefined;
 
   constructor(settings: ConnectionSettings) {
@@ -77,11 +77,11 @@ export class SampleRedis {
   }
 
   /**
-   * Sends the commands in one write, so that no other client's command of this connection comes between, and
-   * resolves with one reply or Error each, strings as Buffers. Never rejects.
+   * Sends the commands in one write, so that no other command on this connection comes between them. Resolves with one
+   * reply or Error for each, strings as Buffers. Never rejects.
    */
   async batch(commands: readonly BatchCommand[]): Promise<unknown[]> {
-    // Not `pipeline()`: each has a getter of its own, through which V8 keeps all its replies until the next full collection.
+    // Avoid `pipeline()`: each pipeline has its own getter, through which V8 retains all replies until the next full GC.
     const socket: Redis['stream'] | undefined = this.#redis.stream;
     socket?.cork();
     const replies = commands.map(([name, ...args]) =>
@@ -93,12 +93,12 @@ export class SampleRedis {
     return answers;
   }
 
-  /** Why the connection does not work, as far as it is known better than by a failed command. */
+  /** Why the connection is unusable, if known. More specific than the error of a failed command. */
   fault(): RedisReason | undefined {
     return this.#selectFault ?? this.#fault;
   }
 
-  /** Makes the reason of a failed command more exact: why the connection was lost, as far as its last error said. */
+  /** Replaces the general reason `connection` with the cause of the last connection error, if known. */
   explain(reason: RedisReason): RedisReason {
     return reason === 'connection' ? (this.fault() ?? this.#lastFault ?? reason) : reason;
   }
@@ -122,14 +122,14 @@ export class SampleRedis {
     this.#readyCallbacks.push(callback);
   }
 
-  /** How often it was made. While this stays, the answers come from one run of one server. */
+  /** Number of connects so far. While it is unchanged, all replies come from one run of one server. */
   connections(): number {
     return this.#connections;
   }
 
   /**
-   * Drops the connection and makes a new one: after a command timed out, its late replies help nobody. One in the making is
-   * left alone: ioredis would end it for good while it asks the Sentinels.
+   * Drops the connection and makes a new one, because late replies after a timeout are useless. Does nothing while
+   * connecting: a disconnect during the Sentinel lookup would make ioredis give up permanently.
    */
   reconnect(): void {
     if (this.#redis.status !== 'ready' && this.#redis.status !== 'connect') return;
@@ -137,14 +137,14 @@ export class SampleRedis {
     this.#redis.disconnect(true);
   }
 
-  /** Ends it for good. May be repeated. */
+  /** Closes the connection permanently. Safe to repeat. */
   close(): void {
     this.#redis.disconnect();
   }
 
   /**
-   * Names the connection. Whatever Redis answers to that, even a refusal, shows that it talks to us. Nothing else is
-   * sent before: a second write to a server that hung up would lose what it said.
+   * Names the connection. Any reply, even a refusal, shows that Redis serves it. Nothing else is sent until then,
+   * because a second write to a server that hung up would lose its error message.
    */
   async #greet(): Promise<void> {
     const [reply] = await this.batch([['CLIENT', 'SETNAME', CONNECTION_NAME]]);
@@ -157,7 +157,7 @@ export class SampleRedis {
     for (const done of [...this.#waiters]) done();
   }
 
-  /** That the server hung up says less than its error before. */
+  /** A hang-up does not overwrite the preceding error, which is more specific. */
   #noteFault(error: unknown): void {
     const reason = redisReasonOf(error);
     const isHangUp = error instanceof Error && 'code' in error && HANG_UPS.has(error.code);
@@ -166,8 +166,8 @@ export class SampleRedis {
   }
 
   /**
-   * A server with too many clients says so in the place of the first answer, and hangs up. One that did not answer in
-   * time is left. Who meets no connection then learns why.
+   * Resets the backoff after a reply, and records failures that end the connection, so that `explain` can report them.
+   * A server with too many clients sends an error as its first reply and hangs up; one that times out is dropped.
    */
   #learn(answers: readonly unknown[]): void {
     if (answers.some(isReply)) this.#pauses.reset();
@@ -178,7 +178,7 @@ export class SampleRedis {
   }
 }
 
-/** True for what a server says that serves us, errors included. */
+/** Whether a server that accepts this client sent the answer. Error replies count too. */
 function isReply(answer: unknown): boolean {
   if (!(answer instanceof Error)) return true;
   return answer.name === 'ReplyError' && redisReasonOf(answer) !== 'max_clients';

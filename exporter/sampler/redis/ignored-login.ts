@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
 
-/** The part of a login that Redis has no use for: it wants no password, or is too old to know users. */
+/** The part of a login that Redis ignores, because it needs no password or is too old to have users. */
 export type IgnoredLogin = 'password' | 'user';
 
 const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [
@@ -9,10 +9,7 @@ const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [
   [/wrong number of arguments for 'auth' command/, 'user'],
 ];
 
-/**
- * Reports a login that Redis ignores. ioredis goes on without one, and would write of it to the console: plain text
- * among the lines of a log in JSON.
- */
+/** Reports a login that Redis ignores. ioredis would print its own warning, as plain text in a JSON log. */
 export function reportIgnoredLogin(redis: Redis, onIgnored: (part: IgnoredLogin) => void): void {
   const auth = redis.auth.bind(redis) as (...login: unknown[]) => Promise<'OK'>;
   const quietAuth = (...login: unknown[]) =>

@@ -5,8 +5,8 @@ const FIRST_MS = 50;
 const LONGEST_MS = 2000;
 
 /**
- * Pauses between tries to connect. They grow until Redis answers, not only until it accepts the connection: one that
- * has too many clients accepts it, says so and hangs up.
+ * Backoff between connection attempts. It grows until Redis replies, not only until it accepts the connection, because
+ * a server with too many clients accepts, sends an error and hangs up.
  */
 export class ReconnectPauses {
   readonly #random: Random;

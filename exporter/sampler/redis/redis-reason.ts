@@ -2,14 +2,14 @@ import { RedisLockError } from '../../../contract/errors.js';
 import type { RedisReason } from '../../../contract/outcomes.js';
 import { reasonOfReply } from '../../../contract/redis-reason.js';
 
-/** Words of ioredis for a command that found no connection, or lost it. */
+/** Messages of ioredis for a command that had no connection, or lost it. */
 const CONNECTION_LOST =
   /Connection is closed|Stream isn't writeable|aborted due to connection close|max retries|sentinels are unreachable/i;
 
 /** Reply of the last Sentinel, or the error of its connection. */
 const SENTINELS = /sentinels are unreachable.*Last error: (.+)$/is;
 
-/** Sorts an error of a Redis connection into the contract's reasons. Never throws. */
+/** Maps an error of a Redis connection to a reason of the contract. Never throws. */
 export function redisReasonOf(error: unknown): RedisReason {
   if (!(error instanceof Error)) return 'other';
   if (error instanceof RedisLockError) return error.id === 'bad_reply' ? 'bad_reply' : 'script';
@@ -27,7 +27,7 @@ function ofWords(message: string): RedisReason {
   return /Command timed out/.test(message) ? 'command_timeout' : reasonOfReply(message);
 }
 
-/** States of a server, or of the way to it, in which every command fails until they end. */
+/** Temporary states of the server or the network in which every command fails. */
 const PASSING: ReadonlySet<RedisReason> = new Set([
   'connection',
   'command_timeout',
@@ -38,7 +38,7 @@ const PASSING: ReadonlySet<RedisReason> = new Set([
   'max_clients',
 ]);
 
-/** Whether a command failed for such a state: it was not refused itself, and another would fare no better. */
+/** Whether the failure is temporary and unrelated to the command, so that any other command would fail too. */
 export function isPassing(reason: RedisReason): boolean {
   return PASSING.has(reason);
 }

@@ -1,11 +1,8 @@
 const MAX_LENGTH = 200;
-/** Servers repeat at most this much of a long key. */
+/** Servers truncate long keys in errors, so only this many characters of a key are searched for. */
 const NAME_LENGTH = 16;
 
-/**
- * What a server said when it refused a command, fit for a log: up to where it repeats arguments, or begins with one of
- * these names.
- */
+/** Makes a server's error safe to log, by cutting it off before it repeats arguments or one of these key names. */
 export function refusalText(refusal: unknown, names: readonly Buffer[]): string {
   const text = refusal instanceof Error ? refusal.message : String(refusal);
   const marks = [

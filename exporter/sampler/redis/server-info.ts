@@ -3,7 +3,7 @@ import type { SampleRedis } from './connection.js';
 import { isPassing, redisReasonOf } from './redis-reason.js';
 
 export interface ServerInfo {
-  /** Run id; `null` where INFO is not allowed. */
+  /** Run id; `null` if INFO is not allowed. */
   readonly id: string | null;
   readonly isCluster: boolean;
 }
@@ -11,7 +11,7 @@ export interface ServerInfo {
 /** Reads the info of the server behind a connection. Never rejects. */
 export type ReadServerInfo = () => Promise<ServerInfo>;
 
-/** Asks once for each connection: a restarted server has another id. */
+/** Asks once per connection, because a restarted server has a new run id. */
 export function serverInfoReader(redis: Pick<SampleRedis, 'batch' | 'connections'>): ReadServerInfo {
   let known: { connection: number; info: ServerInfo } | undefined;
   return async () => {

@@ -15,13 +15,13 @@ interface Question {
 }
 
 /**
- * Reads what libraries keep beside their locks: a queue of callers that wait, or the time at which a lock ends. Where the user has no
- * right to these keys, they are left alone until the next connection, so that the server's ACL LOG does not fill.
+ * Reads the companion keys of locks: a queue of waiters, or the time at which a lock ends. After a permission error it
+ * stops until the next connection, so that the server's ACL LOG does not fill up.
  */
 export class CompanionReader {
   #refusedOn: number | undefined;
 
-  /** Updates the keys. Never rejects for a failure of Redis: then the keys stay as they are. @returns the cost in µs */
+  /** Updates the keys. If Redis fails, it leaves them unchanged and does not reject. @returns the cost in µs */
   async read(node: SampledNode, keys: Iterable<KeyWithCompanions>): Promise<number> {
     const questions: Question[] = [];
     for (const key of keys) for (const companion of key.facts.companions) questions.push({ key, companion });

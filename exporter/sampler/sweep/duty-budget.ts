@@ -1,5 +1,5 @@
 /**
- * Keeps the sampler's share of the server's time: after a sweep that cost the server `c`, the next may start no
+ * Limits the sampler's share of the server's time: after a sweep that cost the server `c`, the next may start no
  * sooner than `c / share` after its start.
  */
 export class DutyBudget {
@@ -16,7 +16,7 @@ export class DutyBudget {
     return Math.max(0, this.#freeAtMs - nowMs);
   }
 
-  /** Books what a sweep cost, also a failed one. */
+  /** Records the cost of a sweep, even of a failed one. */
   spend(startedMs: number, costUs: number): void {
     this.#freeAtMs = startedMs + costUs / 1000 / this.#share;
   }

@@ -7,8 +7,8 @@ export interface NodeFailure {
 }
 
 /**
- * The outcome of a sample in which every node failed. Where some say that the cluster is down, that is the reason, and
- * the others are named: they are why it is down.
+ * The outcome of a sample in which every node failed. If some nodes report `cluster_down`, that is the reason, and the
+ * other nodes are listed as its cause.
  */
 export function failedSample(failures: readonly NodeFailure[]): SampleOutcome {
   const others = failures.filter(({ reason }) => reason !== 'cluster_down');

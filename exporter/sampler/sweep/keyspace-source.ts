@@ -13,7 +13,7 @@ export interface KeyspaceOptions extends SweeperOptions {
   readonly limits: SweepLimits;
 }
 
-/** Sweeps the whole keyspace: all nodes at a time, each by its own pace. */
+/** Sweeps the whole keyspace: all nodes in parallel, each at its own pace. */
 export class KeyspaceSource implements SampleSource {
   readonly view: KeyspaceView;
   readonly #options: KeyspaceOptions;
@@ -52,7 +52,7 @@ export class KeyspaceSource implements SampleSource {
     this.#sweepers.clear();
   }
 
-  /** A node that left, or came, had keys handed over, which then went away from where they were. */
+  /** Keeps one sweeper per node. The keys of a removed node have moved, so they do not count as released. */
   #placeSweepers(nodes: readonly SampledNode[]): NodeSweeper[] {
     const names = new Set(nodes.map(({ name }) => name));
     for (const [name, sweeper] of this.#sweepers) {
@@ -82,7 +82,7 @@ export class KeyspaceSource implements SampleSource {
     });
   }
 
-  /** Redis then refuses only commands that name a key, so a node without lock keys can be swept all the same. */
+  /** Probes with a key. A cluster that is down refuses only commands with keys, so a sweep that finds no locks succeeds. */
   async #isClusterDown([node]: readonly SampledNode[]): Promise<boolean> {
     const query = node?.query(this.#options.lockKeys.beginnings.slice(0, 1));
     const failure = await query?.then(() => undefined, readFailure);
@@ -100,7 +100,7 @@ export class KeyspaceSource implements SampleSource {
     const faults = failures.map(({ reason }) => reason);
     if (counts.moved > 0 && missing !== 'moved') faults.push('moved');
     if (missing !== undefined) faults.push(missing);
-    // A key that may not be read any more looks like one that is gone.
+    // A key that has become unreadable cannot be distinguished from a deleted one.
     const isHidden = counts.unreadable > this.#unreadable;
     this.#unreadable = counts.unreadable;
     if (faults.length > 0 || isHidden) for (const sweeper of this.#sweepers.values()) sweeper.doubt();

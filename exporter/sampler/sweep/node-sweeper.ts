@@ -18,19 +18,19 @@ export interface SweeperOptions {
   readonly clock: Clock;
 }
 
-/** A connection in the making is waited for this long; then the sample fails. */
+/** Longest wait for a pending connection before the sample fails. */
 export const READY_MS = 1000;
 
 /**
- * Sweeps one node again and again. Between two sweeps it is in one of two states:
+ * Sweeps one node repeatedly. Between two sweeps it is in one of two states:
  *
  * - **At the beginning** (`cursor` is 0): the next sweep begins a new round through the keys.
  * - **Cut**: a limit ended the last sweep, and the next one continues the round at `cursor`.
  *
- * A sweep that reaches the end leads to the beginning, one that reaches a limit to cut, and one that is stopped changes
- * nothing. A sweep that fails leads to the beginning, and so does other data on the server, where the cursor has no meaning.
+ * A sweep that reaches a limit leads to cut, and a stopped sweep changes nothing. The sweeper returns to the beginning
+ * when a sweep reaches the end or fails, and when the server's data was replaced, which invalidates the cursor.
  *
- * Besides, the sweeper is **steady** after a complete round, as long as the same server answers everything over the same
+ * The sweeper is also **steady** after a complete round, as long as the same server answers everything over the same
  * connection and keeps its data. Only then do vanished keys count: see `vanished-key.ts`.
  */
 export class NodeSweeper {
@@ -55,12 +55,12 @@ export class NodeSweeper {
     this.duty = new DutyBudget(options.dutyShare);
   }
 
-  /** The limit that cut the sweep before the last one, where the last one continued the round. */
+  /** If the last sweep resumed a round: the limit that had interrupted the round. */
   get resumedAfter(): CutReason | undefined {
     return this.#resumedAfter;
   }
 
-  /** One sweep. Rejects only with a fault of this program. */
+  /** Runs one sweep. Rejects only for a bug in the exporter. */
   async sweep(node: SampledNode, limits: SweepLimits, signal: AbortSignal): Promise<SweepOutcome> {
     await node.redis.untilReady(READY_MS);
     const startMs = this.#options.clock.monoMs();
@@ -87,7 +87,7 @@ export class NodeSweeper {
     this.part.end = { kind: 'left' };
   }
 
-  /** A connection that is known to be faulty is not asked: its answers would be another database's. */
+  /** Does not use a connection with a known fault, because after a failed SELECT it would read the wrong database. */
   async #sweep(node: SampledNode, limits: SweepLimits, signal: AbortSignal): Promise<SweepOutcome> {
     const known = node.redis.fault();
     const reason = known ?? (await this.#compareData(node).catch(readFailure))?.reason;
@@ -140,7 +140,7 @@ export class NodeSweeper {
         return outcome;
       case 'failed': {
         const { redis } = node;
-        // Waiting does not repair a connection that keeps silent, or that is not what it should be.
+        // Waiting does not fix a connection that timed out or has a known fault.
         if (outcome.reason === 'command_timeout' || redis.fault() !== undefined) redis.reconnect();
         this.part.end = { kind: 'failed' };
         this.#cursor = '0';

@@ -10,7 +10,7 @@ export type SampleOutcome =
       readonly counts: SweepCounts;
       /** Why this sample did not read every key; empty when it did. */
       readonly incomplete: readonly IncompleteReason[];
-      /** What failed in a part of it. */
+      /** Reasons of partial failures. */
       readonly faults: readonly RedisReason[];
       readonly failedNodes: readonly string[];
     }
@@ -25,10 +25,10 @@ export type SampleOutcome =
 export interface SampleSource {
   /** State of the lock keys, which samples update. */
   readonly view: KeyspaceView;
-  /** Ms until another sample is within the share of the server's time; 0: now. */
+  /** Ms until the budget of server time allows another sample; 0: now. */
   waitMs(): number;
-  /** One sample. Gives up between two steps once the signal is aborted. Rejects only with a fault of this program. */
+  /** Runs one sample. Stops between two steps once the signal is aborted. Rejects only for a bug in the exporter. */
   sample(signal: AbortSignal): Promise<SampleOutcome>;
-  /** Notes that nothing is known now: a sample failed by a fault of this program. */
+  /** Invalidates all known keys, after a bug in the exporter has failed a sample. */
   forget(): void;
 }

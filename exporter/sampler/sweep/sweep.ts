@@ -9,9 +9,9 @@ import { type Queries, StepFailure, type StepReply } from '../queries/queries.js
 import type { StepSize } from './step-size.js';
 
 export interface SweepLimits {
-  /** It is cut after this long. */
+  /** The sweep is cut after this long. */
   readonly deadlineMs: number;
-  /** It is cut before it keeps more lock keys than this. */
+  /** The sweep is cut when it reaches this many lock keys. */
   readonly maxKeys: number;
 }
 
@@ -23,14 +23,14 @@ export interface SweepOptions {
   readonly lockKeys: LockKeys;
   readonly clock: Clock;
   readonly limits: SweepLimits;
-  /** The sweep gives up between two steps once it is aborted. */
+  /** Stops the sweep between two steps. */
   readonly signal: AbortSignal;
 }
 
 export interface SweepCounts {
   /** Distinct lock keys. */
   readonly keys: number;
-  /** Keys that are no locks by their type or content. */
+  /** Keys whose type or content shows that they are not locks. */
   readonly ignored: number;
   readonly vanished: number;
   readonly moved: number;
@@ -43,7 +43,7 @@ export interface SweepCounts {
 
 export type CutReason = 'time_limit' | 'max_keys';
 
-/** How a sweep ended. `cut`: a limit was reached; the next one goes on at `cursor`. */
+/** How a sweep ended. `cut`: it reached a limit, and the next sweep resumes at `cursor`. */
 export type SweepOutcome = { readonly counts: SweepCounts } & (
   | { readonly kind: 'done'; readonly serverUs: number }
   | { readonly kind: 'cut'; readonly by: CutReason; readonly cursor: string }
@@ -51,7 +51,6 @@ export type SweepOutcome = { readonly counts: SweepCounts } & (
   | { readonly kind: 'failed'; readonly reason: RedisReason }
 );
 
-/** Of a sweep that was not begun. */
 export const NO_COUNTS: SweepCounts = Object.freeze({
   keys: 0,
   ignored: 0,
@@ -63,8 +62,8 @@ export const NO_COUNTS: SweepCounts = Object.freeze({
 });
 
 /**
- * Goes through a part of the keyspace from `cursor` on, step by step, and updates the view. Rejects only with a fault of
- * this program, never for a failure of Redis; no step is running then.
+ * Scans a part of the keyspace from `cursor`, step by step, and updates the view. Rejects only for a bug in the
+ * exporter, never for a failure of Redis, and leaves no step in flight.
  */
 export async function runSweep(cursor: string, options: SweepOptions): Promise<SweepOutcome> {
   const sweep = new Sweep(options);
@@ -87,7 +86,7 @@ class Sweep {
     this.#deadlineMs = options.clock.monoMs() + options.limits.deadlineMs;
   }
 
-  /** While Redis works on the next step, the keys of the last one are decoded and taken in. */
+  /** Decodes and applies the keys of one step while Redis works on the next. */
   async run(start: string): Promise<SweepOutcome> {
     let pending = this.#send(start);
     try {
@@ -103,7 +102,7 @@ class Sweep {
         if (end !== undefined) return end;
       }
     } catch (error) {
-      // The running step ends within a command's time limit; its own failure adds nothing.
+      // Wait for the step in flight, at most one command timeout. Only the first error matters.
       await pending.catch(() => {});
       throw error;
     }
@@ -114,7 +113,7 @@ class Sweep {
     return step({ cursor, lockKeys, count: size.count });
   }
 
-  /** Only cursor 0 is the end: a step may well return no keys before it. */
+  /** Only cursor 0 ends a round. Earlier steps may return no keys. */
   #endAfter({ cursor, found }: StepReply, { monoMs, serverUs }: ReadingTime): SweepOutcome | undefined {
     const { counts } = this;
     const { limits, signal } = this.#options;

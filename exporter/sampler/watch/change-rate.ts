@@ -1,18 +1,18 @@
-/** A burst shorter than this does not count. */
+/** The rate is averaged over this window, so that short bursts are tolerated. */
 const WINDOW_MS = 10_000;
 
-/** Whether there are more changes a second than a limit, over some seconds. */
+/** Checks the rate of changes against a limit. */
 export class ChangeRate {
   readonly #limit: number;
   #startMs = Number.NEGATIVE_INFINITY;
   #changes = 0;
 
-  /** @param limit changes a second */
+  /** @param limit changes per second */
   constructor(limit: number) {
     this.#limit = limit;
   }
 
-  /** Takes changes. Returns true once there were too many. */
+  /** Counts changes, and returns whether the current window has too many. */
   isExceeded(changes: number, nowMs: number): boolean {
     if (nowMs - this.#startMs > WINDOW_MS) {
       this.#startMs = nowMs;

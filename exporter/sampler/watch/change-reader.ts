@@ -7,13 +7,12 @@ import type { SampledNode } from '../nodes/deployment.js';
 import { KEYS_PER_QUERY, StepFailure } from '../queries/queries.js';
 import { ExpiryQueue } from './expiry-queue.js';
 
-/** What changes are read with. */
 export interface ChangeReaderOptions {
   readonly node: Pick<SampledNode, 'query'>;
   readonly view: KeyspaceView;
   /**
-   * Given where Redis publishes how each lock ends. Resolves when all notifications published so far have arrived, with false
-   * when the connection is lost.
+   * Set when Redis publishes keyspace notifications. Resolves when all notifications published so far have arrived, or
+   * with false when the connection is lost.
    */
   readonly untilNotified?: (() => Promise<boolean>) | undefined;
   /** Monotonic time before which changes may have been missed. */
@@ -22,11 +21,11 @@ export interface ChangeReaderOptions {
   readonly reportFault: (error: unknown) => void;
 }
 
-/** Changes that come this close together are read together. */
+/** Changes within this time are read in one batch. */
 const GATHER_MS = 8;
 const US_PER_MS = 1000;
 const MAX_MISSED = 1000;
-/** A lock that no sweep has found by then is read again, because Redis publishes no notification of a flush. */
+/** A lock that no sweep has found after this time is read again, because a flush causes no notification. */
 const UNSWEPT_MS = 60_000;
 
 /** A change that was not read yet. */
@@ -36,22 +35,22 @@ interface Change {
 }
 
 /**
- * Reads locks right after they changed, and at their expiry: of that, Redis may say nothing for minutes. One reader serves one
- * uninterrupted stream of changes.
+ * Reads locks right after they change, and at their expiry, which Redis may not report for minutes. One reader serves
+ * one uninterrupted stream of changes.
  */
 export class ChangeReader {
   readonly #options: ChangeReaderOptions;
-  /** Has the locks that no sweep has found yet. */
+  /** Holds the locks that no sweep has found yet. */
   readonly #part = new KeyspacePart();
   readonly #expiries = new ExpiryQueue();
-  /** By name, until they are read. A later change replaces an earlier one, whose reading then says nothing new. */
+  /** Unread changes by key name. A newer change replaces an older one, whose reading in flight is then discarded. */
   readonly #unread = new Map<string, Change>();
-  /** Locks that were granted and gone when they were read, until Redis says how they ended. */
+  /** Locks that were already gone when their grant was read. Kept until Redis reports how they ended. */
   readonly #missed = new Map<string, Change>();
   /** Changes that wait for the next reading. */
   #gathered = new Map<string, Change>();
   #gathering: Timer | undefined;
-  /** What must be added to this machine's monotonic time to get Redis's. */
+  /** Offset from this machine's monotonic clock to Redis's clock. */
   #serverAheadUs: number;
 
   constructor(options: ChangeReaderOptions) {
@@ -70,12 +69,12 @@ export class ChangeReader {
     }, GATHER_MS);
   }
 
-  /** Whether a change of the lock waits to be read: one command may cause several notifications. */
+  /** Whether a change of the lock is pending. One command may cause several notifications. */
   isUnread(name: string): boolean {
     return this.#unread.has(name);
   }
 
-  /** The lock is gone, and Redis said why. A grant that was not read yet is counted all the same. */
+  /** Handles the notification that a lock is gone. A grant that was not read yet is still counted. */
   ended(name: string, how: 'released' | 'expired'): void {
     const { view, clock } = this.#options;
     const change = this.#unread.get(name) ?? this.#missed.get(name);
@@ -86,7 +85,7 @@ export class ChangeReader {
     view.endNow(this.#part, name, how, this.#timeAt(clock.monoMs()), change && this.#timeAt(change.atMs));
   }
 
-  /** Reads the locks whose expiry has come. */
+  /** Reads the locks that should have expired by now. */
   async readExpired(): Promise<void> {
     const nowMs = this.#options.clock.monoMs();
     for (const name of this.#expiries.take(nowMs)) {
@@ -99,7 +98,7 @@ export class ChangeReader {
     if (this.#gathering === undefined) await this.#readGathered();
   }
 
-  /** Drops what was not read yet, and the locks that no sweep has found: nobody would notice their end. */
+  /** Drops pending changes, and the locks that no sweep has found, because their end would not be noticed. */
   close(): void {
     this.#part.end = { kind: 'left' };
     this.#gathering?.cancel();
@@ -151,14 +150,14 @@ export class ChangeReader {
     this.#expiries.delete(name);
     const known = view.get(name);
     if (reading.state === 'gone' && known === undefined) {
-      // Without notifications nobody asks for them.
+      // Without keyspace notifications nothing else removes the entries.
       if (this.#missed.size >= MAX_MISSED) this.#missed.clear();
       this.#missed.set(name, change);
       return;
     }
     // Gone without a notification: flushed or evicted.
     const isUnexplained = untilNotified !== undefined && this.#isOver(name, reading);
-    // The lock may have been released while nobody listened.
+    // The lock may have been released while the watch was interrupted.
     const isOutdated =
       known !== undefined &&
       known.lastSeen.monoMs < sinceMs &&
@@ -170,14 +169,14 @@ export class ChangeReader {
 
   #plan(key: KnownKey): void {
     const unsweptMs = key.part === this.#part ? key.lastSeen.monoMs + UNSWEPT_MS : Number.POSITIVE_INFINITY;
-    // An end that only a key beside the lock states passes without a change.
+    // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
     const isStated = key.facts.companions.some(({ says }) => says === 'expiry');
     const dueMs = Math.min((isStated ? null : expiryMonoMs(key)) ?? Number.POSITIVE_INFINITY, unsweptMs);
     if (Number.isFinite(dueMs)) this.#expiries.set(key.name, dueMs);
   }
 }
 
-/** The connection is checked elsewhere; the next sweep corrects what was missed. */
+/** `NodeWatch` checks the connection, and the next sweep makes up for missed changes. */
 function orNothing(error: unknown): undefined {
   if (!(error instanceof StepFailure)) throw error;
 }

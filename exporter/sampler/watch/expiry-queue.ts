@@ -1,7 +1,7 @@
-/** Deadlines that are this close to each other come up together. */
+/** Deadlines are rounded up to a multiple of this. */
 const SLOT_MS = 100;
 
-/** Names of keys by the time at which they are read again. Each key has one deadline, so the queue is as large as the locks held. */
+/** Key names by the time of their next reading. With one deadline per key, the number of held locks bounds its size. */
 export class ExpiryQueue {
   readonly #slots = new Map<number, Set<string>>();
   readonly #slotOf = new Map<string, number>();
@@ -24,7 +24,7 @@ export class ExpiryQueue {
     if (names?.size === 0) this.#slots.delete(slot);
   }
 
-  /** Removes the names whose time has come. */
+  /** Removes and returns the names that are due. */
   take(nowMs: number): readonly string[] {
     const due: string[] = [];
     for (const [slot, names] of this.#slots)

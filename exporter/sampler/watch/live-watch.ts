@@ -6,21 +6,20 @@ import type { WatchPort, WatchReason } from '../ports.js';
 import { readFailure } from '../queries/queries.js';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.js';
 
-/** What the watch works with. */
 export interface LiveWatchOptions extends Omit<NodeWatchOptions, 'prefixes' | 'onChange'> {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
-  /** Patterns of lock keys, those to watch first before the others. */
+  /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
-  /** Called at the start with beginnings of keys that are not watched, if there are any. */
+  /** Called at the start with the key prefixes that are not watched, if there are any. */
   readonly onUnwatched: (beginnings: readonly string[]) => void;
   readonly port: WatchPort;
   readonly clock: Clock;
 }
 
-/** Changes are counted, and the masters of a cluster compared with the watched ones, this often. */
+/** Interval for publishing the counts of changes and updating the list of watched masters. */
 const REFRESH_MS = 1000;
 
-/** Follows all locks as they change, on every master. Sweeps go on, and correct what was missed. */
+/** Follows all locks as they change, on every master. Sweeps continue, and make up for missed changes. */
 export class LiveWatch {
   readonly #options: LiveWatchOptions;
   readonly #prefixes: Prefixes;
@@ -75,7 +74,7 @@ export class LiveWatch {
     this.#publish();
   }
 
-  /** All masters must be watched for the whole to be. */
+  /** The watch counts as working only if it works on every master. */
   #publish(): void {
     const nodes = [...this.#nodes.values()];
     const broken = nodes.find(({ state }) => state !== 'ok')?.state;

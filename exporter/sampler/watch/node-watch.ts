@@ -9,42 +9,42 @@ import { ChangeRate } from './change-rate.js';
 import { ChangeReader } from './change-reader.js';
 import { endOf, publishesAll } from './notifications.js';
 
-/** What the watches of all nodes share. */
+/** Options shared by the watches of all nodes. */
 export interface NodeWatchOptions {
   readonly view: KeyspaceView;
   readonly lockKeys: LockKeys;
-  /** Literal beginnings of the keys: Redis names every change of a key that begins with one. */
+  /** Redis reports every change of a key with one of these prefixes. */
   readonly prefixes: readonly string[];
-  /** Most changes of lock keys a second. */
+  /** Maximum changes of lock keys per second. */
   readonly limit: number;
   readonly clock: Clock;
   /** Called when the state changes. */
   readonly onChange: () => void;
   /** Asks for a sweep, because changes were missed. */
   readonly sweepSoon: () => void;
-  /** Gets a fault of this program. */
+  /** Called for a bug in the exporter. */
   readonly reportFault: (error: unknown) => void;
 }
 
 const TICK_MS = 100;
-/** A server may fail without ending its connections. */
+/** Interval of the health check, because a server may fail without closing its connections. */
 const CHECK_MS = 5000;
 const RETRY_MS = 5000;
-/** After too many changes: long enough to cost nothing, short enough to notice that they have ended. */
+/** Pause after too many changes: long enough to make retries cheap, short enough to notice when the load drops. */
 const REST_MS = 600_000;
-/** Other keys with the same beginnings cost the server as much as locks, but the exporter nothing. */
+/** Other keys with a watched prefix have a higher limit. They cost the server as much as locks, but are never read. */
 const OTHERS_PER_LOCK = 10;
 
 /**
- * Follows the locks of one server as they change. Redis names each changed key on a second connection: by keyspace notifications, where
- * the server publishes them anyway, else by CLIENT TRACKING.
+ * Follows the locks of one server as they change. Redis reports each changed key on a second connection: by keyspace
+ * notifications if the server already publishes them, otherwise by CLIENT TRACKING.
  *
- * - `starting`: the connections are made, and Redis is asked to name changes. A failure leads here again after some seconds.
+ * - `starting`: connects and subscribes to changes. A failure is retried after a few seconds.
  * - `ok`: changes come in. A lost connection leads to `starting`.
- * - `refused`: the user has no right to this. Tried again when the connection is another one.
- * - `too_many_changes`: the limit was exceeded. Tried again after ten minutes.
+ * - `refused`: the user lacks permission, or the server lacks support. Retried after a reconnect.
+ * - `too_many_changes`: the limit was exceeded. Retried after ten minutes.
  *
- * Outside `ok` nothing is known of the time between two sweeps, so that holds which were followed lose their beginning.
+ * Outside `ok`, changes between two sweeps are missed, so the start times of followed holds are discarded.
  */
 export class NodeWatch {
   readonly #options: NodeWatchOptions;
@@ -77,7 +77,7 @@ export class NodeWatch {
     return this.#state;
   }
 
-  /** Wall time since which every change was seen; undefined while that is not so. */
+  /** Wall time since which no change was missed; undefined outside state `ok`. */
   get sinceMs(): number | undefined {
     return this.#sinceMs;
   }
@@ -122,7 +122,7 @@ export class NodeWatch {
     this.#listener = listener;
     try {
       const { clientId, serverId } = await listener.identify();
-      // The number of a client on another server would belong to somebody else, who would get our messages.
+      // On another server this client id would belong to an unrelated client, which would receive our messages.
       if (serverId === null) throw new Error('NOPERM: without INFO it is not known which server this is');
       if (serverId !== (await this.#node.readServerInfo()).id) throw new Error('another server');
       const isNotified = await this.#hearEvents(listener);
@@ -144,8 +144,8 @@ export class NodeWatch {
   }
 
   /**
-   * Returns false where the server does not publish all that is needed, or the user has no right to it. In a cluster also, since keys
-   * that move to another node are published as deleted.
+   * Returns false if the server does not publish all required notifications, or the user may not subscribe. Also false
+   * in a cluster, where keys that move to another node are published as deleted.
    */
   async #hearEvents(listener: ChangeListener): Promise<boolean> {
     const { replies } = await this.#node.ask([
@@ -172,7 +172,7 @@ export class NodeWatch {
     if (refusal) throw refusal;
   }
 
-  /** Redis forgets its promise when either connection is replaced. */
+  /** Checks both connections, because tracking ends when either is replaced, and whether the server evicts keys. */
   async #check(nowMs: number): Promise<void> {
     this.#checkedMs = nowMs;
     const isSame = this.#connection === this.#node.redis.connections();
@@ -204,7 +204,7 @@ export class NodeWatch {
     this.#options.onChange();
   }
 
-  /** `null`: this database or another was flushed, and no lock was released. */
+  /** @param names `null` when any database was flushed, which does not count as a release */
   #takeNames(names: readonly string[] | null): void {
     const { lockKeys, view, sweepSoon } = this.#options;
     if (this.#reader === undefined) return;
@@ -224,7 +224,7 @@ export class NodeWatch {
     const isAnother = isLock && !this.#reader.isUnread(name);
     if (this.#isTooMuch(1, Number(isAnother)) || !isLock) return;
     const end = endOf(event);
-    // One of several keys of a lock says nothing of the lock.
+    // If a lock has several keys, only the end of its main key ends the lock.
     if (end === undefined || view.mainKeyOf(name) !== name) this.#reader.changed(view.mainKeyOf(name));
     else this.#reader.ended(name, end);
   }

@@ -1,7 +1,7 @@
-/** Classes of notifications that say all of a lock: generic commands, strings, and expiries. */
+/** Notification classes that are needed to follow a lock: generic commands, strings, and expiries. */
 const NEEDED = ['g', '$', 'x'];
 
-/** Events after which a key is gone. An eviction is no release: the next sweep finds that key gone without a reason. */
+/** Events that end a lock. An eviction is not a release, so an evicted key disappears without a reason. */
 const ENDS: ReadonlyMap<string, 'released' | 'expired'> = new Map([
   ['del', 'released'],
   ['rename_from', 'released'],
@@ -9,14 +9,14 @@ const ENDS: ReadonlyMap<string, 'released' | 'expired'> = new Map([
   ['expired', 'expired'],
 ]);
 
-/** Whether a server publishes what is needed, by its reply to CONFIG GET notify-keyspace-events. */
+/** Whether the reply to CONFIG GET notify-keyspace-events has all required classes. */
 export function publishesAll(reply: unknown): boolean {
   const [, flags]: unknown[] = Array.isArray(reply) ? reply : [];
   const text = Buffer.isBuffer(flags) ? flags.toString('latin1') : '';
   return text.includes('K') && (text.includes('A') || NEEDED.every((flag) => text.includes(flag)));
 }
 
-/** How a lock ended by this event; undefined when it may still be held. */
+/** How this event ends a lock; undefined when the lock may still be held. */
 export function endOf(event: string): 'released' | 'expired' | undefined {
   return ENDS.get(event);
 }
