@@ -1,6 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
 import type { Deployment } from '../sampler/nodes/deployment.js';
-import { lockKeys } from '../sampler/queries/lock-keys.js';
+import { ALL_KEYS } from '../sampler/queries/lock-keys.js';
 import { FoundLocks } from './found-locks.js';
 import { type KeysRead, readAllKeys, sleep } from './read-all-keys.js';
 
@@ -25,7 +25,6 @@ export interface DiscoveryOptions {
   readonly onProgress: (progress: Progress) => void;
 }
 
-const ALL_KEYS = lockKeys([['', '']]);
 /** Short locks are free for part of the time, so a Redis with fewer keys than this is scanned several times. */
 const FEW_KEYS = 10_000;
 const PASSES = 8;

@@ -15,6 +15,8 @@ interface Line {
 
 /** More patterns are rare, and the user can then widen one of them. */
 const MAX_PATTERNS = 50;
+const NO_LOCKS =
+  ' No lock was found beyond those that begin with lock:, which are watched by default. Locks that live for a moment only are found while the application works.';
 
 /** Formats the result as a file for `--config`. @param redis address of Redis, without a password */
 export function settingsText(discovery: Discovery, redis: string): string {
@@ -44,12 +46,12 @@ export function settingsText(discovery: Discovery, redis: string): string {
   );
   const settings = { 'locks-of': locksOf, 'key-pattern': keyPatterns };
   const used = Object.entries(settings).filter(([, lines]) => lines.length > 0);
-  const comment = summary(discovery, redis, used.length > 0);
-  if (used.length === 0) return `#${comment.replaceAll('\n', '\n#')}\n`;
+  const summary = summaryOf(discovery, redis);
+  if (used.length === 0) return `#${[...summary, NO_LOCKS].join('\n#')}\n`;
   const document = new Document(
     Object.fromEntries(used.map(([name, lines]) => [name, lines.map(({ value }) => value)])),
   );
-  document.commentBefore = comment;
+  document.commentBefore = [...summary, ' Settings for redis-lock-exporter --config FILE:'].join('\n');
   if (unwatched.length > 0)
     document.comment = ` Only swept, so that most expiries are missed: ${unwatched.join(' ')}\n Four beginnings of keys are watched. Put those that matter most first in key-pattern.`;
   for (const [name, lines] of used) addComments(document.get(name) as YAMLSeq<Scalar>, lines);
@@ -73,16 +75,13 @@ function addComments(sequence: YAMLSeq<Scalar>, lines: readonly Line[]): void {
   }
 }
 
-function summary({ keys, total, isCut, tookMs }: Discovery, redis: string, hasLocks: boolean): string {
+function summaryOf({ keys, total, isCut, tookMs }: Discovery, redis: string): string[] {
   const seconds = (tookMs / 1000).toFixed(1);
   const part = isCut ? `${keys} of about ${total} keys` : `all ${keys} keys`;
   return [
     ` Read ${part} of ${redis} in ${seconds} s.`,
     ...(isCut ? [' The time was up; give it more with --for.'] : []),
-    hasLocks
-      ? ' Settings for redis-lock-exporter --config FILE:'
-      : ' No lock was found beyond those that begin with lock:, which are watched by default. Locks that live for a moment only are found while the application works.',
-  ].join('\n');
+  ];
 }
 
 /** Returns no line for a pattern that a settings file cannot express. */

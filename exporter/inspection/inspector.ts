@@ -82,12 +82,11 @@ export class Inspector {
   async free({ name, library }: FoundLock, { token }: FoundHolder): Promise<FreeResult> {
     const node = await this.#nodeOf(name);
     const result = await this.#freeKey(name, token);
-    if (result === 'free')
-      for (const key of library?.allKeysOf?.(name) ?? []) await this.#freeKey(key, token);
+    if (result !== 'free') return result;
+    for (const key of library?.allKeysOf?.(name) ?? []) await this.#freeKey(key, token);
     const wake = library?.wake?.(name) ?? [];
     // Refusals (no sharded channels, no permission) are ignored, because waiters retry at the end of the lease.
-    if (result === 'free' && wake.length > 0)
-      await node.ask(wake.map(([command, ...args]) => [command, ...args.map(toBytes)]));
+    if (wake.length > 0) await node.ask(wake.map(([command, ...args]) => [command, ...args.map(toBytes)]));
     return result;
   }
 

@@ -36,7 +36,12 @@ export function toLuaPattern(pattern: KeyPattern): Buffer {
 
 /** The equivalent pattern for SCAN MATCH. */
 export function toScanPattern(pattern: KeyPattern): Buffer {
-  return Buffer.from(pattern.map((text) => text.replace(/[*?[\]\\^-]/g, '\\$&')).join('*'), 'latin1');
+  return Buffer.from(pattern.map(escapeGlob).join('*'), 'latin1');
+}
+
+/** Escapes the special characters of Redis's glob patterns, those of character classes included. */
+export function escapeGlob(text: string): string {
+  return text.replace(/[*?[\]\\^-]/g, '\\$&');
 }
 
 function toBytes(text: string): string {

@@ -32,16 +32,16 @@ export class LockRecognizer {
   readonly #helpers: readonly HelperKeys[];
 
   /** @param selected ids of the libraries that the user expects */
-  constructor(selected: readonly string[] = [], layouts: readonly Layout[] = LAYOUTS) {
+  constructor(selected: readonly string[] = []) {
     const isSelected = ({ id }: Layout) => selected.includes(id);
-    this.#named = layouts
-      .filter((layout) => layout.keys.length > 0 && (!layout.hasCommonNames || isSelected(layout)))
-      .map((layout) => ({ layout, names: layout.keys.map(readPattern).map(toRegExp) }));
+    this.#named = LAYOUTS.filter(
+      (layout) => layout.keys.length > 0 && (!layout.hasCommonNames || isSelected(layout)),
+    ).map((layout) => ({ layout, names: layout.keys.map(readPattern).map(toRegExp) }));
     this.#withManyKeys = this.#named.filter(({ layout }) => layout.mainKeyOf !== undefined);
-    this.#distinct = layouts.filter(({ isDistinct }) => isDistinct);
-    this.#unnamed = layouts.filter((layout) => layout.keys.length === 0 && isSelected(layout));
+    this.#distinct = LAYOUTS.filter(({ isDistinct }) => isDistinct);
+    this.#unnamed = LAYOUTS.filter((layout) => layout.keys.length === 0 && isSelected(layout));
     this.#bare = this.#unnamed.filter(({ shows, isDistinct }) => shows === undefined && !isDistinct);
-    this.#helpers = layouts.flatMap(({ helpers = [] }) => helpers);
+    this.#helpers = LAYOUTS.flatMap(({ helpers = [] }) => helpers);
   }
 
   /** Whether this is a library's helper key and not a lock. */

@@ -8,23 +8,23 @@ import { beginningOf, type KeyPattern, prefixPattern, readPattern, toRegExp } fr
 import type { Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';
 
-/** Settings that select the lock keys and name their resources. */
-export interface SelectionSettings {
+/** Settings that select the lock keys. */
+export interface KeySelection {
   readonly keyPrefixes: readonly string[];
   readonly keyPatterns: readonly string[];
   /** Ids of libraries. */
   readonly locksOf: readonly string[];
+}
+
+/** Adds the settings that name the resources. */
+export interface SelectionSettings extends KeySelection {
   readonly resourceRules: readonly ResourceRule[];
   /** Resources with a policy. */
   readonly resources: readonly string[];
 }
 
 /** Patterns of all keys that were selected: first those that the user wrote, then those of libraries. */
-export function selectedPatterns({
-  keyPrefixes,
-  keyPatterns,
-  locksOf,
-}: Omit<SelectionSettings, 'resourceRules' | 'resources'>): readonly KeyPattern[] {
+export function selectedPatterns({ keyPrefixes, keyPatterns, locksOf }: KeySelection): readonly KeyPattern[] {
   const ofLibraries = layoutsOf(locksOf).flatMap(({ keys }) => keys);
   return [
     ...keyPatterns.map(readPattern),

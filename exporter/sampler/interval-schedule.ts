@@ -1,5 +1,5 @@
 import type { Clock, Random, Timer } from '../../contract/clock.js';
-import type { Schedule, StartSchedule } from './ports.js';
+import type { StartSchedule } from './ports.js';
 
 /** Held keys are sampled this often: well within the usual lease of an important lock. */
 export const HELD_INTERVAL_MS = 5000;
@@ -22,10 +22,9 @@ export function intervalSchedule(intervalMs: number, clock: Clock, random: Rando
       void tick();
     };
     arm();
-    const schedule: Schedule = {
+    return {
       msToNext: () => Math.max(0, dueMs - clock.monoMs()),
       stop: () => timer.cancel(),
     };
-    return schedule;
   };
 }

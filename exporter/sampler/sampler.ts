@@ -5,10 +5,10 @@ import type { SweptKey } from '../ledger/ports.js';
 import { type SampledLock, sampledLock, sweptKey } from './known-keys/known-key.js';
 import { NotableKeys } from './known-keys/notable-keys.js';
 import { SnapshotBuilder } from './known-keys/snapshot.js';
-import type { DownReason, IncompleteReason, SamplePort, SkipReason, StartSchedule } from './ports.js';
+import type { DownReason, SamplePort, SkipReason, StartSchedule } from './ports.js';
 import { RepeatedSample } from './repeated-sample.js';
 import { READY_MS } from './sweep/node-sweeper.js';
-import type { SampleOutcome, SampleSource } from './sweep/sample-source.js';
+import type { SampleGaps, SampleOutcome, SampleSource } from './sweep/sample-source.js';
 import type { SweepCounts } from './sweep/sweep.js';
 
 export interface SamplerOptions {
@@ -26,16 +26,10 @@ export interface SamplerOptions {
   readonly onChange?: (state: SamplerState, before: SamplerState) => void;
 }
 
-export interface LastSample extends SweepCounts {
+export interface LastSample extends SweepCounts, SampleGaps {
   readonly takenAtMs: number;
   readonly durationMs: number;
   readonly truncated: boolean;
-  /** Why it is truncated; empty when it is not. */
-  readonly incomplete: readonly IncompleteReason[];
-  /** Reasons of partial failures. */
-  readonly faults: readonly RedisReason[];
-  /** Addresses of the servers of a cluster that failed. */
-  readonly failedNodes: readonly string[];
   /** Number of known lock keys, including those from earlier samples of the same round. */
   readonly known: number;
 }
@@ -201,7 +195,7 @@ export class Sampler {
     }
   }
 
-  #fail(reason: Exclude<DownReason, 'starting' | 'stale'>, failedNodes: readonly string[] = []): void {
+  #fail(reason: RedisReason, failedNodes: readonly string[] = []): void {
     const { port } = this.#options;
     this.#stale?.cancel();
     const failedLooks = this.#state.failedLooks + 1;

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import { loadSamplingScripts } from '../../lua/sampling-scripts.js';
 import type { Settings } from '../config/settings.js';
+import { writeRedisAddress } from '../config/values/redis-url.js';
 import type { Log } from '../process/log.js';
 import type { ReadFile } from '../process/read-regular-file.js';
 import { ClusterDeployment } from '../sampler/nodes/cluster.js';
@@ -12,10 +13,13 @@ import {
   singleServer,
 } from '../sampler/nodes/deployment.js';
 import { createNode } from '../sampler/nodes/node.js';
+import { readFailure } from '../sampler/queries/queries.js';
 import { ChangeListener } from '../sampler/redis/change-listener.js';
-import { SampleRedis, type ServerAddress } from '../sampler/redis/connection.js';
+import { SampleRedis } from '../sampler/redis/connection.js';
+import type { ServerAddress } from '../sampler/redis/connection-settings.js';
 import { ignoredLoginLog } from './login-log.js';
 import { redisLogin } from './redis-settings.js';
+import { samplingHint } from './sampling-hint.js';
 
 export interface ConnectionContext {
   readonly clock: Clock;
@@ -24,8 +28,32 @@ export interface ConnectionContext {
   readonly readFile: ReadFile;
 }
 
+export interface ConnectedRedis {
+  readonly deployment: Deployment;
+  /** The address without its password. */
+  readonly address: string;
+  /** Text of the last connection error. */
+  readonly lastError: () => string | undefined;
+  /** Describes a failure of Redis for the user. Rethrows any other error. */
+  readonly explain: (error: unknown) => string;
+}
+
 /** Starts connecting to the configured Redis: a standalone server, a Sentinel setup, or a cluster. */
-export function connectDeployment(
+export function connectRedis(settings: Settings, context: ConnectionContext): ConnectedRedis {
+  let lastError: string | undefined;
+  const deployment = connectDeployment(settings, context, (error) => {
+    lastError = describeRedisError(error);
+  });
+  const address = writeRedisAddress(settings.redisUrl);
+  const explain = (error: unknown) => {
+    const { reason } = readFailure(error);
+    const hint = samplingHint(reason, settings, lastError);
+    return [`${address} cannot be read: ${reason}`, lastError, hint].filter(Boolean).join('; ');
+  };
+  return { deployment, address, lastError: () => lastError, explain };
+}
+
+function connectDeployment(
   settings: Settings,
   context: ConnectionContext,
   onError: (error: Error) => void,
@@ -35,7 +63,7 @@ export function connectDeployment(
   const scripts = loadSamplingScripts();
   const onIgnoredLogin = ignoredLoginLog(context.log, settings);
   const options = { db: login.db, commands: settings.sampleCommands, onFallback: fallbackLog(context.log) };
-  const connect = (address: ServerAddress, name: string, readOnly = false): ConnectedNode => {
+  const connect = (address: ServerAddress, name: string, { readOnly = false } = {}): ConnectedNode => {
     const connection = { ...login, address, readOnly, clock, random };
     const redis = new SampleRedis({ ...connection, onError, onIgnoredLogin });
     const listen: Listen = (handlers) => new ChangeListener(connection, handlers);
@@ -47,7 +75,7 @@ export function connectDeployment(
     return new ClusterDeployment({
       seeds: address.hosts,
       sweepReplicas: fromReplica,
-      connect: (at, name, readOnly) => connect({ kind: 'tcp', ...at }, name, readOnly),
+      connect: (at, name, role) => connect({ kind: 'tcp', ...at }, name, { readOnly: role === 'replica' }),
     });
   if (address.kind !== 'sentinel') {
     const server = connect(address, 'swept');
@@ -72,7 +100,7 @@ function fallbackLog(log: Log): (refusal: string) => void {
  * The first line of a connection error, which never contains keys. Falls back to the code, because the error for
  * several refused addresses has no message.
  */
-export function describeRedisError(error: Error): string {
+function describeRedisError(error: Error): string {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : error.name;
   return error.message.split('\n')[0]?.slice(0, 200) || code;
 }

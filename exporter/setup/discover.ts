@@ -1,10 +1,7 @@
 import type { Settings } from '../config/settings.js';
-import { writeRedisAddress } from '../config/values/redis-url.js';
 import { discoverLocks, type Progress } from '../discovery/discover.js';
 import { settingsText } from '../discovery/settings-text.js';
-import { readFailure } from '../sampler/queries/queries.js';
-import { type ConnectionContext, connectDeployment, describeRedisError } from './connect-deployment.js';
-import { samplingHint } from './sampling-hint.js';
+import { type ConnectionContext, connectRedis } from './connect-deployment.js';
 
 export interface DiscoveryContext extends ConnectionContext {
   readonly deadlineMs: number;
@@ -18,18 +15,12 @@ export async function discoverSettings(
   settings: Settings,
   context: DiscoveryContext,
 ): Promise<DiscoveryResult> {
-  let lastError: string | undefined;
-  const deployment = connectDeployment(settings, context, (error) => {
-    lastError = describeRedisError(error);
-  });
-  const redis = writeRedisAddress(settings.redisUrl);
+  const { deployment, address, explain } = connectRedis(settings, context);
   try {
     const discovery = await discoverLocks({ ...context, deployment });
-    return { text: settingsText(discovery, redis) };
+    return { text: settingsText(discovery, address) };
   } catch (error) {
-    const { reason } = readFailure(error);
-    const hint = samplingHint(reason, settings, lastError);
-    return { fault: [`${redis} cannot be read: ${reason}`, lastError, hint].filter(Boolean).join('; ') };
+    return { fault: explain(error) };
   } finally {
     deployment.close();
   }

@@ -1,7 +1,7 @@
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import type { Settings } from '../config/settings.js';
 import type { ReadFile } from '../process/read-regular-file.js';
-import type { ConnectionSettings } from '../sampler/redis/connection.js';
+import type { ConnectionSettings } from '../sampler/redis/connection-settings.js';
 
 /** Login and TLS settings, shared by all servers of a deployment. */
 export type RedisLogin = Pick<
@@ -43,7 +43,7 @@ function fileReader(path: string | undefined, readFile: ReadFile): () => string 
 }
 
 /** Drops one trailing newline, which editors and `echo` add. Any other whitespace may belong to the secret. */
-export function dropLineEnd(text: string): string {
+function dropLineEnd(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 

@@ -24,7 +24,7 @@ import { KeyspaceSource } from '../sampler/sweep/keyspace-source.js';
 import type { SampleSource } from '../sampler/sweep/sample-source.js';
 import type { SweepLimits } from '../sampler/sweep/sweep.js';
 import { LiveWatch } from '../sampler/watch/live-watch.js';
-import { type ConnectionContext, connectDeployment, describeRedisError } from './connect-deployment.js';
+import { type ConnectionContext, connectRedis } from './connect-deployment.js';
 import { samplingHint } from './sampling-hint.js';
 import { UnusedKeys } from './unused-keys.js';
 
@@ -58,10 +58,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
   const { clock, random, reportFault, heldPort } = context;
   const { store, sampleDuty } = settings;
   const limits: SweepLimits = { deadlineMs: SWEEP_DEADLINE_MS, maxKeys: settings.sampleMaxKeys };
-  let lastError: string | undefined;
-  const deployment = connectDeployment(settings, context, (error) => {
-    lastError = describeRedisError(error);
-  });
+  const { deployment, lastError } = connectRedis(settings, context);
   const heldKeys = new HeldKeys(store);
   const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   const recognizer = new LockRecognizer(settings.locksOf);
@@ -73,7 +70,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
   const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? classify(key);
   const followPort = heldKeys.resources.marking(context.followPort);
   const view = new KeyspaceView(classifyKey, heldPort, new LockReader(recognizer), followPort);
-  const shared = { store, deployment, view, heldKeys, dutyShare: sampleDuty, clock, port: heldPort };
+  const shared = { deployment, view, heldKeys, dutyShare: sampleDuty, clock, port: heldPort };
   const everyFewSeconds = intervalSchedule(HELD_INTERVAL_MS, clock, random);
   const sweeps = settings.sampleMode !== 'held';
   const patterns = selectedPatterns(settings);
@@ -91,7 +88,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
     port: context.port,
     reportFault,
     onChange: (state, before) => {
-      logSampling(context.log, { state, before }, settings, lastError);
+      logSampling(context.log, { state, before }, settings, lastError());
       unused.check();
     },
   });

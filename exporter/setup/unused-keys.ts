@@ -1,7 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { DEFAULT_KEY_PREFIX } from '../../contract/resource.js';
-import type { Settings } from '../config/settings.js';
 import { prefixPattern, readPattern, toRegExp } from '../layouts/key-pattern.js';
+import type { KeySelection } from '../layouts/selection.js';
 import type { Log, LogFields } from '../process/log.js';
 import type { SamplerState } from '../sampler/sampler.js';
 
@@ -30,7 +30,7 @@ export class UnusedKeys {
   #isInUse = false;
   #isWaiting = false;
 
-  constructor(settings: Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf'>, context: KeyContext) {
+  constructor(settings: KeySelection, context: KeyContext) {
     this.#context = context;
     this.#unused = new Set(selectorsOf(settings));
   }
@@ -72,11 +72,7 @@ export class UnusedKeys {
 }
 
 /** Skips the default prefix if the user selected other keys, because then it may well be unused. */
-function selectorsOf({
-  keyPrefixes,
-  keyPatterns,
-  locksOf,
-}: Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf'>): Selector[] {
+function selectorsOf({ keyPrefixes, keyPatterns, locksOf }: KeySelection): Selector[] {
   const isElsewhere = keyPatterns.length + locksOf.length > 0;
   const prefixes = keyPrefixes.filter((prefix) => !isElsewhere || prefix !== DEFAULT_KEY_PREFIX);
   return [

@@ -37,7 +37,7 @@ export class HeldSource implements SampleSource {
   async sample(): Promise<SampleOutcome> {
     const { clock, view, heldKeys } = this.#options;
     const startMs = clock.monoMs();
-    this.#part.beginSweep(true);
+    this.#part.beginRound();
     const result = await sampleHeldKeys(this.#options, heldKeys.list(), (held, reading, time) => {
       heldKeys.note(held, reading);
       if (reading.state === 'there') view.see(this.#part, held.name, reading, time);

@@ -22,10 +22,15 @@ export class KeyspacePart {
   validFrom = 1;
   end: PartEnd = { kind: 'cut' };
 
-  /** @param isNewRound whether it starts at the beginning of the part */
-  beginSweep(isNewRound: boolean): void {
+  /** Begins a sweep at the start of the part. */
+  beginRound(): void {
     this.sweep += 1;
-    if (isNewRound) this.roundBegan = this.sweep;
+    this.roundBegan = this.sweep;
+  }
+
+  /** Begins a sweep where the last one was cut. */
+  resumeRound(): void {
+    this.sweep += 1;
   }
 
   /** Hides each key of the part until a sweep sees it again, because the server's data was replaced. */

@@ -173,10 +173,13 @@ export function isShortened(key: KnownKey, leftMs: number | null, { serverUs }: 
   return serverUs + leftMs * 1000 < (expiryUs(key) ?? 0) - RENEWAL_TOLERANCE_US;
 }
 
+export function hasCompanionExpiry({ facts }: KnownKey): boolean {
+  return facts.companions.some(({ says }) => says === 'expiry');
+}
+
 /** Remaining lease of a lock without a TTL, according to the last reading of its companion key. */
 function statedLeftMs(key: KnownKey, time: ReadingTime): number | null {
-  const isStated = key.facts.companions.some(({ says }) => says === 'expiry');
-  const expiresUs = isStated ? expiryUs(key) : null;
+  const expiresUs = hasCompanionExpiry(key) ? expiryUs(key) : null;
   return expiresUs === null ? null : Math.max(0, (expiresUs - time.serverUs) / 1000);
 }
 

@@ -1,6 +1,6 @@
 import type { SampleRedis } from '../redis/connection.js';
 import { serverInfoReader } from '../redis/server-info.js';
-import { readSlots, SLOTS } from './slots.js';
+import { coversAllSlots, readSlots } from './slots.js';
 
 /** Whether a server has the whole keyspace; false for one of several masters of a cluster. Never rejects. */
 export type HasAllKeys = () => Promise<boolean>;
@@ -17,6 +17,6 @@ export function readShare(redis: Pick<SampleRedis, 'batch' | 'connections'>): Ha
     const ranges = readSlots(reply, { host: 'here', port: 0 });
     if (ranges === undefined) return false;
     const masters = new Set(ranges.map(({ master }) => `${master.host}:${master.port}`));
-    return masters.size === 1 && ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0) === SLOTS;
+    return masters.size === 1 && coversAllSlots(ranges);
   };
 }

@@ -1,16 +1,18 @@
 import type { RedisReason } from '../../../contract/outcomes.js';
 import { keySlot } from '../../../lua/key-slot.js';
 import { StepFailure } from '../queries/queries.js';
-import type { HostPort } from '../redis/connection.js';
+import type { HostPort } from '../redis/connection-settings.js';
 import { redisReasonOf } from '../redis/redis-reason.js';
 import type { ConnectedNode, Deployment, NodeSet } from './deployment.js';
-import { readSlots, SLOTS, type SlotRange } from './slots.js';
+import { coversAllSlots, readSlots, type SlotRange } from './slots.js';
+
+type NodeRole = 'master' | 'replica';
 
 export interface ClusterOptions {
   /** At least one node to ask for the others. */
   readonly seeds: readonly HostPort[];
-  /** Connects to a node. `readOnly`: it is a replica that must serve its master's keys. */
-  readonly connect: (address: HostPort, name: string, readOnly: boolean) => ConnectedNode;
+  /** Connects to a node. A replica needs READONLY to serve its master's keys. */
+  readonly connect: (address: HostPort, name: string, role: NodeRole) => ConnectedNode;
   /** Sweep a replica of each master that has one. Held keys are still read on masters. */
   readonly sweepReplicas: boolean;
 }
@@ -55,18 +57,12 @@ export class ClusterDeployment implements Deployment {
   }
 
   async #find(): Promise<NodeSet> {
-    const { ranges, reason } = await this.#askAll();
-    if (ranges === undefined) {
-      // No known node answers. All may have been replaced, and the seed names may resolve to the new nodes.
-      this.#connectSeeds();
-      throw new StepFailure(reason);
-    }
-    this.#known = this.#place(ranges);
+    this.#known = this.#place(await this.#askAll());
     return this.#known;
   }
 
   /** Asks the nodes in turn until one answers, those with a working connection first. */
-  async #askAll(): Promise<{ ranges: SlotRange[] | undefined; reason: RedisReason }> {
+  async #askAll(): Promise<SlotRange[]> {
     let reason: RedisReason = 'connection';
     const all = [...this.#nodes.values()];
     const working = all.filter(({ redis }) => redis.fault() === undefined);
@@ -74,16 +70,14 @@ export class ClusterDeployment implements Deployment {
       await node.redis.untilReady(SEED_READY_MS);
       const [reply] = await node.redis.batch([['CLUSTER', 'SLOTS']]);
       const ranges = readSlots(reply, addressOf(node.name));
-      if (ranges !== undefined && ranges.length > 0) return { ranges, reason };
-      reason = reply instanceof Error ? this.#reasonOf(node, reply) : 'bad_reply';
+      if (ranges !== undefined && ranges.length > 0) return ranges;
+      reason = reply instanceof Error ? node.redis.explain(redisReasonOf(reply)) : 'bad_reply';
       // A connection that timed out may be dead, so waiting would not help.
       if (reason === 'command_timeout') node.redis.reconnect();
     }
-    return { ranges: undefined, reason };
-  }
-
-  #reasonOf({ redis }: ConnectedNode, error: Error): RedisReason {
-    return redis.explain(redisReasonOf(error));
+    // No known node answers. All may have been replaced, and the seed names may resolve to the new nodes.
+    this.#connectSeeds();
+    throw new StepFailure(reason);
   }
 
   #place(ranges: readonly SlotRange[]): NodeSet {
@@ -92,8 +86,8 @@ export class ClusterDeployment implements Deployment {
     const sweep = new Map<string, ConnectedNode>();
     const masters = ranges.map(({ master, replicas }) => {
       const [replica] = sweepReplicas ? replicas : [];
-      const node = this.#node(master, false);
-      const swept = replica === undefined ? node : this.#node(replica, true);
+      const node = this.#node(master, 'master');
+      const swept = replica === undefined ? node : this.#node(replica, 'replica');
       sweep.set(swept.name, swept);
       wanted.add(node.name).add(swept.name);
       return node;
@@ -103,12 +97,11 @@ export class ClusterDeployment implements Deployment {
       redis.close();
       this.#nodes.delete(name);
     }
-    const covered = ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0);
     const masterOf = (name: string) => {
       const slot = keySlot(Buffer.from(name, 'latin1'));
       return masters[ranges.findIndex(({ first, last }) => first <= slot && slot <= last)];
     };
-    const missing = covered === SLOTS ? undefined : 'cluster_down';
+    const missing = coversAllSlots(ranges) ? undefined : 'cluster_down';
     return {
       sweep: [...sweep.values()],
       masters: [...new Set(masters)],
@@ -118,15 +111,15 @@ export class ClusterDeployment implements Deployment {
   }
 
   #connectSeeds(): void {
-    for (const seed of this.#options.seeds) this.#node(seed, false);
+    for (const seed of this.#options.seeds) this.#node(seed, 'master');
   }
 
   /** A node that changes its role gets a new connection, because a replica needs READONLY. */
-  #node(address: HostPort, readOnly: boolean): ConnectedNode {
-    const name = nameOf(address, readOnly);
+  #node(address: HostPort, role: NodeRole): ConnectedNode {
+    const name = nameOf(address, role);
     const known = this.#nodes.get(name);
     if (known !== undefined) return known;
-    const node = this.#options.connect(address, name, readOnly);
+    const node = this.#options.connect(address, name, role);
     this.#nodes.set(name, node);
     for (const callback of this.#callbacks) node.redis.onReady(callback);
     if (this.#closed) node.redis.close();
@@ -136,8 +129,8 @@ export class ClusterDeployment implements Deployment {
 
 const REPLICA_MARK = ' (replica)';
 
-function nameOf({ host, port }: HostPort, readOnly: boolean): string {
-  return `${host}:${port}${readOnly ? REPLICA_MARK : ''}`;
+function nameOf({ host, port }: HostPort, role: NodeRole): string {
+  return `${host}:${port}${role === 'replica' ? REPLICA_MARK : ''}`;
 }
 
 function addressOf(name: string): HostPort {

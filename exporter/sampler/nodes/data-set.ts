@@ -1,6 +1,7 @@
 import { StepFailure } from '../queries/queries.js';
 import type { BatchCommand, SampleRedis } from '../redis/connection.js';
 import { redisReasonOf } from '../redis/redis-reason.js';
+import { RUN_ID } from '../redis/server-info.js';
 
 export interface DataSet {
   /** Changes with a restart, a failover, a new master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
@@ -25,7 +26,7 @@ const SECTIONS: readonly BatchCommand[] = ['server', 'replication', 'commandstat
 
 /** INFO fields that make up the name of a data set. They do not reveal evictions or mass deletion of single keys. */
 const MARKS: readonly RegExp[] = [
-  /^run_id:(\w{1,40})\r?$/m,
+  RUN_ID,
   /^master_replid:(\w{1,40})\r?$/m,
   /^cmdstat_flushall:calls=(\d+)/m,
   /^cmdstat_swapdb:calls=(\d+)/m,

@@ -1,4 +1,4 @@
-import type { HostPort } from '../redis/connection.js';
+import type { HostPort } from '../redis/connection-settings.js';
 
 export interface SlotRange {
   readonly first: number;
@@ -7,8 +7,11 @@ export interface SlotRange {
   readonly replicas: readonly HostPort[];
 }
 
-/** Slots of every cluster. */
-export const SLOTS = 16_384;
+const SLOTS = 16_384;
+
+export function coversAllSlots(ranges: readonly SlotRange[]): boolean {
+  return ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0) === SLOTS;
+}
 
 /** Parses the reply of CLUSTER SLOTS; undefined when invalid. A node with an unknown host gets the host of `asked`. */
 export function readSlots(reply: unknown, asked: HostPort): SlotRange[] | undefined {

@@ -1,6 +1,7 @@
 import { FENCE_MARKER } from '../../../lua/fence-key.js';
 import {
   beginningOf,
+  escapeGlob,
   type KeyPattern,
   toLuaPattern,
   toRegExp,
@@ -19,22 +20,20 @@ export interface LockKeys {
   readonly matches: (name: string) => boolean;
 }
 
-/** The special characters of Redis's glob patterns. */
-const SPECIAL = new Set([...'*?[]\\^-'].map((character) => character.charCodeAt(0)));
-const STAR = '*'.charCodeAt(0);
-const [OPEN, CLOSE, BACKSLASH] = ['['.charCodeAt(0), ']'.charCodeAt(0), '\\'.charCodeAt(0)];
+/** Selects every key except fence keys. */
+export const ALL_KEYS = lockKeys([['', '']]);
 
 /** @param patterns at least one */
 export function lockKeys(patterns: readonly KeyPattern[]): LockKeys {
   const needed = withoutCovered(patterns);
   const [only, ...others] = needed;
   const expressions = needed.map(toRegExp);
-  const beginnings = needed.map((pattern) => Buffer.from(beginningOf(pattern), 'latin1'));
+  const prefixes = needed.map(beginningOf);
   const isSingle = only !== undefined && others.length === 0;
   return {
-    pattern: isSingle ? toScanPattern(only) : scanPattern(beginnings),
+    pattern: isSingle ? toScanPattern(only) : scanPattern(prefixes),
     luaPatterns: isSingle ? [] : needed.map(toLuaPattern),
-    beginnings,
+    beginnings: prefixes.map((prefix) => Buffer.from(prefix, 'latin1')),
     matches: (name) =>
       expressions.some((expression) => expression.test(name)) && !name.includes(FENCE_MARKER),
   };
@@ -56,15 +55,12 @@ function withoutCovered(patterns: readonly KeyPattern[]): readonly KeyPattern[] 
  * Builds one character class per position, up to the length of the shortest prefix: `[lb][ou][cl][kl]:*` for `lock:`
  * and `bull:`. SCAN itself then filters out nearly all other keys in one pass, at no extra cost per key.
  */
-function scanPattern(beginnings: readonly Buffer[]): Buffer {
-  const length = Math.min(...beginnings.map((beginning) => beginning.length));
-  const places = Array.from({ length }, (_, at) => [
-    ...new Set(beginnings.flatMap((beginning) => beginning[at] ?? [])),
-  ]);
-  return Buffer.from([...places.flatMap(placePattern), STAR]);
-}
-
-function placePattern(bytes: readonly number[]): number[] {
-  const escaped = bytes.flatMap((byte) => (SPECIAL.has(byte) ? [BACKSLASH, byte] : [byte]));
-  return bytes.length === 1 ? escaped : [OPEN, ...escaped, CLOSE];
+function scanPattern(prefixes: readonly string[]): Buffer {
+  const length = Math.min(...prefixes.map((prefix) => prefix.length));
+  const classes = Array.from({ length }, (_, at) => {
+    const characters = new Set(prefixes.map((prefix) => prefix[at]));
+    const escaped = escapeGlob([...characters].join(''));
+    return characters.size === 1 ? escaped : `[${escaped}]`;
+  });
+  return Buffer.from(`${classes.join('')}*`, 'latin1');
 }

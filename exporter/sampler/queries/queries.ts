@@ -78,3 +78,8 @@ export function readFailure(error: unknown): { reason: RedisReason } {
   if (error instanceof StepFailure) return { reason: error.reason };
   throw error;
 }
+
+/** Swallows a {@link StepFailure}, and rethrows any other error. */
+export function ignoreFailure(error: unknown): undefined {
+  if (!(error instanceof StepFailure)) throw error;
+}

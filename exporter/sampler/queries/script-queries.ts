@@ -14,14 +14,15 @@ export function createScriptQueries(
   clock: Clock,
   readServerInfo: ReadServerInfo,
 ): Omit<Queries, 'ask'> {
+  const rights = new ContentRights(redis);
   const measure = async <Reply extends ScriptFacts>(
     run: (connection: SampleConnection) => Promise<Reply>,
   ) => {
     const commands = new MeteredCommands(redis, clock);
     const reply = await commands.run(run);
+    rights.refused(reply.refusals);
     return { costUs: commands.costUs, ...reply };
   };
-  const rights = new ContentRights(redis);
   return {
     step: async ({ cursor, lockKeys, count }) => {
       const { pattern, luaPatterns: names, matches } = lockKeys;
@@ -34,14 +35,12 @@ export function createScriptQueries(
         names,
       };
       const reply = await measure((connection) => scripts.step(connection, args));
-      rights.refused(reply.refusals);
       return { ...reply, keys: lockKeysAmong(reply.keys, matches) };
     },
     query: async (keys) => {
       const { id: serverId } = await readServerInfo();
       const args = { contents: rights.allowed, maxValueBytes: MAX_VALUE_BYTES, keys };
       const reply = await measure((connection) => scripts.query(connection, args));
-      rights.refused(reply.refusals);
       return { serverId, ...reply };
     },
   };

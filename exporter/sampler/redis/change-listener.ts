@@ -1,7 +1,8 @@
 import { Redis } from 'ioredis';
 import { hideSecrets } from '../../../contract/hide-secrets.js';
-import { accessOptions, type ConnectionSettings, connectionOptions } from './connection-settings.js';
+import { type ConnectionSettings, connectionOptions } from './connection-settings.js';
 import { reportIgnoredLogin } from './ignored-login.js';
+import { RUN_ID } from './server-info.js';
 
 /** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
@@ -38,7 +39,7 @@ export class ChangeListener {
     const options = connectionOptions(settings, () => 0);
     const once = { retryStrategy: () => null, autoResubscribe: false, lazyConnect: true };
     this.#channelStart = `__keyspace@${settings.db}__:`;
-    this.#redis = new Redis({ ...options, ...accessOptions(settings), ...once });
+    this.#redis = new Redis({ ...options, ...once });
     // The sampling connection has already reported an ignored login.
     reportIgnoredLogin(this.#redis, () => {});
     this.#redis.on('error', (error: Error) => hideSecrets(error));
@@ -56,7 +57,7 @@ export class ChangeListener {
     await this.#redis.connect();
     const clientId = Number(await this.#redis.client('ID'));
     const info = await this.#redis.info('server').catch(() => '');
-    return { clientId, serverId: /^run_id:(\w{1,40})\r?$/m.exec(info)?.[1] ?? null };
+    return { clientId, serverId: RUN_ID.exec(info)?.[1] ?? null };
   }
 
   /** Subscribes to the messages of CLIENT TRACKING. Rejects if the user may not use the channel. */

@@ -113,14 +113,8 @@ function addressOptions(
   }
 }
 
-interface Login {
-  username?: string;
-  password?: string;
-  sentinelPassword?: string;
-}
-
 /** A `nopass` user gets an empty password. Without one, the connection would log in as the default user. */
-function loginOf({ user, readPassword, readSentinelPassword }: ConnectionSettings): Login {
+function loginOf({ user, readPassword, readSentinelPassword }: ConnectionSettings): PlainOptions {
   const password = readPassword();
   const asUser = user === undefined ? {} : { username: user, password: password ?? '' };
   const login = user === undefined && password !== undefined ? { password } : asUser;

@@ -7,8 +7,6 @@ import { reportIgnoredLogin } from './ignored-login.js';
 import { ReconnectPauses } from './reconnect-pauses.js';
 import { redisReasonOf } from './redis-reason.js';
 
-export type { ConnectionSettings, HostPort, ServerAddress } from './connection-settings.js';
-
 export type BatchCommand = readonly [name: string, ...args: (string | Buffer | number)[]];
 
 /** Shown by CLIENT LIST. */

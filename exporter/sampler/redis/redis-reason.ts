@@ -15,12 +15,11 @@ export function redisReasonOf(error: unknown): RedisReason {
   if (error instanceof RedisLockError) return error.id === 'bad_reply' ? 'bad_reply' : 'script';
   if ('code' in error && typeof error.code === 'string') return 'connection';
   const [, ofSentinel] = SENTINELS.exec(error.message) ?? [];
-  if (ofSentinel !== undefined) return orConnection(ofWords(ofSentinel));
+  if (ofSentinel !== undefined) {
+    const reason = ofWords(ofSentinel);
+    return reason === 'other' ? 'connection' : reason;
+  }
   return CONNECTION_LOST.test(error.message) ? 'connection' : ofWords(error.message);
-}
-
-function orConnection(reason: RedisReason): RedisReason {
-  return reason === 'other' ? 'connection' : reason;
 }
 
 function ofWords(message: string): RedisReason {

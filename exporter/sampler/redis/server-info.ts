@@ -2,6 +2,9 @@ import { isClusterNode } from '../../../contract/cluster-mode.js';
 import type { SampleRedis } from './connection.js';
 import { isPassing, redisReasonOf } from './redis-reason.js';
 
+/** Finds the run id in the reply to INFO. */
+export const RUN_ID = /^run_id:(\w{1,40})\r?$/m;
+
 export interface ServerInfo {
   /** Run id; `null` if INFO is not allowed. */
   readonly id: string | null;
@@ -19,7 +22,7 @@ export function serverInfoReader(redis: Pick<SampleRedis, 'batch' | 'connections
     if (known?.connection === connection) return known.info;
     const [reply] = await redis.batch([['INFO', 'server']]);
     const text = Buffer.isBuffer(reply) ? reply.toString('latin1') : '';
-    const info = { id: /^run_id:(\w{1,40})\r?$/m.exec(text)?.[1] ?? null, isCluster: isClusterNode(text) };
+    const info = { id: RUN_ID.exec(text)?.[1] ?? null, isCluster: isClusterNode(text) };
     const isRefused = reply instanceof Error && !isPassing(redisReasonOf(reply));
     if (text !== '' || isRefused) known = { connection, info };
     return info;

@@ -1,7 +1,7 @@
 import type { Companion } from '../../layouts/layout.js';
 import type { KnownKey } from '../known-keys/known-key.js';
 import type { SampledNode } from '../nodes/deployment.js';
-import { KEYS_PER_QUERY, StepFailure } from '../queries/queries.js';
+import { ignoreFailure, KEYS_PER_QUERY } from '../queries/queries.js';
 
 /** A lock whose companions are read. */
 export interface KeyWithCompanions extends Pick<KnownKey, 'name' | 'leftMs' | 'waiters'> {
@@ -34,19 +34,13 @@ export class CompanionReader {
   }
 
   async #ask(node: SampledNode, questions: readonly Question[]): Promise<number> {
-    try {
-      const { replies, costUs } = await node.ask(
-        questions.map(({ key, companion }) => [
-          companion.command,
-          Buffer.from(companion.keyOf(key.name), 'latin1'),
-        ]),
-      );
-      for (const [at, question] of questions.entries()) this.#take(question, replies[at], node);
-      return costUs;
-    } catch (error) {
-      if (error instanceof StepFailure) return 0;
-      throw error;
-    }
+    const commands = questions.map(
+      ({ key, companion }) => [companion.command, Buffer.from(companion.keyOf(key.name), 'latin1')] as const,
+    );
+    const answer = await node.ask(commands).catch(ignoreFailure);
+    if (answer === undefined) return 0;
+    for (const [at, question] of questions.entries()) this.#take(question, answer.replies[at], node);
+    return answer.costUs;
   }
 
   #take({ key, companion }: Question, reply: unknown, node: SampledNode): void {

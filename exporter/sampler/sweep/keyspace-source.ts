@@ -34,8 +34,8 @@ export class KeyspaceSource implements SampleSource {
   async sample(signal: AbortSignal): Promise<SampleOutcome> {
     const set = await this.#options.deployment.nodes().catch(readFailure);
     if (!('sweep' in set)) return { kind: 'failed', reason: set.reason };
-    const sweepers = this.#placeSweepers(set.sweep);
-    const outcomes = await this.#sweepAll(set.sweep, sweepers, signal);
+    this.#dropSweepersExcept(set.sweep);
+    const outcomes = await this.#sweepAll(set.sweep, signal);
     const failures = set.sweep.flatMap(({ name }, at) => {
       const outcome = outcomes[at];
       return outcome?.kind === 'failed' ? [{ name, reason: outcome.reason }] : [];
@@ -48,38 +48,30 @@ export class KeyspaceSource implements SampleSource {
   }
 
   forget(): void {
-    for (const sweeper of this.#sweepers.values()) sweeper.leave();
-    this.#sweepers.clear();
+    this.#dropSweepersExcept([]);
   }
 
-  /** Keeps one sweeper per node. The keys of a removed node have moved, so they do not count as released. */
-  #placeSweepers(nodes: readonly SampledNode[]): NodeSweeper[] {
+  /** The keys of a removed node have moved, so they do not count as released. */
+  #dropSweepersExcept(nodes: readonly SampledNode[]): void {
     const names = new Set(nodes.map(({ name }) => name));
     for (const [name, sweeper] of this.#sweepers) {
       if (names.has(name)) continue;
       sweeper.leave();
       this.#sweepers.delete(name);
     }
-    return nodes.map(({ name }) => {
-      const sweeper = this.#sweepers.get(name) ?? new NodeSweeper(this.#options);
-      this.#sweepers.set(name, sweeper);
-      return sweeper;
-    });
   }
 
-  async #sweepAll(
-    nodes: readonly SampledNode[],
-    sweepers: readonly NodeSweeper[],
-    signal: AbortSignal,
-  ): Promise<readonly SweepOutcome[]> {
+  async #sweepAll(nodes: readonly SampledNode[], signal: AbortSignal): Promise<readonly SweepOutcome[]> {
     const { limits } = this.#options;
     const maxKeys = Math.ceil(limits.maxKeys / Math.max(1, nodes.length));
-    const sweeps = nodes.map((node, at) => sweepers[at]?.sweep(node, { ...limits, maxKeys }, signal));
-    const settled = await Promise.allSettled(sweeps);
-    return settled.flatMap((one) => {
-      if (one.status === 'rejected') throw one.reason;
-      return one.value ?? [];
+    const sweeps = nodes.map((node) => {
+      const sweeper = this.#sweepers.get(node.name) ?? new NodeSweeper(this.#options);
+      this.#sweepers.set(node.name, sweeper);
+      return sweeper.sweep(node, { ...limits, maxKeys }, signal);
     });
+    // Even if one sweep rejects, wait for the others, so that none runs into the next sample.
+    await Promise.allSettled(sweeps);
+    return Promise.all(sweeps);
   }
 
   /** Probes with a key. A cluster that is down refuses only commands with keys, so a sweep that finds no locks succeeds. */

@@ -3,17 +3,18 @@ import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { IncompleteReason } from '../ports.js';
 import type { SweepCounts } from './sweep.js';
 
+export interface SampleGaps {
+  /** Why the sample did not read every key; empty when it did. */
+  readonly incomplete: readonly IncompleteReason[];
+  /** Reasons of partial failures. */
+  readonly faults: readonly RedisReason[];
+  /** Addresses of the cluster nodes that failed. */
+  readonly failedNodes: readonly string[];
+}
+
 /** How one sample of all lock keys, or of all held ones, ended. */
 export type SampleOutcome =
-  | {
-      readonly kind: 'good';
-      readonly counts: SweepCounts;
-      /** Why this sample did not read every key; empty when it did. */
-      readonly incomplete: readonly IncompleteReason[];
-      /** Reasons of partial failures. */
-      readonly faults: readonly RedisReason[];
-      readonly failedNodes: readonly string[];
-    }
+  | ({ readonly kind: 'good'; readonly counts: SweepCounts } & SampleGaps)
   | {
       readonly kind: 'failed';
       readonly reason: RedisReason;

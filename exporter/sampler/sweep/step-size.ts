@@ -1,5 +1,3 @@
-/** No step may hold the server longer, at the 99th percentile. */
-const LIMIT_US = 1000;
 /** Average server time of a step. Leaves a margin, so that 99 % of the steps block the server for less than 1 ms. */
 const TARGET_US = 500;
 const MIN_COUNT = 10;
@@ -20,7 +18,7 @@ export class StepSize {
   /** Learns from a step of the current size. A cost of 0 or below was not measured, and is ignored. */
   learn(costUs: number): void {
     if (!(costUs > 0)) return;
-    const factor = costUs > LIMIT_US ? TARGET_US / costUs : Math.min(MAX_GROWTH, TARGET_US / costUs);
+    const factor = Math.min(MAX_GROWTH, TARGET_US / costUs);
     // Shrink only halfway, so that one outlier does not make all later steps tiny.
     const next = this.#count * (factor > 1 ? factor : (1 + factor) / 2);
     this.#count = Math.min(MAX_COUNT, Math.max(MIN_COUNT, next));

@@ -5,7 +5,7 @@ import type { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { ReadingTime } from '../known-keys/known-key.js';
 import type { LockKeys } from '../queries/lock-keys.js';
-import { type Queries, StepFailure, type StepReply } from '../queries/queries.js';
+import { type Queries, readFailure, type StepReply } from '../queries/queries.js';
 import type { StepSize } from './step-size.js';
 
 export interface SweepLimits {
@@ -65,15 +65,10 @@ export const NO_COUNTS: SweepCounts = Object.freeze({
  * Scans a part of the keyspace from `cursor`, step by step, and updates the view. Rejects only for a bug in the
  * exporter, never for a failure of Redis, and leaves no step in flight.
  */
-export async function runSweep(cursor: string, options: SweepOptions): Promise<SweepOutcome> {
-  const sweep = new Sweep(options);
-  options.part.beginSweep(cursor === '0');
-  try {
-    return await sweep.run(cursor);
-  } catch (error) {
-    if (!(error instanceof StepFailure)) throw error;
-    return { kind: 'failed', counts: sweep.counts, reason: error.reason };
-  }
+export function runSweep(cursor: string, options: SweepOptions): Promise<SweepOutcome> {
+  if (cursor === '0') options.part.beginRound();
+  else options.part.resumeRound();
+  return new Sweep(options).run(cursor);
 }
 
 class Sweep {
@@ -104,7 +99,7 @@ class Sweep {
     } catch (error) {
       // Wait for the step in flight, at most one command timeout. Only the first error matters.
       await pending.catch(() => {});
-      throw error;
+      return { kind: 'failed', counts: this.counts, reason: readFailure(error).reason };
     }
   }
 

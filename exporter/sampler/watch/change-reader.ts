@@ -2,9 +2,14 @@ import type { Clock, Timer } from '../../../contract/clock.js';
 import type { KeyReading } from '../../../lua/sampling-scripts.js';
 import { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
-import { expiryMonoMs, type KnownKey, type ReadingTime } from '../known-keys/known-key.js';
+import {
+  expiryMonoMs,
+  hasCompanionExpiry,
+  type KnownKey,
+  type ReadingTime,
+} from '../known-keys/known-key.js';
 import type { SampledNode } from '../nodes/deployment.js';
-import { KEYS_PER_QUERY, StepFailure } from '../queries/queries.js';
+import { ignoreFailure, KEYS_PER_QUERY } from '../queries/queries.js';
 import { ExpiryQueue } from './expiry-queue.js';
 
 export interface ChangeReaderOptions {
@@ -55,7 +60,7 @@ export class ChangeReader {
 
   constructor(options: ChangeReaderOptions) {
     this.#options = options;
-    this.#part.beginSweep(true);
+    this.#part.beginRound();
     this.#serverAheadUs = (options.clock.wallMs() - options.clock.monoMs()) * US_PER_MS;
   }
 
@@ -124,7 +129,8 @@ export class ChangeReader {
     this.#gathered = new Map();
     for (let at = 0; at < changes.length; at += KEYS_PER_QUERY) {
       const some = changes.slice(at, at + KEYS_PER_QUERY);
-      const reply = await node.query(some.map(([name]) => Buffer.from(name, 'latin1'))).catch(orNothing);
+      const reply = await node.query(some.map(([name]) => Buffer.from(name, 'latin1'))).catch(ignoreFailure);
+      // `NodeWatch` checks the connection, and the next sweep makes up for missed changes.
       if (reply === undefined) return;
       this.#serverAheadUs = reply.serverUs - clock.monoMs() * US_PER_MS;
       // A reply can overtake the notification that explains it, which comes on another connection.
@@ -170,13 +176,8 @@ export class ChangeReader {
   #plan(key: KnownKey): void {
     const unsweptMs = key.part === this.#part ? key.lastSeen.monoMs + UNSWEPT_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
-    const isStated = key.facts.companions.some(({ says }) => says === 'expiry');
-    const dueMs = Math.min((isStated ? null : expiryMonoMs(key)) ?? Number.POSITIVE_INFINITY, unsweptMs);
+    const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
+    const dueMs = Math.min(expiresMs ?? Number.POSITIVE_INFINITY, unsweptMs);
     if (Number.isFinite(dueMs)) this.#expiries.set(key.name, dueMs);
   }
-}
-
-/** `NodeWatch` checks the connection, and the next sweep makes up for missed changes. */
-function orNothing(error: unknown): undefined {
-  if (!(error instanceof StepFailure)) throw error;
 }

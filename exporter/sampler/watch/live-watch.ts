@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../contract/clock.js';
+import type { Timer } from '../../../contract/clock.js';
 import type { KeyPattern } from '../../layouts/key-pattern.js';
 import { choosePrefixes, type Prefixes } from '../../layouts/watched-prefixes.js';
 import type { Deployment } from '../nodes/deployment.js';
@@ -13,7 +13,6 @@ export interface LiveWatchOptions extends Omit<NodeWatchOptions, 'prefixes' | 'o
   /** Called at the start with the key prefixes that are not watched, if there are any. */
   readonly onUnwatched: (beginnings: readonly string[]) => void;
   readonly port: WatchPort;
-  readonly clock: Clock;
 }
 
 /** Interval for publishing the counts of changes and updating the list of watched masters. */

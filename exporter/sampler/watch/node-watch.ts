@@ -7,7 +7,7 @@ import type { LockKeys } from '../queries/lock-keys.js';
 import type { ChangeListener } from '../redis/change-listener.js';
 import { ChangeRate } from './change-rate.js';
 import { ChangeReader } from './change-reader.js';
-import { endOf, publishesAll } from './notifications.js';
+import { END_EVENTS, publishesAll } from './notifications.js';
 
 /** Options shared by the watches of all nodes. */
 export interface NodeWatchOptions {
@@ -52,8 +52,8 @@ export class NodeWatch {
   /** Exists in state `ok`. */
   #reader: ChangeReader | undefined;
   #wasInterrupted = false;
-  #locksRate: ChangeRate;
-  #keysRate: ChangeRate;
+  readonly #locksRate: ChangeRate;
+  readonly #keysRate: ChangeRate;
   #state: WatchReason = 'starting';
   #sinceMs: number | undefined;
   #listener: ChangeListener | undefined;
@@ -223,7 +223,7 @@ export class NodeWatch {
     const isLock = lockKeys.matches(name);
     const isAnother = isLock && !this.#reader.isUnread(name);
     if (this.#isTooMuch(1, Number(isAnother)) || !isLock) return;
-    const end = endOf(event);
+    const end = END_EVENTS.get(event);
     // If a lock has several keys, only the end of its main key ends the lock.
     if (end === undefined || view.mainKeyOf(name) !== name) this.#reader.changed(view.mainKeyOf(name));
     else this.#reader.ended(name, end);
@@ -231,12 +231,9 @@ export class NodeWatch {
 
   /** Stops when there are more changes than the limit allows. */
   #isTooMuch(keys: number, locks: number): boolean {
-    const { clock, limit } = this.#options;
-    const nowMs = clock.monoMs();
+    const nowMs = this.#options.clock.monoMs();
     const isExceeded = this.#locksRate.isExceeded(locks, nowMs) || this.#keysRate.isExceeded(keys, nowMs);
     if (!isExceeded) return false;
-    this.#locksRate = new ChangeRate(limit);
-    this.#keysRate = new ChangeRate(limit * OTHERS_PER_LOCK);
     this.#retryMs = nowMs + REST_MS;
     this.#change('too_many_changes');
     this.#listener?.close();

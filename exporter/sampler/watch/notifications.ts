@@ -2,7 +2,7 @@
 const NEEDED = ['g', '$', 'x'];
 
 /** Events that end a lock. An eviction is not a release, so an evicted key disappears without a reason. */
-const ENDS: ReadonlyMap<string, 'released' | 'expired'> = new Map([
+export const END_EVENTS: ReadonlyMap<string, 'released' | 'expired'> = new Map([
   ['del', 'released'],
   ['rename_from', 'released'],
   ['move_from', 'released'],
@@ -14,9 +14,4 @@ export function publishesAll(reply: unknown): boolean {
   const [, flags]: unknown[] = Array.isArray(reply) ? reply : [];
   const text = Buffer.isBuffer(flags) ? flags.toString('latin1') : '';
   return text.includes('K') && (text.includes('A') || NEEDED.every((flag) => text.includes(flag)));
-}
-
-/** How this event ends a lock; undefined when the lock may still be held. */
-export function endOf(event: string): 'released' | 'expired' | undefined {
-  return ENDS.get(event);
 }

@@ -6,7 +6,7 @@ import { systemClock } from '../../../contract/clock.js';
 import { loadConfig } from '../../../exporter/config/load-config.js';
 import type { Log } from '../../../exporter/process/log.js';
 import { readRegularFile } from '../../../exporter/process/read-regular-file.js';
-import { connectDeployment } from '../../../exporter/setup/connect-deployment.js';
+import { connectRedis } from '../../../exporter/setup/connect-deployment.js';
 import {
   type Authority,
   type CertificateFiles,
@@ -112,7 +112,7 @@ function sample(argv: readonly string[]): TestSampler {
   if (!reading.ok) throw new Error(reading.faults.join('\n'));
   const { settings } = reading.config;
   const around = { clock: systemClock(), random: Math.random, log: SILENT, readFile: readRegularFile };
-  made = sampleDeployment(connectDeployment(settings, around, () => {}));
+  made = sampleDeployment(connectRedis(settings, around).deployment);
   return made;
 }
 

@@ -38,8 +38,12 @@ function make(options: TestSamplerOptions & { replicas?: boolean } = {}): TestSa
   const seed = cluster.masters.at(-1)?.port ?? 0;
   const deployment = new ClusterDeployment({
     seeds: [{ host: '127.0.0.1', port: seed }],
-    connect: ({ port }, name, readOnly) => {
-      return connectNode(port, { ...options, connection: { ...options.connection, readOnly } }, name);
+    connect: ({ port }, name, role) => {
+      return connectNode(
+        port,
+        { ...options, connection: { ...options.connection, readOnly: role === 'replica' } },
+        name,
+      );
     },
     sweepReplicas: options.replicas ?? false,
   });

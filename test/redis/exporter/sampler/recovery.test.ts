@@ -81,7 +81,8 @@ it('a cluster of which every node is killed and started again is sampled whole a
   const made = sampleDeployment(
     new ClusterDeployment({
       seeds: [{ host: '127.0.0.1', port: cluster.masters[0]?.port ?? 0 }],
-      connect: ({ port }, name, readOnly) => connectNode(port, { connection: { readOnly } }, name),
+      connect: ({ port }, name, role) =>
+        connectNode(port, { connection: { readOnly: role === 'replica' } }, name),
       sweepReplicas: false,
     }),
   );

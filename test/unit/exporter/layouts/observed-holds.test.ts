@@ -14,7 +14,7 @@ function sampleRenewed(type: 'hash' | 'string', locksOf: readonly string[], name
   const reply = type === 'hash' ? [Buffer.from(`${OWNER}:52`), Buffer.from('1')] : Buffer.from(OWNER);
   const owner = type === 'hash' ? null : 'a'.repeat(16);
   for (let monoMs = 0; monoMs <= 60_000; monoMs += 10_000) {
-    part.beginSweep(true);
+    part.beginRound();
     const live = { state: 'there', leftMs: 30_000, type, owner, reply } as const;
     view.see(part, name, live, { monoMs, serverUs: monoMs * 1000 });
     part.end = { kind: 'done', serverUs: monoMs * 1000, isExplained: true };
@@ -47,7 +47,7 @@ it.each([
 it('while the server evicts keys, a lock that is gone before its expiry was not released for certain', () => {
   const view = new KeyspaceView(() => 'order');
   const part = new KeyspacePart();
-  part.beginSweep(true);
+  part.beginRound();
   const at = (monoMs: number) => ({ monoMs, serverUs: monoMs * 1000 });
   const live = { state: 'there', leftMs: 1000, type: 'string', owner: 'a'.repeat(16) } as const;
   for (const isEvicting of [false, true]) {

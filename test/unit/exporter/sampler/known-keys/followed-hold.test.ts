@@ -9,7 +9,7 @@ const held = (token = 'one') =>
 function follow() {
   const port = { granted: vi.fn(), renewed: vi.fn(), ended: vi.fn() };
   const part = new KeyspacePart();
-  part.beginSweep(true);
+  part.beginRound();
   return { port, part, view: new KeyspaceView(() => 'order', undefined, undefined, port) };
 }
 
@@ -32,7 +32,7 @@ it('a release that is heard late is no hold beyond the lease, which would page',
 it('an expiry is counted although a sweep finds the key gone first', () => {
   const { view, part } = follow();
   view.follow(part, 'k', held(), at(0));
-  part.beginSweep(true);
+  part.beginRound();
   part.end = { kind: 'done', serverUs: 1_010_000, isExplained: true };
   view.endSweeps(1010, 10);
   view.follow(part, 'k', { state: 'gone' }, at(1020));

@@ -45,7 +45,7 @@ function view() {
     keyspace.see(at, seen.name, seen.live, time) === 'first';
   const made = {
     see,
-    begin: (fresh: boolean, at = part) => at.beginSweep(fresh),
+    begin: (fresh: boolean, at = part) => (fresh ? at.beginRound() : at.resumeRound()),
     end: (done: boolean, nowMs: number, maxKeys: number, explained = true) => {
       part.end = done ? { kind: 'done', serverUs: nowMs * 1000, isExplained: explained } : { kind: 'cut' };
       keyspace.endSweeps(nowMs, maxKeys);
@@ -339,7 +339,7 @@ describe('what owners reported', () => {
     const keyspace = new KeyspaceView(() => 'r', owners);
     const part = new KeyspacePart();
     const sweep = (atMs: number, ...keys: SeenKey[]) => {
-      part.beginSweep(true);
+      part.beginRound();
       const time = { monoMs: atMs, serverUs: atMs * 1000 };
       for (const seen of keys) keyspace.see(part, seen.name, seen.live, time);
       part.end = { kind: 'done', serverUs: atMs * 1000, isExplained: true };
