@@ -53,7 +53,7 @@ export function settingsText(discovery: Discovery, redis: string): string {
   );
   document.commentBefore = [...summary, ' Settings for redis-lock-exporter --config FILE:'].join('\n');
   if (unwatched.length > 0)
-    document.comment = ` Only swept, so that most expiries are missed: ${unwatched.join(' ')}\n Four beginnings of keys are watched. Put those that matter most first in key-pattern.`;
+    document.comment = ` Only swept, so that most expiries are missed: ${unwatched.join(' ')}\n Four key prefixes are watched. Put those that matter most first in key-pattern.`;
   for (const [name, lines] of used) addComments(document.get(name) as YAMLSeq<Scalar>, lines);
   return document.toString({ lineWidth: 0 });
 }

@@ -22,7 +22,7 @@ export interface InspectorOptions {
 }
 
 /** The locks of one pass through Redis. */
-export interface FoundLocks extends KeysRead {
+export interface InspectedLocks extends KeysRead {
   readonly locks: readonly FoundLock[];
   /** The time was up before all keys were read. */
   readonly isCut: boolean;
@@ -46,7 +46,7 @@ export class Inspector {
   }
 
   /** Finds all locks until the time is up. */
-  async findAll(deadlineMs: number, onProgress: (read: KeysRead) => void): Promise<FoundLocks> {
+  async findAll(deadlineMs: number, onProgress: (read: KeysRead) => void): Promise<InspectedLocks> {
     const { deployment, clock, searched } = this.#options;
     const locks = new Map<string, FoundLock>();
     const read = await readAllKeys({
@@ -56,7 +56,7 @@ export class Inspector {
       lockKeys: searched,
       onProgress,
       onKey: (name, live) => {
-        const lock = readFoundLock(name, live, this.#reading(name, clock.wallMs() * 1000));
+        const lock = readFoundLock(name, live, this.#readOptions(name, clock.wallMs() * 1000));
         const mainKey = this.#options.recognizer.mainKeyOf(name);
         if (lock && (mainKey === name || !locks.has(mainKey))) locks.set(mainKey, lock);
       },
@@ -73,7 +73,7 @@ export class Inspector {
     if (reading?.state === 'unreadable') throw new StepFailure('no_permission');
     if (reading?.state === 'elsewhere') throw new StepFailure('moved');
     if (reading?.state !== 'there') return undefined;
-    const lock = readFoundLock(name, reading, { ...this.#reading(name, serverUs), isSelected: true });
+    const lock = readFoundLock(name, reading, { ...this.#readOptions(name, serverUs), isSelected: true });
     if (lock) await this.#readCompanions([lock]);
     return lock;
   }
@@ -101,7 +101,7 @@ export class Inspector {
     return decodeFree(reply);
   }
 
-  #reading(name: string, serverUs: number) {
+  #readOptions(name: string, serverUs: number) {
     const { recognizer, selected, classify } = this.#options;
     return { recognizer, classify, serverUs, isSelected: selected.matches(name) };
   }

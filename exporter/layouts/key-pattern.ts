@@ -18,8 +18,8 @@ export function prefixPattern(prefix: string): KeyPattern {
 }
 
 /** The literal text that every match begins with. */
-export function beginningOf([beginning = '']: KeyPattern): string {
-  return beginning;
+export function prefixOf([prefix = '']: KeyPattern): string {
+  return prefix;
 }
 
 /** A regular expression that matches the whole name. */

@@ -70,7 +70,7 @@ export class LockReader {
     const reports = content.type === 'string' ? reportsEvents(content.value) : reportsOfShared(lock.holders);
     return {
       owner: copyOf(digests[at]) ?? null,
-      facts: this.#share({
+      facts: this.#intern({
         library: lock.layout?.id,
         holders: holders.length,
         owner: describe(holders[at]),
@@ -92,7 +92,7 @@ export class LockReader {
     return this.#recognizer.mainKeyOf(name);
   }
 
-  #share(facts: LockFacts): LockFacts {
+  #intern(facts: LockFacts): LockFacts {
     const { library, holders, owner, reports } = facts;
     if (owner !== undefined || holders !== 1) return facts;
     const name = `${library} ${reports}`;

@@ -21,7 +21,7 @@ export function fieldsLike(
 ): ReadHolders {
   return (content) => {
     if (content.type !== 'hash') return undefined;
-    return someOf(
+    return matchedHolders(
       [...content.fields].map(([field, value]) => {
         const holder = readToken(field, pattern);
         return holder && { ...holder, ...readValue(value) };
@@ -34,7 +34,7 @@ export function fieldsLike(
 export function membersLike(pattern: RegExp, score: 'startedAtMs' | 'endsAtMs'): ReadHolders {
   return (content) => {
     if (content.type !== 'zset') return undefined;
-    return someOf(
+    return matchedHolders(
       [...content.scores].map(([member, ms]) => {
         const holder = readToken(member, pattern);
         return holder && { ...holder, [score]: ms };
@@ -46,7 +46,9 @@ export function membersLike(pattern: RegExp, score: 'startedAtMs' | 'endsAtMs'):
 /** Each member of a set that matches is a holder. */
 export function setLike(pattern: RegExp): ReadHolders {
   return (content) =>
-    content.type === 'set' ? someOf(content.members.map((member) => readToken(member, pattern))) : undefined;
+    content.type === 'set'
+      ? matchedHolders(content.members.map((member) => readToken(member, pattern)))
+      : undefined;
 }
 
 /** Uses the first reader that recognises the content. */
@@ -80,7 +82,7 @@ function readToken(token: string, pattern: RegExp): Holder | undefined {
   };
 }
 
-function someOf(holders: readonly (Holder | undefined)[]): readonly Holder[] | undefined {
+function matchedHolders(holders: readonly (Holder | undefined)[]): readonly Holder[] | undefined {
   const known = holders.filter((holder) => holder !== undefined);
   return known.length > 0 ? known : undefined;
 }

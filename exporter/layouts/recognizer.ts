@@ -67,7 +67,7 @@ export class LockRecognizer {
     const common = byName.filter(({ hasCommonNames }) => hasCommonNames);
     for (const layout of [...own, ...this.#distinct, ...this.#unnamed, ...common]) {
       const holders = layout.read(content);
-      if (holders) return { layout: this.#hasTwin(layout, content) ? undefined : layout, holders };
+      if (holders) return { layout: this.#isAmbiguous(layout, content) ? undefined : layout, holders };
     }
     // An unrecognised hash or set that is named like a lock holds other data, such as huey's results.
     if (own.length > 0 && content.type !== 'string') return undefined;
@@ -76,7 +76,7 @@ export class LockRecognizer {
   }
 
   /** Whether another selected library writes the same bare tokens, as redlock and redis-py do. */
-  #hasTwin(layout: Layout, content: KeyContent): boolean {
+  #isAmbiguous(layout: Layout, content: KeyContent): boolean {
     return this.#bare.includes(layout) && this.#bare.some((other) => other !== layout && other.read(content));
   }
 }

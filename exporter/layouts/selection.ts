@@ -4,7 +4,7 @@ import {
   DEFAULT_RESOURCE,
   type ResourceRule,
 } from '../../contract/resource.js';
-import { beginningOf, type KeyPattern, prefixPattern, readPattern, toRegExp } from './key-pattern.js';
+import { type KeyPattern, prefixOf, prefixPattern, readPattern, toRegExp } from './key-pattern.js';
 import type { Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';
 
@@ -25,11 +25,11 @@ export interface SelectionSettings extends KeySelection {
 
 /** Patterns of all keys that were selected: first those that the user wrote, then those of libraries. */
 export function selectedPatterns({ keyPrefixes, keyPatterns, locksOf }: KeySelection): readonly KeyPattern[] {
-  const ofLibraries = layoutsOf(locksOf).flatMap(({ keys }) => keys);
+  const libraryKeys = layoutsOf(locksOf).flatMap(({ keys }) => keys);
   return [
     ...keyPatterns.map(readPattern),
     ...keyPrefixes.map(prefixPattern),
-    ...ofLibraries.map(readPattern),
+    ...libraryKeys.map(readPattern),
   ];
 }
 
@@ -64,6 +64,6 @@ function layoutsOf(ids: readonly string[]): readonly Layout[] {
 
 /** Resource of a pattern: `order` for `order:*`. */
 function nameOf(pattern: string): string {
-  const beginning = beginningOf(pattern.split('*'));
-  return cleanResourceName(beginning.replace(/[^\p{L}\p{N}]+$/u, ''));
+  const prefix = prefixOf(pattern.split('*'));
+  return cleanResourceName(prefix.replace(/[^\p{L}\p{N}]+$/u, ''));
 }

@@ -1,4 +1,4 @@
-import { beginningOf, type KeyPattern } from './key-pattern.js';
+import { type KeyPattern, prefixOf } from './key-pattern.js';
 
 /** Redis compares every changed key with every prefix, so more would slow down all writes. */
 const MAX_PREFIXES = 4;
@@ -13,13 +13,13 @@ export interface Prefixes {
 
 /** Chooses the prefixes for which Redis reports changes. Earlier patterns have priority. */
 export function choosePrefixes(patterns: readonly KeyPattern[]): Prefixes {
-  const beginnings = [...new Set(patterns.map(beginningOf))];
-  const literal = beginnings.filter(Boolean);
+  const prefixes = [...new Set(patterns.map(prefixOf))];
+  const literal = prefixes.filter(Boolean);
   const shortestFirst = literal.toSorted((a, b) => a.length - b.length);
   const widest = literal.map((one) => shortestFirst.find((other) => one.startsWith(other)) ?? one);
   const watched = [...new Set(widest)].slice(0, MAX_PREFIXES);
   return {
     watched,
-    unwatched: beginnings.filter((one) => !watched.some((prefix) => one.startsWith(prefix))),
+    unwatched: prefixes.filter((one) => !watched.some((prefix) => one.startsWith(prefix))),
   };
 }

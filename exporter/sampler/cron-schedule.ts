@@ -7,7 +7,7 @@ const TIME_ZONE = 'Etc/UTC';
 /** Spreads out exporters with the same schedule. A longer delay would surprise the user who chose the time. */
 const MAX_PHASE_MS = 5000;
 /** A jump of the wall clock is noticed within this time. */
-const MAX_NAP_MS = 10_000;
+const MAX_SLEEP_MS = 10_000;
 
 /** node-cron logs to the console unless it is given a logger. */
 const SILENT: Logger = { info() {}, warn() {}, error() {}, debug() {} };
@@ -67,7 +67,7 @@ class CronSchedule implements Schedule {
     const [first, second] = this.#task.getNextRuns(2);
     const gapMs = first && second ? second.getTime() - first.getTime() : 0;
     this.#phaseMs = random() * Math.min(gapMs / 2, MAX_PHASE_MS);
-    this.#sleepOn();
+    this.#sleepUntilDue();
   }
 
   msToNext(): number | undefined {
@@ -86,16 +86,16 @@ class CronSchedule implements Schedule {
   }
 
   /** Sleeps in short steps, so that a jump of the wall clock is noticed and does not delay the next run. */
-  #sleepOn(): void {
+  #sleepUntilDue(): void {
     this.#dueAtMs = this.#nextRunMs();
     if (this.#dueAtMs === undefined) return;
     const leftMs = this.#dueAtMs - this.#clock.wallMs();
-    this.#sleep = this.#clock.setTimer(() => this.#wake(), Math.min(leftMs, MAX_NAP_MS));
+    this.#sleep = this.#clock.setTimer(() => this.#wake(), Math.min(leftMs, MAX_SLEEP_MS));
   }
 
   #wake(): void {
     const isDue = this.#dueAtMs !== undefined && this.#clock.wallMs() >= this.#dueAtMs;
     if (isDue) this.#phase = this.#clock.setTimer(() => void this.#tick(), this.#phaseMs);
-    this.#sleepOn();
+    this.#sleepUntilDue();
   }
 }

@@ -67,8 +67,8 @@ export class Sampler {
     failedLooks: 0,
   };
   readonly #samples: RepeatedSample;
-  #stale: Timer | undefined;
-  #extra: Timer | undefined;
+  #staleTimer: Timer | undefined;
+  #extraSampleTimer: Timer | undefined;
   readonly #stopping = new AbortController();
 
   constructor(options: SamplerOptions) {
@@ -77,7 +77,7 @@ export class Sampler {
       {
         schedule: options.schedule,
         onBusy: () => this.#skip('busy'),
-        reportFault: (error) => this.#break(error),
+        reportFault: (error) => this.#failOnBug(error),
       },
       () => this.#sample(),
     );
@@ -97,8 +97,8 @@ export class Sampler {
 
   /** Ends the schedule and waits for the running sample, which ends within one command's time limit. Never rejects. */
   async stop(): Promise<void> {
-    this.#stale?.cancel();
-    this.#extra?.cancel();
+    this.#staleTimer?.cancel();
+    this.#extraSampleTimer?.cancel();
     this.#stopping.abort();
     this.#state = { ...this.#state, status: 'stopped' };
     await this.#samples.stop();
@@ -113,9 +113,9 @@ export class Sampler {
   sampleSoon(): void {
     const { clock, source } = this.#options;
     if (this.#stopping.signal.aborted) return;
-    this.#extra ??= clock.setTimer(
+    this.#extraSampleTimer ??= clock.setTimer(
       () => {
-        this.#extra = undefined;
+        this.#extraSampleTimer = undefined;
         if (this.#samples.isRunning || source.waitMs() > 0) this.sampleSoon();
         else void this.#samples.run();
       },
@@ -184,7 +184,7 @@ export class Sampler {
   }
 
   /** A bug in the exporter fails one sample, but neither the process nor later samples. */
-  #break(error: unknown): void {
+  #failOnBug(error: unknown): void {
     const { reportFault, source } = this.#options;
     reportFault(error);
     try {
@@ -197,10 +197,10 @@ export class Sampler {
 
   #fail(reason: RedisReason, failedNodes: readonly string[] = []): void {
     const { port } = this.#options;
-    this.#stale?.cancel();
+    this.#staleTimer?.cancel();
     const failedLooks = this.#state.failedLooks + 1;
     // Update the state first, so that it is correct even if the port or a listener throws.
-    const announce = this.#change({ status: 'failed', reason, failedNodes, failedLooks });
+    const announce = this.#setState({ status: 'failed', reason, failedNodes, failedLooks });
     port.sampleError(reason);
     port.withdrawSample(reason);
     announce();
@@ -238,26 +238,26 @@ export class Sampler {
     for (const reason of faults) port.sampleError(reason);
     if (counts.unreadable > 0) port.sampleError('no_permission');
     const last = { ...counts, takenAtMs, durationMs, truncated, incomplete, faults, failedNodes, known };
-    this.#watchAge();
-    this.#change({ status: 'ok', reason: undefined, failedNodes: undefined, last })();
+    this.#restartStaleTimer();
+    this.#setState({ status: 'ok', reason: undefined, failedNodes: undefined, last })();
   }
 
   /** Allows for the wait for budget, the next tick, and the duration of the next sample. */
-  #watchAge(): void {
+  #restartStaleTimer(): void {
     const { clock, source, deadlineMs } = this.#options;
     const gapMs = this.#samples.msToNext();
     const dueMs = source.waitMs() + 2 * gapMs + READY_MS + 2 * deadlineMs;
-    this.#stale?.cancel();
-    this.#stale = clock.setTimer(() => this.#goStale(), dueMs);
+    this.#staleTimer?.cancel();
+    this.#staleTimer = clock.setTimer(() => this.#markStale(), dueMs);
   }
 
-  #goStale(): void {
+  #markStale(): void {
     this.#options.port.withdrawSample('stale');
-    this.#change({ status: 'stale', reason: 'stale' })();
+    this.#setState({ status: 'stale', reason: 'stale' })();
   }
 
   /** Changes the state, and returns the call that reports it. */
-  #change(to: Partial<SamplerState>): () => void {
+  #setState(to: Partial<SamplerState>): () => void {
     const before = this.#state;
     this.#state = { ...before, ...to };
     const { status, reason, last } = this.#state;

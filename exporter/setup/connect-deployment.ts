@@ -5,7 +5,7 @@ import { writeRedisAddress } from '../config/values/redis-url.js';
 import type { Log } from '../process/log.js';
 import type { ReadFile } from '../process/read-regular-file.js';
 import { ClusterDeployment } from '../sampler/nodes/cluster.js';
-import { readShare } from '../sampler/nodes/cluster-share.js';
+import { allKeysCheck } from '../sampler/nodes/cluster-share.js';
 import {
   type ConnectedNode,
   type Deployment,
@@ -79,11 +79,11 @@ function connectDeployment(
     });
   if (address.kind !== 'sentinel') {
     const server = connect(address, 'swept');
-    return singleServer(server, server, readShare(server.redis));
+    return singleServer(server, server, allKeysCheck(server.redis));
   }
   const swept = connect({ ...address, role: fromReplica ? 'replica' : 'master' }, 'swept');
   const master = fromReplica ? connect({ ...address, role: 'master' }, 'master') : swept;
-  return singleServer(swept, master, readShare(swept.redis));
+  return singleServer(swept, master, allKeysCheck(swept.redis));
 }
 
 /** Logs once for all servers and connections, because the refusal is harmless and always the same. */

@@ -24,9 +24,9 @@ export function samplingHint(
   last?: LastSample,
 ): string | undefined {
   if (reason === 'no_auth')
-    return 'hand the right password over with --redis-password-file, its user with --redis-user, and what Sentinels want with --redis-sentinel-password-file';
+    return 'give the right password with --redis-password-file, its user with --redis-user, and the password of the Sentinels with --redis-sentinel-password-file';
   if (reason === 'cluster_down')
-    return 'the cluster refuses all commands while a master is down that no replica replaces, or most masters are out of reach; sampling goes on by itself after that';
+    return 'the cluster refuses all commands while a master is down and no replica takes over, or while most masters are unreachable; sampling resumes by itself afterwards';
   if (error?.includes('DB index is out of range'))
     return `this Redis has no database ${settings.redisUrl.db}: --redis-url ends in its number, 0 to 15 by default`;
   if (reason === 'connection') return connectionHint(settings, error, last);
@@ -49,11 +49,11 @@ function connectionHint(
       ? 'the server did not answer the TLS handshake: if its port speaks no TLS, begin --redis-url with redis:// instead of rediss://'
       : undefined;
   if (error.includes('alert certificate required'))
-    return 'Redis wants a certificate of its clients: give one with --redis-cert and --redis-key, or set tls-auth-clients no';
+    return 'Redis requires a client certificate: give one with --redis-cert and --redis-key, or set tls-auth-clients no';
   if (UNTRUSTED.test(error))
     return redisCa === undefined
-      ? 'the certificate of Redis is of an authority that is not trusted here: name the certificate of that authority with --redis-ca'
-      : 'the certificate of Redis is not of an authority in the file of --redis-ca: name the certificate of the right one';
+      ? 'the certificate of Redis is signed by an authority that is not trusted here: name the certificate of that authority with --redis-ca'
+      : 'the certificate of Redis is not signed by an authority in the file of --redis-ca: name the certificate of the right one';
   if (error.includes("does not match certificate's altnames"))
     return 'the certificate of Redis is for another host: name Redis in --redis-url as its certificate does, or give it one for this name';
   if (address.kind !== 'unix' && !isEncrypted && last === undefined && error.includes('ECONNRESET'))

@@ -99,7 +99,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
     ...shared,
     ...selection,
     limit: settings.watchLimit,
-    onUnwatched: (beginnings) => logUnwatched(context.log, beginnings),
+    onUnwatched: (prefixes) => logUnwatched(context.log, prefixes),
     sweepSoon: () => sampler.sampleSoon(),
     reportFault,
     port: logWatching(context.log, context.port),
@@ -135,7 +135,7 @@ const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
   refused:
     'give the user the rights of docs/reference/redis-rights.md for --sample-mode watch, or set --sample-mode sweep',
   too_many_changes:
-    'locks change more often than --watch-limit; watching goes on in ten minutes, if they then change less often',
+    'locks change more often than --watch-limit; watching resumes in ten minutes, if they then change less often',
   patterns: 'give a --key-pattern that does not begin with *',
 };
 
@@ -151,9 +151,9 @@ function logWatching(log: Log, port: WatchPort): WatchPort {
   };
 }
 
-function logUnwatched(log: Log, beginnings: readonly string[]): void {
-  const names = beginnings.map((name) => `${Buffer.from(name, 'latin1')}*`).join(' ');
-  log.info('some lock keys are only swept: Redis can name changes for four beginnings of keys', {
+function logUnwatched(log: Log, prefixes: readonly string[]): void {
+  const names = prefixes.map((name) => `${Buffer.from(name, 'latin1')}*`).join(' ');
+  log.info('some lock keys are only swept: Redis reports changes for at most four key prefixes', {
     keys: names,
   });
 }
@@ -162,7 +162,7 @@ const CLUSTER_HINT =
   'name the cluster with --redis-url redis+cluster://host:port, so that every master is sampled';
 
 const NODE_HINT =
-  'the locks of the failed nodes are not sampled until these answer, or a replica takes over; all others are';
+  'the locks of the failed nodes are not sampled until the nodes answer, or a replica takes over; all others are';
 
 const MAX_KEYS_HINT = 'there are more lock keys than --sample-max-keys: raise it';
 
@@ -177,21 +177,22 @@ function logSampling(
   if (status === 'ok') {
     const after = before.status === 'starting' ? undefined : before.reason;
     const facts = { after, keys: last?.known, truncated: last?.truncated };
-    const isPart = settings.redisUrl.address.kind !== 'cluster' && last?.faults.includes('moved') === true;
-    if (isPart) log.warn('sampling sees one node of a cluster only', { ...facts, hint: CLUSTER_HINT });
+    const isSingleNode =
+      settings.redisUrl.address.kind !== 'cluster' && last?.faults.includes('moved') === true;
+    if (isSingleNode) log.warn('sampling sees one node of a cluster only', { ...facts, hint: CLUSTER_HINT });
     else if (last?.incomplete.some((reason) => reason !== 'time_limit')) {
       log.warn('sampling does not see every lock', { ...facts, ...describeGaps(last, settings) });
     } else log.info('sampling works', facts);
     return;
   }
-  const ofConnection =
+  const isConnectionReason =
     reason === 'other' || reason === 'connection' || reason === 'no_auth' || reason === 'command_timeout';
   log.warn('sampling does not work; sampled metrics are withdrawn', {
     status,
     reason,
     redis: writeRedisAddress(settings.redisUrl),
     failedNodes: failedNodes?.join(' ') || undefined,
-    error: ofConnection ? error : undefined,
+    error: isConnectionReason ? error : undefined,
     hint: samplingHint(reason, settings, error, last),
   });
 }

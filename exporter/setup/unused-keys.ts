@@ -73,8 +73,8 @@ export class UnusedKeys {
 
 /** Skips the default prefix if the user selected other keys, because then it may well be unused. */
 function selectorsOf({ keyPrefixes, keyPatterns, locksOf }: KeySelection): Selector[] {
-  const isElsewhere = keyPatterns.length + locksOf.length > 0;
-  const prefixes = keyPrefixes.filter((prefix) => !isElsewhere || prefix !== DEFAULT_KEY_PREFIX);
+  const hasOtherSelection = keyPatterns.length + locksOf.length > 0;
+  const prefixes = keyPrefixes.filter((prefix) => !hasOtherSelection || prefix !== DEFAULT_KEY_PREFIX);
   return [
     ...prefixes.map((prefix) => ({
       warning: 'no key begins with this --key-prefix',

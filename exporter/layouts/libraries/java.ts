@@ -2,13 +2,13 @@ import type { Layout } from '../layout.js';
 import { either, fieldsLike, HEX_32, UUID, valueLike } from '../read-holders.js';
 
 /** Redisson wraps the lock name in braces, unless it already has some, so that all keys of a lock share a slot. */
-function besideRedissonLock(beginning: string): (lockKey: string) => string {
-  return (name) => (name.includes('{') ? `${beginning}:${name}` : `${beginning}:{${name}}`);
+function redissonKey(prefix: string): (lockKey: string) => string {
+  return (name) => (name.includes('{') ? `${prefix}:${name}` : `${prefix}:{${name}}`);
 }
 
 /** Redisson's waiters listen on a channel, which is sharded in a Redis 7 cluster. */
 const wakeRedisson: NonNullable<Layout['wake']> = (key) => {
-  const channel = besideRedissonLock('redisson_lock__channel')(key);
+  const channel = redissonKey('redisson_lock__channel')(key);
   return [
     ['PUBLISH', channel, '0'],
     ['SPUBLISH', channel, '0'],
@@ -32,7 +32,7 @@ export const JAVA: readonly Layout[] = [
       { name: /:rwlock_timeout:\d+$/s },
     ],
     companions: [
-      { says: 'waiters', command: 'LLEN', keyOf: besideRedissonLock('redisson_lock_queue'), isRare: true },
+      { says: 'waiters', command: 'LLEN', keyOf: redissonKey('redisson_lock_queue'), isRare: true },
     ],
     wake: wakeRedisson,
     shows: ['process', 'thread'],

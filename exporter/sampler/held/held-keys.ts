@@ -126,19 +126,19 @@ export class HeldKeys {
   #release(lock: string, owner: string): void {
     const held = this.#locks.get(lock);
     if (held === undefined) return;
-    const [heir, ...others] = [held.owner, ...(held.others ?? [])].filter((one) => one !== owner);
-    if (heir === undefined) {
+    const [nextOwner, ...others] = [held.owner, ...(held.others ?? [])].filter((one) => one !== owner);
+    if (nextOwner === undefined) {
       this.#locks.delete(lock);
       return;
     }
-    held.owner = heir;
+    held.owner = nextOwner;
     held.others = others.length === 0 ? undefined : others;
   }
 
   #evict(): void {
-    const mostKept = Math.ceil(this.#maxKeys * (1 - EVICTED_SHARE));
+    const targetSize = Math.ceil(this.#maxKeys * (1 - EVICTED_SHARE));
     for (const lock of this.#locks.keys()) {
-      if (this.#locks.size <= mostKept) return;
+      if (this.#locks.size <= targetSize) return;
       this.#locks.delete(lock);
       this.#evicted += 1;
     }

@@ -28,7 +28,7 @@ export interface HeldSamplerOptions {
   readonly port: Pick<HeldSamplePort, 'heldKeysRead' | 'heldSampleEnded'>;
 }
 
-export type TakeReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
+export type OnReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
 
 /** Keys checked and assigned to nodes in one turn of the event loop, so that the turn stays short. */
 const KEYS_PER_TURN = 1000;
@@ -41,13 +41,13 @@ const KEYS_PER_TURN = 1000;
 export async function sampleHeldKeys(
   options: HeldSamplerOptions,
   locks: readonly HeldLock[],
-  take: TakeReading,
+  onReading: OnReading,
 ): Promise<HeldSampleResult> {
-  const sample = new HeldSample(options, take);
+  const sample = new HeldSample(options, onReading);
   const set = await options.deployment.nodes().catch(readFailure);
   if (!('sweep' in set)) return { ...sample.sums, faults: [set.reason], failedNodes: [], hasFailed: true };
-  const nodes = [...(await divideByNode(set, locks, options.heldKeys))];
-  const results = await Promise.all(nodes.map(([node, ofNode]) => readNode(node, ofNode, sample)));
+  const nodes = [...(await groupByNode(set, locks, options.heldKeys))];
+  const results = await Promise.all(nodes.map(([node, nodeLocks]) => readNode(node, nodeLocks, sample)));
   const faults = new Set(results.filter((fault) => fault !== undefined));
   const failedNodes = nodes.flatMap(([{ name }], at) => (results[at] === undefined ? [] : [name]));
   const hasFailed = nodes.length > 0 && failedNodes.length === nodes.length;
@@ -68,11 +68,11 @@ class HeldSample {
     serverUs: undefined as number | undefined,
   };
   readonly #options: HeldSamplerOptions;
-  readonly #take: TakeReading;
+  readonly #onReading: OnReading;
 
-  constructor(options: HeldSamplerOptions, take: TakeReading) {
+  constructor(options: HeldSamplerOptions, onReading: OnReading) {
     this.#options = options;
-    this.#take = take;
+    this.#onReading = onReading;
   }
 
   add(locks: readonly HeldLock[], { serverUs, serverId, costUs, readings }: QueryReply): void {
@@ -85,7 +85,7 @@ class HeldSample {
       const held = locks[at];
       if (held === undefined) continue;
       this.sums.counts[reading.state] += 1;
-      this.#take(held, reading, time);
+      this.#onReading(held, reading, time);
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
       // The spread comes last, because V8 creates a hidden class for each object that begins with one.
@@ -95,7 +95,7 @@ class HeldSample {
   }
 }
 
-async function divideByNode(
+async function groupByNode(
   set: NodeSet,
   locks: readonly HeldLock[],
   heldKeys: HeldKeys,
@@ -105,9 +105,9 @@ async function divideByNode(
     if (index % KEYS_PER_TURN === KEYS_PER_TURN - 1) await nextTurn();
     const node = heldKeys.mayRead(held) ? set.masterOf(held.name) : undefined;
     if (node === undefined) continue;
-    const ofNode = byNode.get(node);
-    if (ofNode === undefined) byNode.set(node, [held]);
-    else ofNode.push(held);
+    const nodeLocks = byNode.get(node);
+    if (nodeLocks === undefined) byNode.set(node, [held]);
+    else nodeLocks.push(held);
   }
   if (byNode.size === 0) for (const node of set.sweep) byNode.set(node, []);
   return byNode;

@@ -68,11 +68,12 @@ export class HeldSource implements SampleSource {
   #endOf({ faults, hasFailed, counts, serverUs }: HeldSampleResult): PartEnd {
     const { clock, heldKeys } = this.#options;
     const { evicted } = heldKeys.size();
-    const isWhole = faults.length === 0 && counts.unreadable <= this.#unreadable && evicted === this.#evicted;
+    const isComplete =
+      faults.length === 0 && counts.unreadable <= this.#unreadable && evicted === this.#evicted;
     this.#evicted = evicted;
     this.#unreadable = counts.unreadable;
     if (hasFailed) return { kind: 'failed' };
-    const isExplained = this.#isSteady && isWhole;
+    const isExplained = this.#isSteady && isComplete;
     return { kind: 'done', serverUs: serverUs ?? clock.wallMs() * 1000, isExplained };
   }
 }

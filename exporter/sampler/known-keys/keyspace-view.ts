@@ -25,7 +25,7 @@ const ROUNDING_US = 1000;
 /** The watch reads a lock within this time after its expiry. */
 const WATCH_LAG_MS = 1000;
 const UNKNOWN_OWNERS: OwnersPort = { freed: () => {}, hasReturned: () => false };
-const NOBODY: FollowPort = { granted: () => {}, renewed: () => {}, ended: () => {} };
+const NO_FOLLOWER: FollowPort = { granted: () => {}, renewed: () => {}, ended: () => {} };
 
 /**
  * State of all lock keys, from sample to sample. A key stays known until a whole round through its part of the keyspace has
@@ -53,7 +53,7 @@ export class KeyspaceView {
     classify: (key: Buffer) => string,
     owners: OwnersPort = UNKNOWN_OWNERS,
     reader = new LockReader(new LockRecognizer()),
-    follow: FollowPort = NOBODY,
+    follow: FollowPort = NO_FOLLOWER,
   ) {
     this.#classify = classify;
     this.#reader = reader;

@@ -143,7 +143,7 @@ export function updateKey(key: KnownKey, reading: LockReading): 'renewals' | 'ha
   const isSameOwner = owner === key.owner;
   const areReadable = owner !== null && key.owner !== null;
   const before = expiryUs(key);
-  const leftMs = reading.leftMs ?? statedLeftMs(key, time);
+  const leftMs = reading.leftMs ?? companionLeftMs(key, time);
   const isSameHold = isSameOwner && type === key.type;
   if (!isSameHold) {
     key.owner = owner;
@@ -178,7 +178,7 @@ export function hasCompanionExpiry({ facts }: KnownKey): boolean {
 }
 
 /** Remaining lease of a lock without a TTL, according to the last reading of its companion key. */
-function statedLeftMs(key: KnownKey, time: ReadingTime): number | null {
+function companionLeftMs(key: KnownKey, time: ReadingTime): number | null {
   const expiresUs = hasCompanionExpiry(key) ? expiryUs(key) : null;
   return expiresUs === null ? null : Math.max(0, (expiresUs - time.serverUs) / 1000);
 }

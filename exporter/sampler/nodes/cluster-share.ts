@@ -9,7 +9,7 @@ export type HasAllKeys = () => Promise<boolean>;
  * Checks a server that is configured as standalone. A cluster of one master has all keys; a node that refuses CLUSTER
  * SLOTS is assumed not to. A cluster node is asked at every sample, because the cluster may grow.
  */
-export function readShare(redis: Pick<SampleRedis, 'batch' | 'connections'>): HasAllKeys {
+export function allKeysCheck(redis: Pick<SampleRedis, 'batch' | 'connections'>): HasAllKeys {
   const readInfo = serverInfoReader(redis);
   return async () => {
     if (!(await readInfo()).isCluster) return true;

@@ -25,7 +25,7 @@ export class ClusterDeployment implements Deployment {
   readonly #options: ClusterOptions;
   readonly #nodes = new Map<string, ConnectedNode>();
   readonly #callbacks: (() => void)[] = [];
-  #asking: Promise<NodeSet> | undefined;
+  #inFlight: Promise<NodeSet> | undefined;
   #known: NodeSet | undefined;
   #closed = false;
 
@@ -36,10 +36,10 @@ export class ClusterDeployment implements Deployment {
 
   /** Concurrent samples share one request. */
   nodes(): Promise<NodeSet> {
-    this.#asking ??= this.#find().finally(() => {
-      this.#asking = undefined;
+    this.#inFlight ??= this.#find().finally(() => {
+      this.#inFlight = undefined;
     });
-    return this.#asking;
+    return this.#inFlight;
   }
 
   knownNodes(): Promise<NodeSet> {
@@ -57,12 +57,12 @@ export class ClusterDeployment implements Deployment {
   }
 
   async #find(): Promise<NodeSet> {
-    this.#known = this.#place(await this.#askAll());
+    this.#known = this.#updateNodes(await this.#readSlotMap());
     return this.#known;
   }
 
   /** Asks the nodes in turn until one answers, those with a working connection first. */
-  async #askAll(): Promise<SlotRange[]> {
+  async #readSlotMap(): Promise<SlotRange[]> {
     let reason: RedisReason = 'connection';
     const all = [...this.#nodes.values()];
     const working = all.filter(({ redis }) => redis.fault() === undefined);
@@ -80,7 +80,7 @@ export class ClusterDeployment implements Deployment {
     throw new StepFailure(reason);
   }
 
-  #place(ranges: readonly SlotRange[]): NodeSet {
+  #updateNodes(ranges: readonly SlotRange[]): NodeSet {
     const { sweepReplicas } = this.#options;
     const wanted = new Set<string>();
     const sweep = new Map<string, ConnectedNode>();

@@ -25,7 +25,7 @@ const SECTIONS: readonly BatchCommand[] = ['server', 'replication', 'commandstat
 );
 
 /** INFO fields that make up the name of a data set. They do not reveal evictions or mass deletion of single keys. */
-const MARKS: readonly RegExp[] = [
+const IDENTITY_FIELDS: readonly RegExp[] = [
   RUN_ID,
   /^master_replid:(\w{1,40})\r?$/m,
   /^cmdstat_flushall:calls=(\d+)/m,
@@ -37,10 +37,10 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
   return async () => {
     const connection = redis.connections();
     const replies = await redis.batch(SECTIONS);
-    failIfSilent(replies);
+    failIfUnavailable(replies);
     if (!replies.every(Buffer.isBuffer)) return { name: null, flushes: 0, keys: 0, connection };
     const text = replies.map(String).join('\n');
-    const [run, ...others] = MARKS.map((mark) => mark.exec(text)?.[1] ?? '-');
+    const [run, ...others] = IDENTITY_FIELDS.map((mark) => mark.exec(text)?.[1] ?? '-');
     const count = (pattern: RegExp) => Number(pattern.exec(text)?.[1] ?? 0);
     const flushes = count(/^cmdstat_flushdb:calls=(\d+)/m);
     const keys = count(new RegExp(`^db${db}:keys=(\\d+)`, 'm'));
@@ -54,14 +54,14 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
  * Whether the server's data was replaced between two readings. FLUSHDB may have hit another database, so it counts only
  * when the server has fewer keys than the sampler knows.
  */
-export function isOtherData(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
+export function wasReplaced(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
   if (before.name === null || now.name === null) return before.connection !== now.connection;
   if (before.name !== now.name) return true;
   return before.flushes !== now.flushes && now.keys < knownKeys();
 }
 
 /** A server that does not answer cannot be swept. One that only refuses INFO may be. */
-function failIfSilent(replies: readonly unknown[]): void {
+function failIfUnavailable(replies: readonly unknown[]): void {
   for (const reply of replies) {
     const reason = reply instanceof Error ? redisReasonOf(reply) : undefined;
     if (reason === 'connection' || reason === 'command_timeout')

@@ -39,11 +39,11 @@ export function createNode(
     ask: byCommands.ask,
     step: createFallback(byScript.step, byCommands.step, {
       connections,
-      fellBack: (refusal, { lockKeys }) => onFallback(refusalText(refusal, lockKeys.beginnings)),
+      onFallback: (refusal, { lockKeys }) => onFallback(refusalText(refusal, lockKeys.prefixes)),
     }),
     query: createFallback(byScript.query, byCommands.query, {
       connections,
-      fellBack: (refusal, keys) => onFallback(refusalText(refusal, keys)),
+      onFallback: (refusal, keys) => onFallback(refusalText(refusal, keys)),
     }),
   };
 }

@@ -7,16 +7,16 @@ import type { ReadServerInfo } from '../redis/server-info.js';
 import { ContentRights } from './content-rights.js';
 import { stateOfRefusal } from './key-refusal.js';
 import { type Answers, MeteredCommands } from './metered-commands.js';
-import { KEYS_PER_QUERY, MAX_VALUE_BYTES, MOST_ITEMS, type Queries, StepFailure } from './queries.js';
+import { KEYS_PER_QUERY, MAX_ITEMS, MAX_VALUE_BYTES, type Queries, StepFailure } from './queries.js';
 
 /** For each Redis type, a command that reads a bounded part of the key, enough for every holder of a lock. */
 const READ_PART = new Map<string, (key: Buffer) => BatchCommand>([
   ['string', (key) => ['GETRANGE', key, 0, MAX_VALUE_BYTES]],
   // The lock may have been granted since TYPE was sent.
   ['none', (key) => ['GETRANGE', key, 0, MAX_VALUE_BYTES]],
-  ['hash', (key) => ['HSCAN', key, 0, 'COUNT', MOST_ITEMS]],
-  ['set', (key) => ['SSCAN', key, 0, 'COUNT', MOST_ITEMS]],
-  ['zset', (key) => ['ZRANGE', key, 0, MOST_ITEMS - 1, 'WITHSCORES']],
+  ['hash', (key) => ['HSCAN', key, 0, 'COUNT', MAX_ITEMS]],
+  ['set', (key) => ['SSCAN', key, 0, 'COUNT', MAX_ITEMS]],
+  ['zset', (key) => ['ZRANGE', key, 0, MAX_ITEMS - 1, 'WITHSCORES']],
 ]);
 
 /** Queries by plain commands, for servers that refuse scripts. A request takes several round trips. */
@@ -39,7 +39,7 @@ export function createCommandQueries(
         const laterMs = (timeUs - scan.timeUs) / 1000;
         for (const [index, name] of some.entries()) {
           const reading = readings[index];
-          if (reading !== undefined) keys.push({ name, reading: countFromEarlier(reading, laterMs) });
+          if (reading !== undefined) keys.push({ name, reading: backdateTtl(reading, laterMs) });
         }
       }
       const { costUs } = commands;
@@ -73,7 +73,7 @@ function bytesOf(name: string): Buffer {
   return Buffer.from(name, 'latin1');
 }
 
-function countFromEarlier(reading: KeyReading, laterMs: number): KeyReading {
+function backdateTtl(reading: KeyReading, laterMs: number): KeyReading {
   if (reading.state !== 'there' || reading.leftMs === null) return reading;
   return { ...reading, leftMs: reading.leftMs + laterMs };
 }

@@ -1,11 +1,11 @@
-import { isPassing } from '../redis/redis-reason.js';
+import { isTransient } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 export interface FallbackOptions<Request> {
   /** Number of connects so far. A new connection may reach another server, or have other permissions. */
   readonly connections: () => number;
   /** Called with the server's error when plain commands succeeded after the script was refused. */
-  readonly fellBack: (refusal: unknown, request: Request) => void;
+  readonly onFallback: (refusal: unknown, request: Request) => void;
 }
 
 /**
@@ -15,26 +15,26 @@ export interface FallbackOptions<Request> {
 export function createFallback<Request, Reply>(
   byScript: (request: Request) => Promise<Reply>,
   byCommands: (request: Request) => Promise<Reply>,
-  { connections, fellBack }: FallbackOptions<Request>,
+  { connections, onFallback }: FallbackOptions<Request>,
 ): (request: Request) => Promise<Reply> {
-  let plainOn: number | undefined;
+  let fallbackConnection: number | undefined;
   return async (request) => {
     const connection = connections();
-    if (plainOn !== connection) {
+    if (fallbackConnection !== connection) {
       try {
         return await byScript(request);
       } catch (error) {
-        if (!(error instanceof StepFailure) || isPassing(error.reason)) throw error;
+        if (!(error instanceof StepFailure) || isTransient(error.reason)) throw error;
         const reply = await byCommands(request);
-        plainOn = connection;
-        fellBack(error.cause, request);
+        fallbackConnection = connection;
+        onFallback(error.cause, request);
         return reply;
       }
     }
     try {
       return await byCommands(request);
     } catch (error) {
-      plainOn = undefined;
+      fallbackConnection = undefined;
       throw error;
     }
   };

@@ -1,8 +1,8 @@
-import { isPassing, redisReasonOf } from '../redis/redis-reason.js';
+import { isTransient, redisReasonOf } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 /** Errors about the command and not its key: the user may not run it, or the server does not have it. */
-const OF_COMMAND = /\brun th|unknown\b.*\bcommand|command.*not (?:allowed|supported)/i;
+const COMMAND_REFUSED = /\brun th|unknown\b.*\bcommand|command.*not (?:allowed|supported)/i;
 
 /**
  * Derives the state of a key from a command's error. `elsewhere`: another node has its slot. `unreadable`: the user may
@@ -11,7 +11,7 @@ const OF_COMMAND = /\brun th|unknown\b.*\bcommand|command.*not (?:allowed|suppor
 export function stateOfRefusal(refusal: Error): 'elsewhere' | 'unreadable' {
   const reason = redisReasonOf(refusal);
   if (reason === 'moved') return 'elsewhere';
-  if (reason === 'no_auth' || isPassing(reason) || OF_COMMAND.test(refusal.message)) {
+  if (reason === 'no_auth' || isTransient(reason) || COMMAND_REFUSED.test(refusal.message)) {
     throw StepFailure.of(refusal);
   }
   return 'unreadable';

@@ -1,8 +1,8 @@
 import { FENCE_MARKER } from '../../../lua/fence-key.js';
 import {
-  beginningOf,
   escapeGlob,
   type KeyPattern,
+  prefixOf,
   toLuaPattern,
   toRegExp,
   toScanPattern,
@@ -15,7 +15,7 @@ export interface LockKeys {
   /** The patterns for Lua; empty if SCAN finds no other keys. */
   readonly luaPatterns: readonly Buffer[];
   /** Literal prefixes of the patterns, which may appear in an error of Redis. */
-  readonly beginnings: readonly Buffer[];
+  readonly prefixes: readonly Buffer[];
   /** Whether a key is a lock. @param name one character for each byte (`latin1`) */
   readonly matches: (name: string) => boolean;
 }
@@ -28,12 +28,12 @@ export function lockKeys(patterns: readonly KeyPattern[]): LockKeys {
   const needed = withoutCovered(patterns);
   const [only, ...others] = needed;
   const expressions = needed.map(toRegExp);
-  const prefixes = needed.map(beginningOf);
+  const prefixes = needed.map(prefixOf);
   const isSingle = only !== undefined && others.length === 0;
   return {
     pattern: isSingle ? toScanPattern(only) : scanPattern(prefixes),
     luaPatterns: isSingle ? [] : needed.map(toLuaPattern),
-    beginnings: prefixes.map((prefix) => Buffer.from(prefix, 'latin1')),
+    prefixes: prefixes.map((prefix) => Buffer.from(prefix, 'latin1')),
     matches: (name) =>
       expressions.some((expression) => expression.test(name)) && !name.includes(FENCE_MARKER),
   };
@@ -46,7 +46,7 @@ function withoutCovered(patterns: readonly KeyPattern[]): readonly KeyPattern[] 
       !patterns.some((other, index) => {
         const isPrefix = other.length === 2 && other[1] === '';
         const isSame = other.join('*') === pattern.join('*');
-        return isPrefix && beginningOf(pattern).startsWith(beginningOf(other)) && (!isSame || index < at);
+        return isPrefix && prefixOf(pattern).startsWith(prefixOf(other)) && (!isSame || index < at);
       }),
   );
 }

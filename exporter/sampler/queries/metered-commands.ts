@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SampleConnection } from '../../../lua/connection.js';
 import type { BatchCommand, SampleRedis } from '../redis/connection.js';
-import { isPassing, redisReasonOf } from '../redis/redis-reason.js';
+import { isTransient, redisReasonOf } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 /** Replies to a batch of commands, strings as Buffers, with their time. */
@@ -37,7 +37,7 @@ export class MeteredCommands {
   async send(commands: readonly BatchCommand[]): Promise<Answers> {
     const timed = await this.#sendTimed([['TIME'], ...commands]);
     const [before, ...replies] = timed.replies;
-    failIfSilent(before);
+    failIfUnavailable(before);
     this.costUs += costBetween(readTimeUs(before), timed);
     const timeUs = timed.endUs ?? Math.round(this.#clock.wallMs() * 1000);
     return { replies, timeUs, isServerTime: timed.endUs !== null };
@@ -74,9 +74,9 @@ export class MeteredCommands {
 }
 
 /** A refused TIME is not a failure, because the user may still be allowed to read keys. */
-function failIfSilent(time: unknown): void {
+function failIfUnavailable(time: unknown): void {
   const reason = time instanceof Error ? redisReasonOf(time) : undefined;
-  if (reason === 'no_auth' || (reason !== undefined && isPassing(reason))) throw StepFailure.of(time);
+  if (reason === 'no_auth' || (reason !== undefined && isTransient(reason))) throw StepFailure.of(time);
 }
 
 /** Reads TIME's reply, in µs since the epoch; `null` for anything else. */

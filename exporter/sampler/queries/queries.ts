@@ -55,7 +55,7 @@ export const KEYS_PER_QUERY = 100;
 export const MAX_VALUE_BYTES = 1024;
 
 /** Maximum number of hash fields or set members that are read per key. */
-export const MOST_ITEMS = 64;
+export const MAX_ITEMS = 64;
 
 /** A failed request. The message omits the error text of Redis, which may contain keys. */
 export class StepFailure extends Error {

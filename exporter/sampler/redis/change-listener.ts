@@ -33,12 +33,12 @@ export interface ChangeHandlers {
 export class ChangeListener {
   readonly #redis: Redis;
   /** Precedes the key name in the channel of a notification. */
-  readonly #channelStart: string;
+  readonly #channelPrefix: string;
 
   constructor(settings: ConnectionSettings, { onNames, onEvent, onLost }: ChangeHandlers) {
     const options = connectionOptions(settings, () => 0);
     const once = { retryStrategy: () => null, autoResubscribe: false, lazyConnect: true };
-    this.#channelStart = `__keyspace@${settings.db}__:`;
+    this.#channelPrefix = `__keyspace@${settings.db}__:`;
     this.#redis = new Redis({ ...options, ...once });
     // The sampling connection has already reported an ignored login.
     reportIgnoredLogin(this.#redis, () => {});
@@ -48,7 +48,7 @@ export class ChangeListener {
       onNames(Array.isArray(names) ? names.map((name: Buffer) => name.toString('latin1')) : null);
     });
     this.#redis.on('pmessageBuffer', (_pattern: unknown, channel: Buffer, event: Buffer) => {
-      onEvent(channel.subarray(this.#channelStart.length).toString('latin1'), event.toString('latin1'));
+      onEvent(channel.subarray(this.#channelPrefix.length).toString('latin1'), event.toString('latin1'));
     });
   }
 
@@ -61,13 +61,13 @@ export class ChangeListener {
   }
 
   /** Subscribes to the messages of CLIENT TRACKING. Rejects if the user may not use the channel. */
-  async hearNames(): Promise<void> {
+  async subscribeToTracking(): Promise<void> {
     await this.#redis.subscribe(TRACKING);
   }
 
   /** Subscribes to notifications for keys that match these globs. Rejects if the user may not use the channels. */
-  async hearEvents(patterns: readonly Buffer[]): Promise<void> {
-    const channels = patterns.map((pattern) => Buffer.concat([Buffer.from(this.#channelStart), pattern]));
+  async subscribeToEvents(patterns: readonly Buffer[]): Promise<void> {
+    const channels = patterns.map((pattern) => Buffer.concat([Buffer.from(this.#channelPrefix), pattern]));
     await this.#redis.callBuffer('psubscribe', ...channels);
   }
 

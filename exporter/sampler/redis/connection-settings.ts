@@ -80,9 +80,9 @@ export function connectionOptions(settings: ConnectionSettings, retryStrategy: (
 export function accessOptions(settings: ConnectionSettings): PlainOptions {
   const tls = settings.readTls();
   if (tls === undefined) return loginOf(settings);
-  const ofSentinels =
+  const sentinelTls =
     settings.address.kind === 'sentinel' ? { sentinelTLS: tls, enableTLSForSentinelMode: true } : {};
-  return { ...loginOf(settings), tls, ...ofSentinels };
+  return { ...loginOf(settings), tls, ...sentinelTls };
 }
 
 function addressOptions(

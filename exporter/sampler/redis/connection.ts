@@ -37,7 +37,7 @@ export class SampleRedis {
   /** Why the last connection was lost or could not be made; undefined once a command succeeds. */
   #lastFault: RedisReason | undefined;
   /** The connection is being dropped. ioredis reports it as ready until it is closed. */
-  #leaving = false;
+  #isDisconnecting = false;
   /** Why SELECT failed. In that case ioredis continues on database 0. */
   #selectFault: RedisReason | undefined;
 
@@ -55,22 +55,22 @@ export class SampleRedis {
     redis.on('error', (error: Error) => {
       hideSecrets(error);
       settings.onError?.(error);
-      if (isOfSelect(error)) this.#selectFault = redisReasonOf(error);
-      else this.#noteFault(error);
+      if (isSelectError(error)) this.#selectFault = redisReasonOf(error);
+      else this.#recordFault(error);
     });
     redis.on('close', () => {
-      this.#leaving = false;
+      this.#isDisconnecting = false;
       this.#isAnswered = false;
     });
     redis.on('end', () => this.#releaseWaiters());
     redis.on('connect', () => {
-      this.#leaving = false;
+      this.#isDisconnecting = false;
       this.#selectFault = undefined;
     });
     redis.on('ready', () => {
       this.#fault = undefined;
       this.#connections += 1;
-      void this.#greet();
+      void this.#handshake();
     });
   }
 
@@ -87,7 +87,7 @@ export class SampleRedis {
     );
     socket?.uncork();
     const answers = await Promise.all(replies);
-    this.#learn(answers);
+    this.#recordAnswers(answers);
     return answers;
   }
 
@@ -103,7 +103,7 @@ export class SampleRedis {
 
   /** Resolves when the connection works, or after `timeoutMs`. */
   untilReady(timeoutMs: number): Promise<void> {
-    if (this.#isAnswered && !this.#leaving) return Promise.resolve();
+    if (this.#isAnswered && !this.#isDisconnecting) return Promise.resolve();
     return new Promise((resolve) => {
       const done = () => {
         timer.cancel();
@@ -131,7 +131,7 @@ export class SampleRedis {
    */
   reconnect(): void {
     if (this.#redis.status !== 'ready' && this.#redis.status !== 'connect') return;
-    this.#leaving = true;
+    this.#isDisconnecting = true;
     this.#redis.disconnect(true);
   }
 
@@ -144,7 +144,7 @@ export class SampleRedis {
    * Names the connection. Any reply, even a refusal, shows that Redis serves it. Nothing else is sent until then,
    * because a second write to a server that hung up would lose its error message.
    */
-  async #greet(): Promise<void> {
+  async #handshake(): Promise<void> {
     const [reply] = await this.batch([['CLIENT', 'SETNAME', CONNECTION_NAME]]);
     this.#isAnswered = isReply(reply);
     this.#releaseWaiters();
@@ -156,7 +156,7 @@ export class SampleRedis {
   }
 
   /** A hang-up does not overwrite the preceding error, which is more specific. */
-  #noteFault(error: unknown): void {
+  #recordFault(error: unknown): void {
     const reason = redisReasonOf(error);
     const isHangUp = error instanceof Error && 'code' in error && HANG_UPS.has(error.code);
     this.#lastFault = isHangUp ? (this.#lastFault ?? reason) : reason;
@@ -167,7 +167,7 @@ export class SampleRedis {
    * Resets the backoff after a reply, and records failures that end the connection, so that `explain` can report them.
    * A server with too many clients sends an error as its first reply and hangs up; one that times out is dropped.
    */
-  #learn(answers: readonly unknown[]): void {
+  #recordAnswers(answers: readonly unknown[]): void {
     if (answers.some(isReply)) this.#pauses.reset();
     if (answers.some((answer) => !(answer instanceof Error))) this.#lastFault = undefined;
     else
@@ -182,7 +182,7 @@ function isReply(answer: unknown): boolean {
   return answer.name === 'ReplyError' && redisReasonOf(answer) !== 'max_clients';
 }
 
-function isOfSelect(error: unknown): boolean {
+function isSelectError(error: unknown): boolean {
   const command = error instanceof Error && 'command' in error ? error.command : undefined;
   return typeof command === 'object' && command !== null && 'name' in command && command.name === 'select';
 }

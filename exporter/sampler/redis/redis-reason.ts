@@ -14,20 +14,20 @@ export function redisReasonOf(error: unknown): RedisReason {
   if (!(error instanceof Error)) return 'other';
   if (error instanceof RedisLockError) return error.id === 'bad_reply' ? 'bad_reply' : 'script';
   if ('code' in error && typeof error.code === 'string') return 'connection';
-  const [, ofSentinel] = SENTINELS.exec(error.message) ?? [];
-  if (ofSentinel !== undefined) {
-    const reason = ofWords(ofSentinel);
+  const [, sentinelError] = SENTINELS.exec(error.message) ?? [];
+  if (sentinelError !== undefined) {
+    const reason = reasonOfMessage(sentinelError);
     return reason === 'other' ? 'connection' : reason;
   }
-  return CONNECTION_LOST.test(error.message) ? 'connection' : ofWords(error.message);
+  return CONNECTION_LOST.test(error.message) ? 'connection' : reasonOfMessage(error.message);
 }
 
-function ofWords(message: string): RedisReason {
+function reasonOfMessage(message: string): RedisReason {
   return /Command timed out/.test(message) ? 'command_timeout' : reasonOfReply(message);
 }
 
 /** Temporary states of the server or the network in which every command fails. */
-const PASSING: ReadonlySet<RedisReason> = new Set([
+const TRANSIENT: ReadonlySet<RedisReason> = new Set([
   'connection',
   'command_timeout',
   'loading',
@@ -38,6 +38,6 @@ const PASSING: ReadonlySet<RedisReason> = new Set([
 ]);
 
 /** Whether the failure is temporary and unrelated to the command, so that any other command would fail too. */
-export function isPassing(reason: RedisReason): boolean {
-  return PASSING.has(reason);
+export function isTransient(reason: RedisReason): boolean {
+  return TRANSIENT.has(reason);
 }

@@ -1,6 +1,6 @@
 import { isClusterNode } from '../../../contract/cluster-mode.js';
 import type { SampleRedis } from './connection.js';
-import { isPassing, redisReasonOf } from './redis-reason.js';
+import { isTransient, redisReasonOf } from './redis-reason.js';
 
 /** Finds the run id in the reply to INFO. */
 export const RUN_ID = /^run_id:(\w{1,40})\r?$/m;
@@ -23,7 +23,7 @@ export function serverInfoReader(redis: Pick<SampleRedis, 'batch' | 'connections
     const [reply] = await redis.batch([['INFO', 'server']]);
     const text = Buffer.isBuffer(reply) ? reply.toString('latin1') : '';
     const info = { id: RUN_ID.exec(text)?.[1] ?? null, isCluster: isClusterNode(text) };
-    const isRefused = reply instanceof Error && !isPassing(redisReasonOf(reply));
+    const isRefused = reply instanceof Error && !isTransient(redisReasonOf(reply));
     if (text !== '' || isRefused) known = { connection, info };
     return info;
   };

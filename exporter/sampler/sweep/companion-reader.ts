@@ -9,7 +9,7 @@ export interface KeyWithCompanions extends Pick<KnownKey, 'name' | 'leftMs' | 'w
   readonly lastSeen: Pick<KnownKey['lastSeen'], 'serverUs'>;
 }
 
-interface Question {
+interface Lookup {
   readonly key: KeyWithCompanions;
   readonly companion: Companion;
 }
@@ -23,27 +23,27 @@ export class CompanionReader {
 
   /** Updates the keys. If Redis fails, it leaves them unchanged and does not reject. @returns the cost in µs */
   async read(node: SampledNode, keys: Iterable<KeyWithCompanions>): Promise<number> {
-    const questions: Question[] = [];
-    for (const key of keys) for (const companion of key.facts.companions) questions.push({ key, companion });
+    const lookups: Lookup[] = [];
+    for (const key of keys) for (const companion of key.facts.companions) lookups.push({ key, companion });
     let costUs = 0;
-    for (let at = 0; at < questions.length; at += KEYS_PER_QUERY) {
+    for (let at = 0; at < lookups.length; at += KEYS_PER_QUERY) {
       if (this.#refusedOn === node.redis.connections()) break;
-      costUs += await this.#ask(node, questions.slice(at, at + KEYS_PER_QUERY));
+      costUs += await this.#ask(node, lookups.slice(at, at + KEYS_PER_QUERY));
     }
     return costUs;
   }
 
-  async #ask(node: SampledNode, questions: readonly Question[]): Promise<number> {
-    const commands = questions.map(
+  async #ask(node: SampledNode, lookups: readonly Lookup[]): Promise<number> {
+    const commands = lookups.map(
       ({ key, companion }) => [companion.command, Buffer.from(companion.keyOf(key.name), 'latin1')] as const,
     );
     const answer = await node.ask(commands).catch(ignoreFailure);
     if (answer === undefined) return 0;
-    for (const [at, question] of questions.entries()) this.#take(question, answer.replies[at], node);
+    for (const [at, lookup] of lookups.entries()) this.#apply(lookup, answer.replies[at], node);
     return answer.costUs;
   }
 
-  #take({ key, companion }: Question, reply: unknown, node: SampledNode): void {
+  #apply({ key, companion }: Lookup, reply: unknown, node: SampledNode): void {
     if (reply instanceof Error && reply.message.startsWith('NOPERM')) {
       this.#refusedOn = node.redis.connections();
     } else if (companion.says === 'waiters' && typeof reply === 'number') {

@@ -44,7 +44,7 @@ export class KeyspaceSource implements SampleSource {
     const missing = working.length === 0 ? undefined : await set.missing();
     if (failures.length > 0 && missing === undefined && (await this.#isClusterDown(working)))
       failures.push(...working.map(({ name }) => ({ name, reason: 'cluster_down' as const })));
-    return this.#judge(missing, outcomes, failures);
+    return this.#finishSample(missing, outcomes, failures);
   }
 
   forget(): void {
@@ -76,12 +76,12 @@ export class KeyspaceSource implements SampleSource {
 
   /** Probes with a key. A cluster that is down refuses only commands with keys, so a sweep that finds no locks succeeds. */
   async #isClusterDown([node]: readonly SampledNode[]): Promise<boolean> {
-    const query = node?.query(this.#options.lockKeys.beginnings.slice(0, 1));
+    const query = node?.query(this.#options.lockKeys.prefixes.slice(0, 1));
     const failure = await query?.then(() => undefined, readFailure);
     return failure?.reason === 'cluster_down';
   }
 
-  #judge(
+  #finishSample(
     missing: 'cluster_down' | 'moved' | undefined,
     outcomes: readonly SweepOutcome[],
     failures: readonly NodeFailure[],
@@ -95,7 +95,8 @@ export class KeyspaceSource implements SampleSource {
     // A key that has become unreadable cannot be distinguished from a deleted one.
     const isHidden = counts.unreadable > this.#unreadable;
     this.#unreadable = counts.unreadable;
-    if (faults.length > 0 || isHidden) for (const sweeper of this.#sweepers.values()) sweeper.doubt();
+    if (faults.length > 0 || isHidden)
+      for (const sweeper of this.#sweepers.values()) sweeper.ignoreVanishedKeys();
     this.view.endSweeps(clock.monoMs(), limits.maxKeys);
     if (failures.length === outcomes.length) return failedSample(failures);
     return {

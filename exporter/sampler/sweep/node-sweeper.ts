@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
-import { type DataSet, isOtherData } from '../nodes/data-set.js';
+import { type DataSet, wasReplaced } from '../nodes/data-set.js';
 import type { SampledNode } from '../nodes/deployment.js';
 import type { LockKeys } from '../queries/lock-keys.js';
 import { readFailure } from '../queries/queries.js';
@@ -77,7 +77,7 @@ export class NodeSweeper {
   }
 
   /** Keys that vanished in the last sweep do not count: another node failed, or slots moved. */
-  doubt(): void {
+  ignoreVanishedKeys(): void {
     const { end } = this.part;
     if (end.kind === 'done') this.part.end = { ...end, isExplained: false };
   }
@@ -118,7 +118,7 @@ export class NodeSweeper {
     const now = await node.readDataSet();
     this.#data = now;
     const knownKeys = () => this.#options.view.countOf(this.part);
-    if (before === undefined || !isOtherData(before, now, knownKeys)) return;
+    if (before === undefined || !wasReplaced(before, now, knownKeys)) return;
     this.part.invalidate();
     this.#cursor = '0';
     this.#isSteady = false;

@@ -93,7 +93,7 @@ class Sweep {
         this.counts.costUs += reply.costUs;
         const end = this.#endAfter(reply, time);
         if (end === undefined) pending = this.#send(reply.cursor);
-        for (const key of reply.keys) this.#take(key, time);
+        for (const key of reply.keys) this.#apply(key, time);
         if (end !== undefined) return end;
       }
     } catch (error) {
@@ -119,7 +119,7 @@ class Sweep {
     return { kind: 'cut', by: isFull ? 'max_keys' : 'time_limit', counts, cursor };
   }
 
-  #take({ name, reading }: NamedReading, time: ReadingTime): void {
+  #apply({ name, reading }: NamedReading, time: ReadingTime): void {
     const { view, part } = this.#options;
     const { counts } = this;
     if (reading.state === 'gone') counts.vanished += 1;

@@ -27,7 +27,7 @@ export interface ChangeReaderOptions {
 }
 
 /** Changes within this time are read in one batch. */
-const GATHER_MS = 8;
+const BATCH_MS = 8;
 const US_PER_MS = 1000;
 const MAX_MISSED = 1000;
 /** A lock that no sweep has found after this time is read again, because a flush causes no notification. */
@@ -53,8 +53,8 @@ export class ChangeReader {
   /** Locks that were already gone when their grant was read. Kept until Redis reports how they ended. */
   readonly #missed = new Map<string, Change>();
   /** Changes that wait for the next reading. */
-  #gathered = new Map<string, Change>();
-  #gathering: Timer | undefined;
+  #batch = new Map<string, Change>();
+  #batchTimer: Timer | undefined;
   /** Offset from this machine's monotonic clock to Redis's clock. */
   #serverAheadUs: number;
 
@@ -67,11 +67,11 @@ export class ChangeReader {
   /** The lock was granted, renewed or released. */
   changed(name: string): void {
     const { clock, reportFault } = this.#options;
-    this.#note(name, this.#unread.get(name)?.atMs ?? clock.monoMs());
-    this.#gathering ??= clock.setTimer(() => {
-      this.#gathering = undefined;
-      void this.#readGathered().catch(reportFault);
-    }, GATHER_MS);
+    this.#enqueue(name, this.#unread.get(name)?.atMs ?? clock.monoMs());
+    this.#batchTimer ??= clock.setTimer(() => {
+      this.#batchTimer = undefined;
+      void this.#readBatch().catch(reportFault);
+    }, BATCH_MS);
   }
 
   /** Whether a change of the lock is pending. One command may cause several notifications. */
@@ -85,7 +85,7 @@ export class ChangeReader {
     const change = this.#unread.get(name) ?? this.#missed.get(name);
     this.#missed.delete(name);
     this.#unread.delete(name);
-    this.#gathered.delete(name);
+    this.#batch.delete(name);
     this.#expiries.delete(name);
     view.endNow(this.#part, name, how, this.#timeAt(clock.monoMs()), change && this.#timeAt(change.atMs));
   }
@@ -97,36 +97,36 @@ export class ChangeReader {
       const key = this.#options.view.get(name);
       if (key === undefined || this.#unread.has(name)) continue;
       if (key.part === this.#part || (expiryMonoMs(key) ?? Number.POSITIVE_INFINITY) <= nowMs)
-        this.#note(name, nowMs);
-      else this.#plan(key);
+        this.#enqueue(name, nowMs);
+      else this.#scheduleReading(key);
     }
-    if (this.#gathering === undefined) await this.#readGathered();
+    if (this.#batchTimer === undefined) await this.#readBatch();
   }
 
   /** Drops pending changes, and the locks that no sweep has found, because their end would not be noticed. */
   close(): void {
     this.#part.end = { kind: 'left' };
-    this.#gathering?.cancel();
-    this.#gathering = undefined;
-    this.#gathered.clear();
+    this.#batchTimer?.cancel();
+    this.#batchTimer = undefined;
+    this.#batch.clear();
     this.#unread.clear();
     this.#missed.clear();
   }
 
-  #note(name: string, atMs: number): void {
+  #enqueue(name: string, atMs: number): void {
     const change = { atMs };
     this.#unread.set(name, change);
-    this.#gathered.set(name, change);
+    this.#batch.set(name, change);
   }
 
   #timeAt(monoMs: number): ReadingTime {
     return { monoMs, serverUs: Math.round(monoMs * US_PER_MS + this.#serverAheadUs) };
   }
 
-  async #readGathered(): Promise<void> {
+  async #readBatch(): Promise<void> {
     const { node, clock, untilNotified } = this.#options;
-    const changes = [...this.#gathered];
-    this.#gathered = new Map();
+    const changes = [...this.#batch];
+    this.#batch = new Map();
     for (let at = 0; at < changes.length; at += KEYS_PER_QUERY) {
       const some = changes.slice(at, at + KEYS_PER_QUERY);
       const reply = await node.query(some.map(([name]) => Buffer.from(name, 'latin1'))).catch(ignoreFailure);
@@ -134,22 +134,22 @@ export class ChangeReader {
       if (reply === undefined) return;
       this.#serverAheadUs = reply.serverUs - clock.monoMs() * US_PER_MS;
       // A reply can overtake the notification that explains it, which comes on another connection.
-      const hasEnd = some.some(([name], index) => this.#isOver(name, reply.readings[index]));
+      const hasEnd = some.some(([name], index) => this.#hasEnded(name, reply.readings[index]));
       if (hasEnd && untilNotified && !(await untilNotified())) return;
       for (const [index, [name, change]] of some.entries())
-        this.#take(name, change, reply.readings[index], reply.serverUs);
+        this.#applyReading(name, change, reply.readings[index], reply.serverUs);
     }
   }
 
   /** Whether the key of a known lock is gone, or its string has another owner. */
-  #isOver(name: string, reading: KeyReading | undefined): boolean {
+  #hasEnded(name: string, reading: KeyReading | undefined): boolean {
     const known = this.#options.view.get(name);
     if (known === undefined) return false;
     if (reading?.state !== 'there') return reading?.state === 'gone';
     return reading.owner !== null && reading.owner !== known.owner && !known.facts.staysAfterRelease;
   }
 
-  #take(name: string, change: Change, reading: KeyReading | undefined, serverUs: number): void {
+  #applyReading(name: string, change: Change, reading: KeyReading | undefined, serverUs: number): void {
     const { view, untilNotified, sinceMs } = this.#options;
     if (reading === undefined || this.#unread.get(name) !== change) return;
     this.#unread.delete(name);
@@ -162,18 +162,18 @@ export class ChangeReader {
       return;
     }
     // Gone without a notification: flushed or evicted.
-    const isUnexplained = untilNotified !== undefined && this.#isOver(name, reading);
+    const isUnexplained = untilNotified !== undefined && this.#hasEnded(name, reading);
     // The lock may have been released while the watch was interrupted.
     const isOutdated =
       known !== undefined &&
       known.lastSeen.monoMs < sinceMs &&
-      (expiryMonoMs(known) ?? Number.POSITIVE_INFINITY) <= change.atMs + GATHER_MS;
+      (expiryMonoMs(known) ?? Number.POSITIVE_INFINITY) <= change.atMs + BATCH_MS;
     if (isUnexplained || isOutdated) view.forget(name);
     const key = view.follow(this.#part, name, reading, { monoMs: change.atMs, serverUs });
-    if (key) this.#plan(key);
+    if (key) this.#scheduleReading(key);
   }
 
-  #plan(key: KnownKey): void {
+  #scheduleReading(key: KnownKey): void {
     const unsweptMs = key.part === this.#part ? key.lastSeen.monoMs + UNSWEPT_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);

@@ -11,7 +11,7 @@ export interface LiveWatchOptions extends Omit<NodeWatchOptions, 'prefixes' | 'o
   /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
   /** Called at the start with the key prefixes that are not watched, if there are any. */
-  readonly onUnwatched: (beginnings: readonly string[]) => void;
+  readonly onUnwatched: (prefixes: readonly string[]) => void;
   readonly port: WatchPort;
 }
 

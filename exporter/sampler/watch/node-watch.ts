@@ -31,7 +31,7 @@ const TICK_MS = 100;
 const CHECK_MS = 5000;
 const RETRY_MS = 5000;
 /** Pause after too many changes: long enough to make retries cheap, short enough to notice when the load drops. */
-const REST_MS = 600_000;
+const OVERLOAD_PAUSE_MS = 600_000;
 /** Other keys with a watched prefix have a higher limit. They cost the server as much as locks, but are never read. */
 const OTHERS_PER_LOCK = 10;
 
@@ -115,9 +115,9 @@ export class NodeWatch {
     this.#retryMs = clock.monoMs() + RETRY_MS;
     this.#listener?.close();
     const listener = this.#node.listen({
-      onNames: (names) => this.#takeNames(names),
-      onEvent: (name, event) => this.#takeEvent(name, event),
-      onLost: () => this.#lose(listener),
+      onNames: (names) => this.#onNames(names),
+      onEvent: (name, event) => this.#onEvent(name, event),
+      onLost: () => this.#onLost(listener),
     });
     this.#listener = listener;
     try {
@@ -125,8 +125,8 @@ export class NodeWatch {
       // On another server this client id would belong to an unrelated client, which would receive our messages.
       if (serverId === null) throw new Error('NOPERM: without INFO it is not known which server this is');
       if (serverId !== (await this.#node.readServerInfo()).id) throw new Error('another server');
-      const isNotified = await this.#hearEvents(listener);
-      if (!isNotified) await this.#hearNames(listener, clientId);
+      const isNotified = await this.#subscribeToEvents(listener);
+      if (!isNotified) await this.#startTracking(listener, clientId);
       if (this.#listener !== listener || this.#isClosed) return;
       this.#reader = new ChangeReader({
         ...this.#options,
@@ -136,10 +136,10 @@ export class NodeWatch {
       });
       this.#checkedMs = clock.monoMs();
       this.#sinceMs = clock.wallMs();
-      this.#change('ok');
+      this.#setState('ok');
     } catch (error) {
       listener.close();
-      this.#change(isRefusal(error) ? 'refused' : 'starting');
+      this.#setState(isRefusal(error) ? 'refused' : 'starting');
     }
   }
 
@@ -147,7 +147,7 @@ export class NodeWatch {
    * Returns false if the server does not publish all required notifications, or the user may not subscribe. Also false
    * in a cluster, where keys that move to another node are published as deleted.
    */
-  async #hearEvents(listener: ChangeListener): Promise<boolean> {
+  async #subscribeToEvents(listener: ChangeListener): Promise<boolean> {
     const { replies } = await this.#node.ask([
       ['CONFIG', 'GET', 'notify-keyspace-events'],
       ['INFO', 'cluster'],
@@ -155,14 +155,14 @@ export class NodeWatch {
     const [flags, cluster] = replies;
     if (!publishesAll(flags) || String(cluster).includes('cluster_enabled:1')) return false;
     const patterns = this.#options.prefixes.map((prefix) => toScanPattern([prefix, '']));
-    return listener.hearEvents(patterns).then(
+    return listener.subscribeToEvents(patterns).then(
       () => true,
       () => false,
     );
   }
 
-  async #hearNames(listener: ChangeListener, clientId: number): Promise<void> {
-    await listener.hearNames();
+  async #startTracking(listener: ChangeListener, clientId: number): Promise<void> {
+    await listener.subscribeToTracking();
     const prefixes = this.#options.prefixes.flatMap((prefix) => ['PREFIX', Buffer.from(prefix, 'latin1')]);
     const { replies } = await this.#node.ask([
       ['CLIENT', 'TRACKING', 'OFF'],
@@ -176,7 +176,7 @@ export class NodeWatch {
   async #check(nowMs: number): Promise<void> {
     this.#checkedMs = nowMs;
     const isSame = this.#connection === this.#node.redis.connections();
-    if (!isSame || !(await this.#listener?.isAlive())) this.#lose(this.#listener);
+    if (!isSame || !(await this.#listener?.isAlive())) this.#onLost(this.#listener);
     const { replies } = await this.#node.ask([['INFO', 'stats']]);
     const stats = Buffer.isBuffer(replies[0]) ? replies[0].toString('latin1') : '';
     const evicted = Number(/^evicted_keys:(\d+)/m.exec(stats)?.[1] ?? 0);
@@ -184,14 +184,14 @@ export class NodeWatch {
     this.#evicted = evicted;
   }
 
-  #lose(listener: ChangeListener | undefined): void {
+  #onLost(listener: ChangeListener | undefined): void {
     if (this.#isClosed || listener !== this.#listener || this.#state !== 'ok') return;
     listener?.close();
     this.#retryMs = 0;
-    this.#change('starting');
+    this.#setState('starting');
   }
 
-  #change(state: WatchReason): void {
+  #setState(state: WatchReason): void {
     if (state !== 'ok') {
       this.#sinceMs = undefined;
       this.#wasInterrupted = true;
@@ -205,7 +205,7 @@ export class NodeWatch {
   }
 
   /** @param names `null` when any database was flushed, which does not count as a release */
-  #takeNames(names: readonly string[] | null): void {
+  #onNames(names: readonly string[] | null): void {
     const { lockKeys, view, sweepSoon } = this.#options;
     if (this.#reader === undefined) return;
     if (names === null) {
@@ -213,16 +213,16 @@ export class NodeWatch {
       sweepSoon();
     }
     const locks = (names ?? []).filter((name) => lockKeys.matches(name));
-    if (this.#isTooMuch(names?.length ?? 1, locks.length)) return;
+    if (this.#stopIfOverLimit(names?.length ?? 1, locks.length)) return;
     for (const name of locks) this.#reader.changed(view.mainKeyOf(name));
   }
 
-  #takeEvent(name: string, event: string): void {
+  #onEvent(name: string, event: string): void {
     const { lockKeys, view } = this.#options;
     if (this.#reader === undefined) return;
     const isLock = lockKeys.matches(name);
-    const isAnother = isLock && !this.#reader.isUnread(name);
-    if (this.#isTooMuch(1, Number(isAnother)) || !isLock) return;
+    const isNewChange = isLock && !this.#reader.isUnread(name);
+    if (this.#stopIfOverLimit(1, Number(isNewChange)) || !isLock) return;
     const end = END_EVENTS.get(event);
     // If a lock has several keys, only the end of its main key ends the lock.
     if (end === undefined || view.mainKeyOf(name) !== name) this.#reader.changed(view.mainKeyOf(name));
@@ -230,12 +230,12 @@ export class NodeWatch {
   }
 
   /** Stops when there are more changes than the limit allows. */
-  #isTooMuch(keys: number, locks: number): boolean {
+  #stopIfOverLimit(keys: number, locks: number): boolean {
     const nowMs = this.#options.clock.monoMs();
     const isExceeded = this.#locksRate.isExceeded(locks, nowMs) || this.#keysRate.isExceeded(keys, nowMs);
     if (!isExceeded) return false;
-    this.#retryMs = nowMs + REST_MS;
-    this.#change('too_many_changes');
+    this.#retryMs = nowMs + OVERLOAD_PAUSE_MS;
+    this.#setState('too_many_changes');
     this.#listener?.close();
     void this.#node.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(() => {});
     return true;

@@ -2,7 +2,7 @@ import type { Cluster, Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { ClusterDeployment } from '../../../../exporter/sampler/nodes/cluster.js';
-import { readShare } from '../../../../exporter/sampler/nodes/cluster-share.js';
+import { allKeysCheck } from '../../../../exporter/sampler/nodes/cluster-share.js';
 import { singleServer } from '../../../../exporter/sampler/nodes/deployment.js';
 import { keySlot } from '../../../../lua/key-slot.js';
 import { type RedisCluster, startCluster } from '../../../support/redis-cluster.js';
@@ -103,7 +103,7 @@ it.each(['sweep', 'held'] as const)(
     await setAll();
     const node = cluster.masters[0];
     const parts = connectNode(node?.port ?? 0);
-    const sampler = sampleDeployment(singleServer(parts, parts, readShare(parts.redis)), { mode });
+    const sampler = sampleDeployment(singleServer(parts, parts, allKeysCheck(parts.redis)), { mode });
     made.push(sampler);
     for (const name of NAMES) holdKey(sampler.heldKeys, name, 'v');
     await sampler.sampler.tick();
@@ -123,7 +123,7 @@ it('a cluster of one node, named by itself, is whole', async () => {
       what: 'the cluster to be up',
     });
     const parts = connectNode(server.port);
-    const sampler = sampleDeployment(singleServer(parts, parts, readShare(parts.redis)));
+    const sampler = sampleDeployment(singleServer(parts, parts, allKeysCheck(parts.redis)));
     await sampler.sampler.tick();
     const { records, keys } = sampler;
     expect([keys(), records.last.truncated, records.errors]).toEqual([['lock:n:1'], false, []]);

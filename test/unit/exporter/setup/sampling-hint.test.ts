@@ -26,7 +26,11 @@ it('a wrong password names its options; most reasons need no hint', () => {
 it.each([
   ['self-signed certificate in certificate chain', undefined, 'with --redis-ca'],
   ['self-signed certificate', undefined, 'with --redis-ca'],
-  ['unable to verify the first certificate', 'ca.pem', 'not of an authority in the file of --redis-ca'],
+  [
+    'unable to verify the first certificate',
+    'ca.pem',
+    'not signed by an authority in the file of --redis-ca',
+  ],
   [
     "Hostname/IP does not match certificate's altnames: IP: ::1 is not in the cert's list",
     'ca.pem',

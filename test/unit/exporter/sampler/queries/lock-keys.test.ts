@@ -16,12 +16,12 @@ describe('the pattern', () => {
 });
 
 it('a prefix that begins with another is no prefix of its own; twice the same is once', () => {
-  const { beginnings } = lockKeys([
+  const { prefixes } = lockKeys([
     prefixPattern('lock:pay:'),
     prefixPattern('lock:'),
     prefixPattern('lock:'),
   ]);
-  expect(beginnings.map(String)).toEqual(['lock:']);
+  expect(prefixes.map(String)).toEqual(['lock:']);
 });
 
 it('keys match byte for byte, fence keys never', () => {
