@@ -7,6 +7,7 @@ import type { ReadingTime } from '../known-keys/known-key.js';
 import type { Deployment, NodeSet, SampledNode } from '../nodes/deployment.js';
 import type { HeldSamplePort } from '../ports.js';
 import { KEYS_PER_QUERY, type QueryReply, readFailure, StepFailure } from '../queries/queries.js';
+import type { NodeFailure } from '../sweep/failed-sample.js';
 import { READY_MS } from '../sweep/node-sweeper.js';
 import type { HeldKeys, HeldLock } from './held-keys.js';
 
@@ -14,7 +15,8 @@ export interface HeldSampleResult {
   readonly costUs: number;
   /** Distinct reasons of failures. */
   readonly faults: readonly RedisReason[];
-  readonly failedNodes: readonly string[];
+  /** Empty if the nodes could not be determined. */
+  readonly failures: readonly NodeFailure[];
   readonly hasFailed: boolean;
   readonly counts: Readonly<Record<KeyReading['state'], number>>;
   /** Redis's clock at the last answer; undefined without one. */
@@ -45,19 +47,19 @@ export async function sampleHeldKeys(
 ): Promise<HeldSampleResult> {
   const sample = new HeldSample(options, onReading);
   const set = await options.deployment.nodes().catch(readFailure);
-  if (!('sweep' in set)) return { ...sample.sums, faults: [set.reason], failedNodes: [], hasFailed: true };
+  if (!('sweep' in set)) return { ...sample.sums, faults: [set.reason], failures: [], hasFailed: true };
   const nodes = [...(await groupByNode(set, locks, options.heldKeys))];
   const results = await Promise.all(nodes.map(([node, nodeLocks]) => readNode(node, nodeLocks, sample)));
-  const faults = new Set(results.filter((fault) => fault !== undefined));
-  const failedNodes = nodes.flatMap(([{ name }], at) => (results[at] === undefined ? [] : [name]));
-  const hasFailed = nodes.length > 0 && failedNodes.length === nodes.length;
+  const failures = results.filter((failure) => failure !== undefined);
+  const faults = new Set(failures.map(({ reason }) => reason));
+  const hasFailed = nodes.length > 0 && failures.length === nodes.length;
   if (!hasFailed) {
     const missing = await set.missing();
     if (missing !== undefined) faults.add(missing);
     if (sample.sums.counts.elsewhere > 0) faults.add('moved');
     options.port.heldSampleEnded();
   }
-  return { ...sample.sums, faults: [...faults], failedNodes, hasFailed };
+  return { ...sample.sums, faults: [...faults], failures, hasFailed };
 }
 
 /** Passes the readings on, and adds them up. */
@@ -118,7 +120,7 @@ async function readNode(
   node: SampledNode,
   locks: readonly HeldLock[],
   sample: HeldSample,
-): Promise<RedisReason | undefined> {
+): Promise<NodeFailure | undefined> {
   await node.redis.untilReady(READY_MS);
   const known = node.redis.fault();
   try {
@@ -133,6 +135,6 @@ async function readNode(
   } catch (error) {
     const { reason } = readFailure(error);
     if (reason === 'command_timeout' || known !== undefined) node.redis.reconnect();
-    return node.redis.explain(reason);
+    return { name: node.name, reason: node.redis.explain(reason) };
   }
 }

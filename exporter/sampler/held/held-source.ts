@@ -43,7 +43,7 @@ export class HeldSource implements SampleSource {
       if (reading.state === 'there') view.see(this.#part, held.name, reading, time);
       else if (reading.state === 'gone') view.recheckGone(held.name, time.serverUs);
     });
-    const { costUs, faults, failedNodes, counts } = result;
+    const { costUs, faults, failures, counts } = result;
     this.#duty.spend(startMs, costUs);
     this.#part.end = this.#endOf(result);
     view.endSweeps(clock.monoMs(), Number.POSITIVE_INFINITY);
@@ -55,7 +55,7 @@ export class HeldSource implements SampleSource {
       counts: { ...NO_COUNTS, keys, vanished, moved, unreadable, steps: 1, costUs },
       incomplete: whyIncomplete(result),
       faults,
-      failedNodes,
+      failedNodes: failures.map(({ name }) => name),
     };
   }
 
@@ -79,13 +79,13 @@ export class HeldSource implements SampleSource {
 }
 
 /** If the nodes could not be determined, there is one reason and no node name. */
-function failedHeldSample({ faults, failedNodes }: HeldSampleResult): SampleOutcome {
-  return failedSample(faults.map((reason, at) => ({ name: failedNodes[at] ?? '', reason })));
+function failedHeldSample({ faults, failures }: HeldSampleResult): SampleOutcome {
+  return failures.length > 0 ? failedSample(failures) : { kind: 'failed', reason: faults[0] ?? 'other' };
 }
 
-function whyIncomplete({ faults, failedNodes, counts }: HeldSampleResult): IncompleteReason[] {
+function whyIncomplete({ faults, failures, counts }: HeldSampleResult): IncompleteReason[] {
   const reasons: IncompleteReason[] = faults.filter((fault) => fault === 'moved' || fault === 'cluster_down');
-  if (failedNodes.length > 0) reasons.push('node_failed');
+  if (failures.length > 0) reasons.push('node_failed');
   if (counts.unreadable > 0) reasons.push('unreadable_keys');
   return [...new Set(reasons)];
 }

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import type { RedisReason } from '../../../../../contract/outcomes.js';
+import { HeldKeys } from '../../../../../exporter/sampler/held/held-keys.js';
+import { HeldSource } from '../../../../../exporter/sampler/held/held-source.js';
+import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';
+import type { SampledNode } from '../../../../../exporter/sampler/nodes/deployment.js';
+import { StepFailure } from '../../../../../exporter/sampler/queries/queries.js';
+import { holdKey } from '../../../../redis/exporter/sampler/held.js';
+import { FakeClock } from '../../../../support/clocks.js';
+
+function failingNode(name: string, reason: RedisReason): SampledNode {
+  const redis = { fault: () => undefined, explain: () => reason, untilReady: async () => {} };
+  return { name, redis, query: () => Promise.reject(new StepFailure(reason)) } as unknown as SampledNode;
+}
+
+it('names the unreachable node of a cluster that is down, not a node that answered', async () => {
+  const nodes = [
+    failingNode('a', 'cluster_down'),
+    failingNode('b', 'cluster_down'),
+    failingNode('c', 'connection'),
+  ];
+  const heldKeys = new HeldKeys('test');
+  for (const { name } of nodes) holdKey(heldKeys, `lock:${name}`, 'token');
+  const masterOf = (key: string) => nodes.find(({ name }) => key === `lock:${name}`);
+  const set = { sweep: nodes, masters: nodes, missing: async () => undefined, masterOf };
+  const source = new HeldSource({
+    deployment: { nodes: async () => set },
+    heldKeys,
+    view: new KeyspaceView(() => 'r'),
+    dutyShare: 1,
+    clock: new FakeClock(),
+    port: { heldKeysRead: () => {}, heldSampleEnded: () => {} },
+  });
+  expect(await source.sample()).toEqual({ kind: 'failed', reason: 'cluster_down', failedNodes: ['c'] });
+});
