@@ -4,6 +4,7 @@ import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { SampledNode } from '../nodes/deployment.js';
 import type { WatchReason } from '../ports.js';
 import type { LockKeys } from '../queries/lock-keys.js';
+import { ignoreFailure } from '../queries/queries.js';
 import type { ChangeListener } from '../redis/change-listener.js';
 import { ChangeRate } from './change-rate.js';
 import { ChangeReader } from './change-reader.js';
@@ -99,7 +100,7 @@ export class NodeWatch {
   async #tick(): Promise<void> {
     const nowMs = this.#options.clock.monoMs();
     if (this.#state === 'ok') {
-      if (nowMs - this.#checkedMs >= CHECK_MS) await this.#check(nowMs);
+      if (nowMs - this.#checkedMs >= CHECK_MS) await this.#check(nowMs).catch(ignoreFailure);
       await this.#reader?.readExpired();
       return;
     }

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';
+import type { SampledNode } from '../../../../../exporter/sampler/nodes/deployment.js';
+import { ALL_KEYS } from '../../../../../exporter/sampler/queries/lock-keys.js';
+import { StepFailure } from '../../../../../exporter/sampler/queries/queries.js';
+import { NodeWatch } from '../../../../../exporter/sampler/watch/node-watch.js';
+import { FakeClock } from '../../../../support/clocks.js';
+
+it('restarts when the server stops answering, and does not report that as a bug', async () => {
+  let isFrozen = false;
+  const node = {
+    redis: { connections: () => 1 },
+    readServerInfo: async () => ({ id: 'run1' }),
+    ask: async () => {
+      if (isFrozen) throw new StepFailure('command_timeout');
+      return { replies: [] };
+    },
+    listen: () => ({
+      identify: async () => ({ clientId: 1, serverId: 'run1' }),
+      subscribeToTracking: async () => {},
+      isAlive: async () => !isFrozen,
+      close: () => {},
+    }),
+  } as unknown as SampledNode;
+  const clock = new FakeClock();
+  const faults: unknown[] = [];
+  const watch = new NodeWatch(node, {
+    view: new KeyspaceView(() => 'r'),
+    lockKeys: ALL_KEYS,
+    prefixes: ['lock:'],
+    limit: 500,
+    clock,
+    onChange: () => {},
+    sweepSoon: () => {},
+    reportFault: (fault) => void faults.push(fault),
+  });
+  await clock.advance(1000);
+  expect(watch.state).toBe('ok');
+  isFrozen = true;
+  await clock.advance(6000);
+  expect([watch.state, faults]).toEqual(['starting', []]);
+  watch.close();
+});
