@@ -16,11 +16,7 @@ describe('the pattern', () => {
 });
 
 it('a prefix that begins with another is no prefix of its own; twice the same is once', () => {
-  const { prefixes } = lockKeys([
-    prefixPattern('lock:pay:'),
-    prefixPattern('lock:'),
-    prefixPattern('lock:'),
-  ]);
+  const { prefixes } = lockKeys([prefixPattern('lock:pay:'), prefixPattern('lock:'), prefixPattern('lock:')]);
   expect(prefixes.map(String)).toEqual(['lock:']);
 });
 
