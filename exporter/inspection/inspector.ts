@@ -17,27 +17,27 @@ export interface InspectorOptions {
   readonly classify: (key: Buffer) => string;
   /** Keys that are read. */
   readonly searched: LockKeys;
-  /** Keys that are locks whatever they hold. */
+  /** Keys that count as locks even if no library is recognised. */
   readonly selected: LockKeys;
 }
 
 /** The locks of one pass through Redis. */
-export interface FoundLocks extends KeysRead {
+export interface InspectedLocks extends KeysRead {
   readonly locks: readonly FoundLock[];
   /** The time was up before all keys were read. */
   readonly isCut: boolean;
 }
 
-/** A connected inspector, and what to tell a person when it fails. */
+/** A connected inspector, with messages for its failures. */
 export interface Inspection {
   readonly inspector: Pick<Inspector, 'findAll' | 'find' | 'free' | 'close'>;
   /** The address without its password. */
   readonly redis: string;
-  /** Why Redis could not be asked, in words. Throws what is no failure of Redis. */
+  /** Describes a failure of Redis for the user. Rethrows any other error. */
   readonly explain: (error: unknown) => string;
 }
 
-/** Reads the locks of a Redis for a person, and frees one when asked to. All methods reject with {@link StepFailure}. */
+/** Reads and frees the locks of a Redis for the command line. All methods reject with {@link StepFailure}. */
 export class Inspector {
   readonly #options: InspectorOptions;
 
@@ -46,7 +46,7 @@ export class Inspector {
   }
 
   /** Finds all locks until the time is up. */
-  async findAll(deadlineMs: number, onProgress: (read: KeysRead) => void): Promise<FoundLocks> {
+  async findAll(deadlineMs: number, onProgress: (read: KeysRead) => void): Promise<InspectedLocks> {
     const { deployment, clock, searched } = this.#options;
     const locks = new Map<string, FoundLock>();
     const read = await readAllKeys({
@@ -56,7 +56,7 @@ export class Inspector {
       lockKeys: searched,
       onProgress,
       onKey: (name, live) => {
-        const lock = readFoundLock(name, live, this.#reading(name, clock.wallMs() * 1000));
+        const lock = readFoundLock(name, live, this.#readOptions(name, clock.wallMs() * 1000));
         const mainKey = this.#options.recognizer.mainKeyOf(name);
         if (lock && (mainKey === name || !locks.has(mainKey))) locks.set(mainKey, lock);
       },
@@ -65,7 +65,7 @@ export class Inspector {
     return { ...read, locks: [...locks.values()] };
   }
 
-  /** Reads one key; undefined when it does not exist, or is no lock. @param name one character for each byte */
+  /** Reads one key; undefined when it does not exist or is not a lock. @param name one character for each byte */
   async find(name: string): Promise<FoundLock | undefined> {
     const node = await this.#nodeOf(name);
     const { readings, serverUs } = await node.query([Buffer.from(name, 'latin1')]);
@@ -73,21 +73,20 @@ export class Inspector {
     if (reading?.state === 'unreadable') throw new StepFailure('no_permission');
     if (reading?.state === 'elsewhere') throw new StepFailure('moved');
     if (reading?.state !== 'there') return undefined;
-    const lock = readFoundLock(name, reading, { ...this.#reading(name, serverUs), isSelected: true });
+    const lock = readFoundLock(name, reading, { ...this.#readOptions(name, serverUs), isSelected: true });
     if (lock) await this.#readCompanions([lock]);
     return lock;
   }
 
-  /** Frees a lock in one step, if this holder still has it, and wakes those who wait. */
+  /** Frees a lock atomically, if this holder still has it, and wakes the waiters. */
   async free({ name, library }: FoundLock, { token }: FoundHolder): Promise<FreeResult> {
     const node = await this.#nodeOf(name);
     const result = await this.#freeKey(name, token);
-    if (result === 'free')
-      for (const key of library?.allKeysOf?.(name) ?? []) await this.#freeKey(key, token);
+    if (result !== 'free') return result;
+    for (const key of library?.allKeysOf?.(name) ?? []) await this.#freeKey(key, token);
     const wake = library?.wake?.(name) ?? [];
-    // An older server knows no sharded channels, and the user may have no right to others: they ask again at the end of the lease.
-    if (result === 'free' && wake.length > 0)
-      await node.ask(wake.map(([command, ...args]) => [command, ...args.map(toBytes)]));
+    // Refusals (no sharded channels, no permission) are ignored, because waiters retry at the end of the lease.
+    if (wake.length > 0) await node.ask(wake.map(([command, ...args]) => [command, ...args.map(toBytes)]));
     return result;
   }
 
@@ -102,7 +101,7 @@ export class Inspector {
     return decodeFree(reply);
   }
 
-  #reading(name: string, serverUs: number) {
+  #readOptions(name: string, serverUs: number) {
     const { recognizer, selected, classify } = this.#options;
     return { recognizer, classify, serverUs, isSelected: selected.matches(name) };
   }

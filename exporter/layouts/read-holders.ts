@@ -6,7 +6,7 @@ export const HEX_32 = '[0-9a-f]{32}';
 
 const MS_PER_SECOND = 1000;
 
-/** A string is the lock of one holder. Groups of the pattern with the names of {@link HOLDER_TEXTS} describe it, `started` is an ISO time. */
+/** Reads a string as one holder. Groups named in {@link HOLDER_TEXTS} describe it; group `started` is an ISO time. */
 export function valueLike(pattern: RegExp): ReadHolders {
   return (content) => {
     const holder = content.type === 'string' ? readToken(content.value, pattern) : undefined;
@@ -21,7 +21,7 @@ export function fieldsLike(
 ): ReadHolders {
   return (content) => {
     if (content.type !== 'hash') return undefined;
-    return someOf(
+    return matchedHolders(
       [...content.fields].map(([field, value]) => {
         const holder = readToken(field, pattern);
         return holder && { ...holder, ...readValue(value) };
@@ -34,7 +34,7 @@ export function fieldsLike(
 export function membersLike(pattern: RegExp, score: 'startedAtMs' | 'endsAtMs'): ReadHolders {
   return (content) => {
     if (content.type !== 'zset') return undefined;
-    return someOf(
+    return matchedHolders(
       [...content.scores].map(([member, ms]) => {
         const holder = readToken(member, pattern);
         return holder && { ...holder, [score]: ms };
@@ -46,10 +46,12 @@ export function membersLike(pattern: RegExp, score: 'startedAtMs' | 'endsAtMs'):
 /** Each member of a set that matches is a holder. */
 export function setLike(pattern: RegExp): ReadHolders {
   return (content) =>
-    content.type === 'set' ? someOf(content.members.map((member) => readToken(member, pattern))) : undefined;
+    content.type === 'set'
+      ? matchedHolders(content.members.map((member) => readToken(member, pattern)))
+      : undefined;
 }
 
-/** The first reader that knows the content. */
+/** Uses the first reader that recognises the content. */
 export function either(...readers: readonly ReadHolders[]): ReadHolders {
   return (content) => {
     for (const read of readers) {
@@ -60,7 +62,7 @@ export function either(...readers: readonly ReadHolders[]): ReadHolders {
   };
 }
 
-/** Unix time in seconds, with decimals, as ms. */
+/** Converts Unix time in fractional seconds to ms. */
 export function fromSeconds(text: string | undefined): number | undefined {
   const seconds = Number(text);
   return text && Number.isFinite(seconds) ? Math.round(seconds * MS_PER_SECOND) : undefined;
@@ -80,7 +82,7 @@ function readToken(token: string, pattern: RegExp): Holder | undefined {
   };
 }
 
-function someOf(holders: readonly (Holder | undefined)[]): readonly Holder[] | undefined {
+function matchedHolders(holders: readonly (Holder | undefined)[]): readonly Holder[] | undefined {
   const known = holders.filter((holder) => holder !== undefined);
   return known.length > 0 ? known : undefined;
 }

@@ -4,38 +4,38 @@ import {
   DEFAULT_RESOURCE,
   type ResourceRule,
 } from '../../contract/resource.js';
-import { beginningOf, type KeyPattern, prefixPattern, readPattern, toRegExp } from './key-pattern.js';
+import { type KeyPattern, prefixOf, prefixPattern, readPattern, toRegExp } from './key-pattern.js';
 import type { Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';
 
-/** The settings that say which keys are locks, and what they are called. */
-export interface SelectionSettings {
+/** Settings that select the lock keys. */
+export interface KeySelection {
   readonly keyPrefixes: readonly string[];
   readonly keyPatterns: readonly string[];
   /** Ids of libraries. */
   readonly locksOf: readonly string[];
+}
+
+/** Adds the settings that name the resources. */
+export interface SelectionSettings extends KeySelection {
   readonly resourceRules: readonly ResourceRule[];
   /** Resources with a policy. */
   readonly resources: readonly string[];
 }
 
 /** Patterns of all keys that were selected: first those that the user wrote, then those of libraries. */
-export function selectedPatterns({
-  keyPrefixes,
-  keyPatterns,
-  locksOf,
-}: Omit<SelectionSettings, 'resourceRules' | 'resources'>): readonly KeyPattern[] {
-  const ofLibraries = layoutsOf(locksOf).flatMap(({ keys }) => keys);
+export function selectedPatterns({ keyPrefixes, keyPatterns, locksOf }: KeySelection): readonly KeyPattern[] {
+  const libraryKeys = layoutsOf(locksOf).flatMap(({ keys }) => keys);
   return [
     ...keyPatterns.map(readPattern),
     ...keyPrefixes.map(prefixPattern),
-    ...ofLibraries.map(readPattern),
+    ...libraryKeys.map(readPattern),
   ];
 }
 
 /**
- * Makes the function that names the resource of a key, as Redis stores it. The first of these decides: a rule of the user; the
- * segment after a prefix; what the library says of its keys; the literal beginning of the pattern that found the key.
+ * Creates the function that maps a key, as Redis stores it, to its resource. Order of precedence: a rule of the user,
+ * the segment after a prefix, the library's naming scheme, the literal prefix of the matching pattern.
  */
 export function createLockClassifier(settings: SelectionSettings): (key: Buffer) => string {
   const { keyPrefixes, keyPatterns, locksOf, resourceRules, resources } = settings;
@@ -62,8 +62,8 @@ function layoutsOf(ids: readonly string[]): readonly Layout[] {
   return LAYOUTS.filter(({ id }) => ids.includes(id));
 }
 
-/** `order:*` is `order`. */
+/** Resource of a pattern: `order` for `order:*`. */
 function nameOf(pattern: string): string {
-  const beginning = beginningOf(pattern.split('*'));
-  return cleanResourceName(beginning.replace(/[^\p{L}\p{N}]+$/u, ''));
+  const prefix = prefixOf(pattern.split('*'));
+  return cleanResourceName(prefix.replace(/[^\p{L}\p{N}]+$/u, ''));
 }

@@ -3,19 +3,19 @@ import { toScanPattern } from '../layouts/key-pattern.js';
 import { selectedPatterns } from '../layouts/selection.js';
 import type { LastSample, SamplerState } from '../sampler/sampler.js';
 
-/** OpenSSL's words for a certificate that no trusted authority vouches for. */
+/** OpenSSL's messages for a certificate that no trusted authority has signed. */
 const UNTRUSTED = /self[- ]signed certificate|unable to (get (local )?issuer|verify the first) certificate/;
 
-/** Patterns that a hint names; more are rare, and the line is for people. */
+/** Limits the patterns in a hint, to keep it readable. More are rare. */
 const MAX_PATTERNS = 16;
 
 type HintSettings = Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf' | 'redisUrl'> &
   Partial<Pick<Settings, 'redisCa'>>;
 
 /**
- * What to do about a sampling that does not work, where the reason alone does not say it.
+ * Suggests a fix for failing samples, if the reason alone does not make it obvious.
  * @param error text of the connection's last error
- * @param last the last good sample: a server that gave one is asked in the right way
+ * @param last the last good sample, which proves that the URL has the right scheme
  */
 export function samplingHint(
   reason: SamplerState['reason'],
@@ -24,9 +24,9 @@ export function samplingHint(
   last?: LastSample,
 ): string | undefined {
   if (reason === 'no_auth')
-    return 'hand the right password over with --redis-password-file, its user with --redis-user, and what Sentinels want with --redis-sentinel-password-file';
+    return 'give the right password with --redis-password-file, its user with --redis-user, and the password of the Sentinels with --redis-sentinel-password-file';
   if (reason === 'cluster_down')
-    return 'the cluster refuses all commands while a master is down that no replica replaces, or most masters are out of reach; sampling goes on by itself after that';
+    return 'the cluster refuses all commands while a master is down and no replica takes over, or while most masters are unreachable; sampling resumes by itself afterwards';
   if (error?.includes('DB index is out of range'))
     return `this Redis has no database ${settings.redisUrl.db}: --redis-url ends in its number, 0 to 15 by default`;
   if (reason === 'connection') return connectionHint(settings, error, last);
@@ -43,17 +43,17 @@ function connectionHint(
   last: LastSample | undefined,
 ): string | undefined {
   const isEncrypted = address.kind !== 'unix' && address.tls;
-  // A port that does not speak TLS says nothing to a handshake, and no error comes of it.
+  // A port without TLS ignores the handshake, so there is no error.
   if (error === undefined)
     return isEncrypted
       ? 'the server did not answer the TLS handshake: if its port speaks no TLS, begin --redis-url with redis:// instead of rediss://'
       : undefined;
   if (error.includes('alert certificate required'))
-    return 'Redis wants a certificate of its clients: give one with --redis-cert and --redis-key, or set tls-auth-clients no';
+    return 'Redis requires a client certificate: give one with --redis-cert and --redis-key, or set tls-auth-clients no';
   if (UNTRUSTED.test(error))
     return redisCa === undefined
-      ? 'the certificate of Redis is of an authority that is not trusted here: name the certificate of that authority with --redis-ca'
-      : 'the certificate of Redis is not of an authority in the file of --redis-ca: name the certificate of the right one';
+      ? 'the certificate of Redis is signed by an authority that is not trusted here: name the certificate of that authority with --redis-ca'
+      : 'the certificate of Redis is not signed by an authority in the file of --redis-ca: name the certificate of the right one';
   if (error.includes("does not match certificate's altnames"))
     return 'the certificate of Redis is for another host: name Redis in --redis-url as its certificate does, or give it one for this name';
   if (address.kind !== 'unix' && !isEncrypted && last === undefined && error.includes('ECONNRESET'))

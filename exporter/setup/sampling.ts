@@ -24,11 +24,11 @@ import { KeyspaceSource } from '../sampler/sweep/keyspace-source.js';
 import type { SampleSource } from '../sampler/sweep/sample-source.js';
 import type { SweepLimits } from '../sampler/sweep/sweep.js';
 import { LiveWatch } from '../sampler/watch/live-watch.js';
-import { type ConnectionContext, connectDeployment, describeRedisError } from './connect-deployment.js';
+import { type ConnectionContext, connectRedis } from './connect-deployment.js';
 import { samplingHint } from './sampling-hint.js';
 import { UnusedKeys } from './unused-keys.js';
 
-/** Mode `held` finds no keys by their names. */
+/** Mode `held` does not select keys by pattern. */
 const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };
 
 export interface SamplingContext extends ConnectionContext {
@@ -42,26 +42,23 @@ export interface Sampling {
   readonly sampler: Sampler;
   /** Must get all events and reported holds. */
   readonly heldKeys: HeldKeys;
-  /** Resources whose locks expired lately, against their policy and unreported, and whether all expiries are seen. */
+  /** Resources with recent unreported expiries that their policy does not expect, and whether all expiries are seen. */
   expiries(withinMs: number): { readonly resources: readonly string[]; readonly isComplete: boolean };
   start(): void;
   /** Waits for the running samples. Never rejects. */
   stop(): Promise<void>;
-  /** Ends all connections for good. May be repeated. */
+  /** Closes all connections permanently. Safe to repeat. */
   close(): void;
 }
 
 const SWEEP_DEADLINE_MS = 10_000;
 
-/** Builds what `--sample-mode` asks for. Begins to connect; samples nothing before `start()`. */
+/** Builds the samplers for `--sample-mode`. Starts connecting, but samples nothing before `start()`. */
 export function makeSampling(settings: Settings, context: SamplingContext): Sampling {
   const { clock, random, reportFault, heldPort } = context;
   const { store, sampleDuty } = settings;
   const limits: SweepLimits = { deadlineMs: SWEEP_DEADLINE_MS, maxKeys: settings.sampleMaxKeys };
-  let lastError: string | undefined;
-  const deployment = connectDeployment(settings, context, (error) => {
-    lastError = describeRedisError(error);
-  });
+  const { deployment, lastError } = connectRedis(settings, context);
   const heldKeys = new HeldKeys(store);
   const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   const recognizer = new LockRecognizer(settings.locksOf);
@@ -73,7 +70,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
   const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? classify(key);
   const followPort = heldKeys.resources.marking(context.followPort);
   const view = new KeyspaceView(classifyKey, heldPort, new LockReader(recognizer), followPort);
-  const shared = { store, deployment, view, heldKeys, dutyShare: sampleDuty, clock, port: heldPort };
+  const shared = { deployment, view, heldKeys, dutyShare: sampleDuty, clock, port: heldPort };
   const everyFewSeconds = intervalSchedule(HELD_INTERVAL_MS, clock, random);
   const sweeps = settings.sampleMode !== 'held';
   const patterns = selectedPatterns(settings);
@@ -91,7 +88,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
     port: context.port,
     reportFault,
     onChange: (state, before) => {
-      logSampling(context.log, { state, before }, settings, lastError);
+      logSampling(context.log, { state, before }, settings, lastError());
       unused.check();
     },
   });
@@ -102,7 +99,7 @@ export function makeSampling(settings: Settings, context: SamplingContext): Samp
     ...shared,
     ...selection,
     limit: settings.watchLimit,
-    onUnwatched: (beginnings) => logUnwatched(context.log, beginnings),
+    onUnwatched: (prefixes) => logUnwatched(context.log, prefixes),
     sweepSoon: () => sampler.sampleSoon(),
     reportFault,
     port: logWatching(context.log, context.port),
@@ -138,7 +135,7 @@ const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
   refused:
     'give the user the rights of docs/reference/redis-rights.md for --sample-mode watch, or set --sample-mode sweep',
   too_many_changes:
-    'locks change more often than --watch-limit; watching goes on in ten minutes, if they then change less often',
+    'locks change more often than --watch-limit; watching resumes in ten minutes, if they then change less often',
   patterns: 'give a --key-pattern that does not begin with *',
 };
 
@@ -154,9 +151,9 @@ function logWatching(log: Log, port: WatchPort): WatchPort {
   };
 }
 
-function logUnwatched(log: Log, beginnings: readonly string[]): void {
-  const names = beginnings.map((name) => `${Buffer.from(name, 'latin1')}*`).join(' ');
-  log.info('some lock keys are only swept: Redis can name changes for four beginnings of keys', {
+function logUnwatched(log: Log, prefixes: readonly string[]): void {
+  const names = prefixes.map((name) => `${Buffer.from(name, 'latin1')}*`).join(' ');
+  log.info('some lock keys are only swept: Redis reports changes for at most four key prefixes', {
     keys: names,
   });
 }
@@ -165,11 +162,11 @@ const CLUSTER_HINT =
   'name the cluster with --redis-url redis+cluster://host:port, so that every master is sampled';
 
 const NODE_HINT =
-  'the locks of the failed nodes are not sampled until these answer, or a replica takes over; all others are';
+  'the locks of the failed nodes are not sampled until the nodes answer, or a replica takes over; all others are';
 
 const MAX_KEYS_HINT = 'there are more lock keys than --sample-max-keys: raise it';
 
-/** @param error text of the last error of a connection; logged only for reasons that come from one */
+/** @param error text of the last connection error; logged only if the reason concerns the connection */
 function logSampling(
   log: Log,
   { state, before }: Readonly<Record<'state' | 'before', SamplerState>>,
@@ -180,21 +177,22 @@ function logSampling(
   if (status === 'ok') {
     const after = before.status === 'starting' ? undefined : before.reason;
     const facts = { after, keys: last?.known, truncated: last?.truncated };
-    const isPart = settings.redisUrl.address.kind !== 'cluster' && last?.faults.includes('moved') === true;
-    if (isPart) log.warn('sampling sees one node of a cluster only', { ...facts, hint: CLUSTER_HINT });
+    const isSingleNode =
+      settings.redisUrl.address.kind !== 'cluster' && last?.faults.includes('moved') === true;
+    if (isSingleNode) log.warn('sampling sees one node of a cluster only', { ...facts, hint: CLUSTER_HINT });
     else if (last?.incomplete.some((reason) => reason !== 'time_limit')) {
       log.warn('sampling does not see every lock', { ...facts, ...describeGaps(last, settings) });
     } else log.info('sampling works', facts);
     return;
   }
-  const ofConnection =
+  const isConnectionReason =
     reason === 'other' || reason === 'connection' || reason === 'no_auth' || reason === 'command_timeout';
   log.warn('sampling does not work; sampled metrics are withdrawn', {
     status,
     reason,
     redis: writeRedisAddress(settings.redisUrl),
     failedNodes: failedNodes?.join(' ') || undefined,
-    error: ofConnection ? error : undefined,
+    error: isConnectionReason ? error : undefined,
     hint: samplingHint(reason, settings, error, last),
   });
 }

@@ -7,14 +7,16 @@ import type { ReadingTime } from '../known-keys/known-key.js';
 import type { Deployment, NodeSet, SampledNode } from '../nodes/deployment.js';
 import type { HeldSamplePort } from '../ports.js';
 import { KEYS_PER_QUERY, type QueryReply, readFailure, StepFailure } from '../queries/queries.js';
+import type { NodeFailure } from '../sweep/failed-sample.js';
 import { READY_MS } from '../sweep/node-sweeper.js';
 import type { HeldKeys, HeldLock } from './held-keys.js';
 
 export interface HeldSampleResult {
   readonly costUs: number;
-  /** What failed, each reason once. */
+  /** Distinct reasons of failures. */
   readonly faults: readonly RedisReason[];
-  readonly failedNodes: readonly string[];
+  /** Empty if the nodes could not be determined. */
+  readonly failures: readonly NodeFailure[];
   readonly hasFailed: boolean;
   readonly counts: Readonly<Record<KeyReading['state'], number>>;
   /** Redis's clock at the last answer; undefined without one. */
@@ -28,39 +30,39 @@ export interface HeldSamplerOptions {
   readonly port: Pick<HeldSamplePort, 'heldKeysRead' | 'heldSampleEnded'>;
 }
 
-export type TakeReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
+export type OnReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
 
-/** Keys that are checked and divided among the nodes in one turn of the event loop: a few milliseconds. */
+/** Keys checked and assigned to nodes in one turn of the event loop, so that the turn stays short. */
 const KEYS_PER_TURN = 1000;
 
 /**
- * Reads the keys of held locks on their masters, all nodes at a time. Readings are handed on answer by answer, so that no turn
- * of the event loop deals with all keys. Without any lock it asks the nodes whether they answer. Rejects only with a fault
- * of this program.
+ * Reads the keys of held locks on their masters, all nodes in parallel. Readings are passed on reply by reply, so that
+ * no turn of the event loop handles all keys. Without any lock it checks that the nodes answer. Rejects only for a bug
+ * in the exporter.
  */
 export async function sampleHeldKeys(
   options: HeldSamplerOptions,
   locks: readonly HeldLock[],
-  take: TakeReading,
+  onReading: OnReading,
 ): Promise<HeldSampleResult> {
-  const sample = new HeldSample(options, take);
+  const sample = new HeldSample(options, onReading);
   const set = await options.deployment.nodes().catch(readFailure);
-  if (!('sweep' in set)) return { ...sample.sums, faults: [set.reason], failedNodes: [], hasFailed: true };
-  const nodes = [...(await divideByNode(set, locks, options.heldKeys))];
-  const results = await Promise.all(nodes.map(([node, ofNode]) => readNode(node, ofNode, sample)));
-  const faults = new Set(results.filter((fault) => fault !== undefined));
-  const failedNodes = nodes.flatMap(([{ name }], at) => (results[at] === undefined ? [] : [name]));
-  const hasFailed = nodes.length > 0 && failedNodes.length === nodes.length;
+  if (!('sweep' in set)) return { ...sample.sums, faults: [set.reason], failures: [], hasFailed: true };
+  const nodes = [...(await groupByNode(set, locks, options.heldKeys))];
+  const results = await Promise.all(nodes.map(([node, nodeLocks]) => readNode(node, nodeLocks, sample)));
+  const failures = results.filter((failure) => failure !== undefined);
+  const faults = new Set(failures.map(({ reason }) => reason));
+  const hasFailed = nodes.length > 0 && failures.length === nodes.length;
   if (!hasFailed) {
     const missing = await set.missing();
     if (missing !== undefined) faults.add(missing);
     if (sample.sums.counts.elsewhere > 0) faults.add('moved');
     options.port.heldSampleEnded();
   }
-  return { ...sample.sums, faults: [...faults], failedNodes, hasFailed };
+  return { ...sample.sums, faults: [...faults], failures, hasFailed };
 }
 
-/** Hands the readings on, and adds them up. */
+/** Passes the readings on, and adds them up. */
 class HeldSample {
   readonly sums = {
     costUs: 0,
@@ -68,11 +70,11 @@ class HeldSample {
     serverUs: undefined as number | undefined,
   };
   readonly #options: HeldSamplerOptions;
-  readonly #take: TakeReading;
+  readonly #onReading: OnReading;
 
-  constructor(options: HeldSamplerOptions, take: TakeReading) {
+  constructor(options: HeldSamplerOptions, onReading: OnReading) {
     this.#options = options;
-    this.#take = take;
+    this.#onReading = onReading;
   }
 
   add(locks: readonly HeldLock[], { serverUs, serverId, costUs, readings }: QueryReply): void {
@@ -85,17 +87,17 @@ class HeldSample {
       const held = locks[at];
       if (held === undefined) continue;
       this.sums.counts[reading.state] += 1;
-      this.#take(held, reading, time);
+      this.#onReading(held, reading, time);
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
-      // The spread comes last: V8 keeps a description of its own for each object that begins with one.
+      // The spread comes last, because V8 creates a hidden class for each object that begins with one.
       reports.push({ lock, resource, serverUs, serverId, ...reading });
     }
     port.heldKeysRead(reports);
   }
 }
 
-async function divideByNode(
+async function groupByNode(
   set: NodeSet,
   locks: readonly HeldLock[],
   heldKeys: HeldKeys,
@@ -105,9 +107,9 @@ async function divideByNode(
     if (index % KEYS_PER_TURN === KEYS_PER_TURN - 1) await nextTurn();
     const node = heldKeys.mayRead(held) ? set.masterOf(held.name) : undefined;
     if (node === undefined) continue;
-    const ofNode = byNode.get(node);
-    if (ofNode === undefined) byNode.set(node, [held]);
-    else ofNode.push(held);
+    const nodeLocks = byNode.get(node);
+    if (nodeLocks === undefined) byNode.set(node, [held]);
+    else nodeLocks.push(held);
   }
   if (byNode.size === 0) for (const node of set.sweep) byNode.set(node, []);
   return byNode;
@@ -118,7 +120,7 @@ async function readNode(
   node: SampledNode,
   locks: readonly HeldLock[],
   sample: HeldSample,
-): Promise<RedisReason | undefined> {
+): Promise<NodeFailure | undefined> {
   await node.redis.untilReady(READY_MS);
   const known = node.redis.fault();
   try {
@@ -133,6 +135,6 @@ async function readNode(
   } catch (error) {
     const { reason } = readFailure(error);
     if (reason === 'command_timeout' || known !== undefined) node.redis.reconnect();
-    return node.redis.explain(reason);
+    return { name: node.name, reason: node.redis.explain(reason) };
   }
 }

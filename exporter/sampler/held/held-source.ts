@@ -19,7 +19,7 @@ export class HeldSource implements SampleSource {
   readonly #options: HeldSourceOptions;
   readonly #duty: DutyBudget;
   readonly #part = new KeyspacePart();
-  /** The last sample had no fault, so a key that has vanished since counts. */
+  /** The last sample had no failure, so a key that has vanished since counts as released or expired. */
   #isSteady = false;
   #evicted = 0;
   #unreadable = 0;
@@ -37,13 +37,13 @@ export class HeldSource implements SampleSource {
   async sample(): Promise<SampleOutcome> {
     const { clock, view, heldKeys } = this.#options;
     const startMs = clock.monoMs();
-    this.#part.beginSweep(true);
+    this.#part.beginRound();
     const result = await sampleHeldKeys(this.#options, heldKeys.list(), (held, reading, time) => {
       heldKeys.note(held, reading);
       if (reading.state === 'there') view.see(this.#part, held.name, reading, time);
       else if (reading.state === 'gone') view.recheckGone(held.name, time.serverUs);
     });
-    const { costUs, faults, failedNodes, counts } = result;
+    const { costUs, faults, failures, counts } = result;
     this.#duty.spend(startMs, costUs);
     this.#part.end = this.#endOf(result);
     view.endSweeps(clock.monoMs(), Number.POSITIVE_INFINITY);
@@ -55,7 +55,7 @@ export class HeldSource implements SampleSource {
       counts: { ...NO_COUNTS, keys, vanished, moved, unreadable, steps: 1, costUs },
       incomplete: whyIncomplete(result),
       faults,
-      failedNodes,
+      failedNodes: failures.map(({ name }) => name),
     };
   }
 
@@ -64,27 +64,28 @@ export class HeldSource implements SampleSource {
     this.#part.end = { kind: 'failed' };
   }
 
-  /** A lock that its client has released is not read any more, and has vanished from the view before its expiry. */
+  /** A lock that its client has released is no longer read, so it vanishes from the view before its expiry. */
   #endOf({ faults, hasFailed, counts, serverUs }: HeldSampleResult): PartEnd {
     const { clock, heldKeys } = this.#options;
     const { evicted } = heldKeys.size();
-    const isWhole = faults.length === 0 && counts.unreadable <= this.#unreadable && evicted === this.#evicted;
+    const isComplete =
+      faults.length === 0 && counts.unreadable <= this.#unreadable && evicted === this.#evicted;
     this.#evicted = evicted;
     this.#unreadable = counts.unreadable;
     if (hasFailed) return { kind: 'failed' };
-    const isExplained = this.#isSteady && isWhole;
+    const isExplained = this.#isSteady && isComplete;
     return { kind: 'done', serverUs: serverUs ?? clock.wallMs() * 1000, isExplained };
   }
 }
 
-/** Where no node was asked, there is one fault and no name. */
-function failedHeldSample({ faults, failedNodes }: HeldSampleResult): SampleOutcome {
-  return failedSample(faults.map((reason, at) => ({ name: failedNodes[at] ?? '', reason })));
+/** If the nodes could not be determined, there is one reason and no node name. */
+function failedHeldSample({ faults, failures }: HeldSampleResult): SampleOutcome {
+  return failures.length > 0 ? failedSample(failures) : { kind: 'failed', reason: faults[0] ?? 'other' };
 }
 
-function whyIncomplete({ faults, failedNodes, counts }: HeldSampleResult): IncompleteReason[] {
+function whyIncomplete({ faults, failures, counts }: HeldSampleResult): IncompleteReason[] {
   const reasons: IncompleteReason[] = faults.filter((fault) => fault === 'moved' || fault === 'cluster_down');
-  if (failedNodes.length > 0) reasons.push('node_failed');
+  if (failures.length > 0) reasons.push('node_failed');
   if (counts.unreadable > 0) reasons.push('unreadable_keys');
   return [...new Set(reasons)];
 }

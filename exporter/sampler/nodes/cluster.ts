@@ -1,29 +1,31 @@
 import type { RedisReason } from '../../../contract/outcomes.js';
 import { keySlot } from '../../../lua/key-slot.js';
 import { StepFailure } from '../queries/queries.js';
-import type { HostPort } from '../redis/connection.js';
+import type { HostPort } from '../redis/connection-settings.js';
 import { redisReasonOf } from '../redis/redis-reason.js';
 import type { ConnectedNode, Deployment, NodeSet } from './deployment.js';
-import { readSlots, SLOTS, type SlotRange } from './slots.js';
+import { coversAllSlots, readSlots, type SlotRange } from './slots.js';
+
+type NodeRole = 'master' | 'replica';
 
 export interface ClusterOptions {
   /** At least one node to ask for the others. */
   readonly seeds: readonly HostPort[];
-  /** Connects to a node. `readOnly`: it is a replica that is to answer for its master's keys. */
-  readonly connect: (address: HostPort, name: string, readOnly: boolean) => ConnectedNode;
-  /** Sweep a replica of each master that has one. Held keys are read on masters all the same. */
+  /** Connects to a node. A replica needs READONLY to serve its master's keys. */
+  readonly connect: (address: HostPort, name: string, role: NodeRole) => ConnectedNode;
+  /** Sweep a replica of each master that has one. Held keys are still read on masters. */
   readonly sweepReplicas: boolean;
 }
 
-/** A node that does not answer is not waited for longer while others can be asked. */
+/** Longest wait for a node's connection before the next node is tried. */
 const SEED_READY_MS = 1000;
 
-/** A Redis Cluster. Asks for its masters before each sample, so that a failover or new nodes are known by the next. */
+/** A Redis Cluster. Reads the slot map before each sample, to pick up failovers and new nodes. */
 export class ClusterDeployment implements Deployment {
   readonly #options: ClusterOptions;
   readonly #nodes = new Map<string, ConnectedNode>();
   readonly #callbacks: (() => void)[] = [];
-  #asking: Promise<NodeSet> | undefined;
+  #inFlight: Promise<NodeSet> | undefined;
   #known: NodeSet | undefined;
   #closed = false;
 
@@ -32,12 +34,12 @@ export class ClusterDeployment implements Deployment {
     this.#connectSeeds();
   }
 
-  /** Samples that begin together share one answer. */
+  /** Concurrent samples share one request. */
   nodes(): Promise<NodeSet> {
-    this.#asking ??= this.#find().finally(() => {
-      this.#asking = undefined;
+    this.#inFlight ??= this.#find().finally(() => {
+      this.#inFlight = undefined;
     });
-    return this.#asking;
+    return this.#inFlight;
   }
 
   knownNodes(): Promise<NodeSet> {
@@ -55,18 +57,12 @@ export class ClusterDeployment implements Deployment {
   }
 
   async #find(): Promise<NodeSet> {
-    const { ranges, reason } = await this.#askAll();
-    if (ranges === undefined) {
-      // None of the known nodes answers: perhaps all were replaced, behind the names of the seeds.
-      this.#connectSeeds();
-      throw new StepFailure(reason);
-    }
-    this.#known = this.#place(ranges);
+    this.#known = this.#updateNodes(await this.#readSlotMap());
     return this.#known;
   }
 
-  /** One after the other, those that work first, until one answers. */
-  async #askAll(): Promise<{ ranges: SlotRange[] | undefined; reason: RedisReason }> {
+  /** Asks the nodes in turn until one answers, those with a working connection first. */
+  async #readSlotMap(): Promise<SlotRange[]> {
     let reason: RedisReason = 'connection';
     const all = [...this.#nodes.values()];
     const working = all.filter(({ redis }) => redis.fault() === undefined);
@@ -74,26 +70,24 @@ export class ClusterDeployment implements Deployment {
       await node.redis.untilReady(SEED_READY_MS);
       const [reply] = await node.redis.batch([['CLUSTER', 'SLOTS']]);
       const ranges = readSlots(reply, addressOf(node.name));
-      if (ranges !== undefined && ranges.length > 0) return { ranges, reason };
-      reason = reply instanceof Error ? this.#reasonOf(node, reply) : 'bad_reply';
-      // A server that keeps silent does not recover by waiting.
+      if (ranges !== undefined && ranges.length > 0) return ranges;
+      reason = reply instanceof Error ? node.redis.explain(redisReasonOf(reply)) : 'bad_reply';
+      // A connection that timed out may be dead, so waiting would not help.
       if (reason === 'command_timeout') node.redis.reconnect();
     }
-    return { ranges: undefined, reason };
+    // No known node answers. All may have been replaced, and the seed names may resolve to the new nodes.
+    this.#connectSeeds();
+    throw new StepFailure(reason);
   }
 
-  #reasonOf({ redis }: ConnectedNode, error: Error): RedisReason {
-    return redis.explain(redisReasonOf(error));
-  }
-
-  #place(ranges: readonly SlotRange[]): NodeSet {
+  #updateNodes(ranges: readonly SlotRange[]): NodeSet {
     const { sweepReplicas } = this.#options;
     const wanted = new Set<string>();
     const sweep = new Map<string, ConnectedNode>();
     const masters = ranges.map(({ master, replicas }) => {
       const [replica] = sweepReplicas ? replicas : [];
-      const node = this.#node(master, false);
-      const swept = replica === undefined ? node : this.#node(replica, true);
+      const node = this.#node(master, 'master');
+      const swept = replica === undefined ? node : this.#node(replica, 'replica');
       sweep.set(swept.name, swept);
       wanted.add(node.name).add(swept.name);
       return node;
@@ -103,12 +97,11 @@ export class ClusterDeployment implements Deployment {
       redis.close();
       this.#nodes.delete(name);
     }
-    const covered = ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0);
     const masterOf = (name: string) => {
       const slot = keySlot(Buffer.from(name, 'latin1'));
       return masters[ranges.findIndex(({ first, last }) => first <= slot && slot <= last)];
     };
-    const missing = covered === SLOTS ? undefined : 'cluster_down';
+    const missing = coversAllSlots(ranges) ? undefined : 'cluster_down';
     return {
       sweep: [...sweep.values()],
       masters: [...new Set(masters)],
@@ -118,15 +111,15 @@ export class ClusterDeployment implements Deployment {
   }
 
   #connectSeeds(): void {
-    for (const seed of this.#options.seeds) this.#node(seed, false);
+    for (const seed of this.#options.seeds) this.#node(seed, 'master');
   }
 
-  /** A node that changes its role gets another connection, since a replica must be asked in another way. */
-  #node(address: HostPort, readOnly: boolean): ConnectedNode {
-    const name = nameOf(address, readOnly);
+  /** A node that changes its role gets a new connection, because a replica needs READONLY. */
+  #node(address: HostPort, role: NodeRole): ConnectedNode {
+    const name = nameOf(address, role);
     const known = this.#nodes.get(name);
     if (known !== undefined) return known;
-    const node = this.#options.connect(address, name, readOnly);
+    const node = this.#options.connect(address, name, role);
     this.#nodes.set(name, node);
     for (const callback of this.#callbacks) node.redis.onReady(callback);
     if (this.#closed) node.redis.close();
@@ -136,8 +129,8 @@ export class ClusterDeployment implements Deployment {
 
 const REPLICA_MARK = ' (replica)';
 
-function nameOf({ host, port }: HostPort, readOnly: boolean): string {
-  return `${host}:${port}${readOnly ? REPLICA_MARK : ''}`;
+function nameOf({ host, port }: HostPort, role: NodeRole): string {
+  return `${host}:${port}${role === 'replica' ? REPLICA_MARK : ''}`;
 }
 
 function addressOf(name: string): HostPort {

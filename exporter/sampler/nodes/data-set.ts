@@ -1,13 +1,14 @@
 import { StepFailure } from '../queries/queries.js';
 import type { BatchCommand, SampleRedis } from '../redis/connection.js';
 import { redisReasonOf } from '../redis/redis-reason.js';
+import { RUN_ID } from '../redis/server-info.js';
 
 export interface DataSet {
-  /** Another name means other data: restart, failover, another master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
+  /** Changes with a restart, a failover, a new master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
   readonly name: string | null;
-  /** How often FLUSHDB was called, for whichever database. */
+  /** Calls of FLUSHDB, on any database. */
   readonly flushes: number;
-  /** How often MIGRATE was called. Only known of a cluster's node. */
+  /** Calls of MIGRATE. Set only for a cluster node. */
   readonly migrations?: number;
   /** Keys of the database that is sampled. */
   readonly keys: number;
@@ -15,31 +16,31 @@ export interface DataSet {
   readonly connection: number;
 }
 
-/** Reads what data a server has. Rejects with {@link StepFailure} and with nothing else. */
+/** Identifies the current data set of a server. Rejects only with {@link StepFailure}. */
 export type ReadDataSet = () => Promise<DataSet>;
 
-/** One section a call: servers before version 7 take no more. */
+/** One section per call, because servers before version 7 accept only one. */
 const SECTIONS: readonly BatchCommand[] = ['server', 'replication', 'commandstats', 'keyspace'].map(
   (section) => ['INFO', section],
 );
 
-/** What makes a name. Not seen: a great many single deletions, and evictions. */
-const MARKS: readonly RegExp[] = [
-  /^run_id:(\w{1,40})\r?$/m,
+/** INFO fields that make up the name of a data set. They do not reveal evictions or mass deletion of single keys. */
+const IDENTITY_FIELDS: readonly RegExp[] = [
+  RUN_ID,
   /^master_replid:(\w{1,40})\r?$/m,
   /^cmdstat_flushall:calls=(\d+)/m,
   /^cmdstat_swapdb:calls=(\d+)/m,
 ];
 
-/** One round trip of some 100 µs of the server. @param db number of the database that is sampled */
+/** Each read is one cheap round trip. @param db number of the database that is sampled */
 export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>, db: number): ReadDataSet {
   return async () => {
     const connection = redis.connections();
     const replies = await redis.batch(SECTIONS);
-    failIfSilent(replies);
+    failIfUnavailable(replies);
     if (!replies.every(Buffer.isBuffer)) return { name: null, flushes: 0, keys: 0, connection };
     const text = replies.map(String).join('\n');
-    const [run, ...others] = MARKS.map((mark) => mark.exec(text)?.[1] ?? '-');
+    const [run, ...others] = IDENTITY_FIELDS.map((mark) => mark.exec(text)?.[1] ?? '-');
     const count = (pattern: RegExp) => Number(pattern.exec(text)?.[1] ?? 0);
     const flushes = count(/^cmdstat_flushdb:calls=(\d+)/m);
     const keys = count(new RegExp(`^db${db}:keys=(\\d+)`, 'm'));
@@ -50,17 +51,17 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
 }
 
 /**
- * Whether what was known `before` is of other data than those of `now`. FLUSHDB may have been for another database:
- * it counts when fewer keys are left than are known.
+ * Whether the server's data was replaced between two readings. FLUSHDB may have hit another database, so it counts only
+ * when the server has fewer keys than the sampler knows.
  */
-export function isOtherData(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
+export function wasReplaced(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
   if (before.name === null || now.name === null) return before.connection !== now.connection;
   if (before.name !== now.name) return true;
   return before.flushes !== now.flushes && now.keys < knownKeys();
 }
 
-/** A server that does not answer will not answer a step either; one that refuses only this may. */
-function failIfSilent(replies: readonly unknown[]): void {
+/** A server that does not answer cannot be swept. One that only refuses INFO may be. */
+function failIfUnavailable(replies: readonly unknown[]): void {
   for (const reply of replies) {
     const reason = reply instanceof Error ? redisReasonOf(reply) : undefined;
     if (reason === 'connection' || reason === 'command_timeout')

@@ -1,17 +1,17 @@
-import { isPassing, redisReasonOf } from '../redis/redis-reason.js';
+import { isTransient, redisReasonOf } from '../redis/redis-reason.js';
 import { StepFailure } from './queries.js';
 
-/** Refusals of a command whatever its key: the user has no right to it, or the server does not have it. */
-const OF_COMMAND = /\brun th|unknown\b.*\bcommand|command.*not (?:allowed|supported)/i;
+/** Errors about the command and not its key: the user may not run it, or the server does not have it. */
+const COMMAND_REFUSED = /\brun th|unknown\b.*\bcommand|command.*not (?:allowed|supported)/i;
 
 /**
- * What the refusal of a command says of its key. `elsewhere`: another node has its slot. `unreadable`: the user may not
- * read it, or its type fits no command. Throws a {@link StepFailure} where the fault is not the key's.
+ * Derives the state of a key from a command's error. `elsewhere`: another node has its slot. `unreadable`: the user may
+ * not read it, or its type fits no command. Throws a {@link StepFailure} if the error is not about the key.
  */
 export function stateOfRefusal(refusal: Error): 'elsewhere' | 'unreadable' {
   const reason = redisReasonOf(refusal);
   if (reason === 'moved') return 'elsewhere';
-  if (reason === 'no_auth' || isPassing(reason) || OF_COMMAND.test(refusal.message)) {
+  if (reason === 'no_auth' || isTransient(reason) || COMMAND_REFUSED.test(refusal.message)) {
     throw StepFailure.of(refusal);
   }
   return 'unreadable';

@@ -1,20 +1,20 @@
 import { Redis } from 'ioredis';
 import { hideSecrets } from '../../../contract/hide-secrets.js';
-import { accessOptions, type ConnectionSettings, connectionOptions } from './connection-settings.js';
+import { type ConnectionSettings, connectionOptions } from './connection-settings.js';
 import { reportIgnoredLogin } from './ignored-login.js';
+import { RUN_ID } from './server-info.js';
 
-/** Channel on which a server names changed keys to a client of protocol 2. */
+/** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
 
-/** Who a connection is to its server. */
 export interface ListenerIdentity {
-  /** Number of the client on the server. */
+  /** Reply of CLIENT ID. */
   readonly clientId: number;
-  /** Run id of the server; `null` where INFO is not allowed. */
+  /** Run id of the server; `null` if INFO is not allowed. */
   readonly serverId: string | null;
 }
 
-/** What a connection hears. Names have one character for each byte. */
+/** Callbacks of a listener. Key names have one character for each byte. */
 export interface ChangeHandlers {
   /** Some keys changed, by CLIENT TRACKING; `null` after FLUSHDB and FLUSHALL. */
   readonly onNames: (names: readonly string[] | null) => void;
@@ -25,22 +25,22 @@ export interface ChangeHandlers {
 }
 
 /**
- * A connection that hears which keys change. It never comes back by itself: ioredis would subscribe again, and nothing would arrive,
- * since the server names changes to a client that is gone.
+ * A connection that receives key changes. It never reconnects, because ioredis would subscribe again while the server
+ * still redirects changes to the old client id.
  *
- * Protocol 2 on purpose: the server cuts a stalled reader of protocol 2, and buffers without end for one of protocol 3.
+ * Uses RESP2 on purpose: the server disconnects a stalled RESP2 reader, but buffers without limit for RESP3.
  */
 export class ChangeListener {
   readonly #redis: Redis;
-  /** Before the name of the key, in the channels of notifications. */
-  readonly #channelStart: string;
+  /** Precedes the key name in the channel of a notification. */
+  readonly #channelPrefix: string;
 
   constructor(settings: ConnectionSettings, { onNames, onEvent, onLost }: ChangeHandlers) {
     const options = connectionOptions(settings, () => 0);
     const once = { retryStrategy: () => null, autoResubscribe: false, lazyConnect: true };
-    this.#channelStart = `__keyspace@${settings.db}__:`;
-    this.#redis = new Redis({ ...options, ...accessOptions(settings), ...once });
-    // The other connection has reported it.
+    this.#channelPrefix = `__keyspace@${settings.db}__:`;
+    this.#redis = new Redis({ ...options, ...once });
+    // The sampling connection has already reported an ignored login.
     reportIgnoredLogin(this.#redis, () => {});
     this.#redis.on('error', (error: Error) => hideSecrets(error));
     this.#redis.on('end', onLost);
@@ -48,7 +48,7 @@ export class ChangeListener {
       onNames(Array.isArray(names) ? names.map((name: Buffer) => name.toString('latin1')) : null);
     });
     this.#redis.on('pmessageBuffer', (_pattern: unknown, channel: Buffer, event: Buffer) => {
-      onEvent(channel.subarray(this.#channelStart.length).toString('latin1'), event.toString('latin1'));
+      onEvent(channel.subarray(this.#channelPrefix.length).toString('latin1'), event.toString('latin1'));
     });
   }
 
@@ -57,17 +57,17 @@ export class ChangeListener {
     await this.#redis.connect();
     const clientId = Number(await this.#redis.client('ID'));
     const info = await this.#redis.info('server').catch(() => '');
-    return { clientId, serverId: /^run_id:(\w{1,40})\r?$/m.exec(info)?.[1] ?? null };
+    return { clientId, serverId: RUN_ID.exec(info)?.[1] ?? null };
   }
 
-  /** Hears the names of changed keys. Rejects where the user has no right to the channel. */
-  async hearNames(): Promise<void> {
+  /** Subscribes to the messages of CLIENT TRACKING. Rejects if the user may not use the channel. */
+  async subscribeToTracking(): Promise<void> {
     await this.#redis.subscribe(TRACKING);
   }
 
-  /** Hears notifications of keys that match these patterns of Redis. Rejects where the user has no right to the channels. */
-  async hearEvents(patterns: readonly Buffer[]): Promise<void> {
-    const channels = patterns.map((pattern) => Buffer.concat([Buffer.from(this.#channelStart), pattern]));
+  /** Subscribes to notifications for keys that match these globs. Rejects if the user may not use the channels. */
+  async subscribeToEvents(patterns: readonly Buffer[]): Promise<void> {
+    const channels = patterns.map((pattern) => Buffer.concat([Buffer.from(this.#channelPrefix), pattern]));
     await this.#redis.callBuffer('psubscribe', ...channels);
   }
 

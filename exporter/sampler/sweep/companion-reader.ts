@@ -1,7 +1,7 @@
 import type { Companion } from '../../layouts/layout.js';
 import type { KnownKey } from '../known-keys/known-key.js';
 import type { SampledNode } from '../nodes/deployment.js';
-import { KEYS_PER_QUERY, StepFailure } from '../queries/queries.js';
+import { ignoreFailure, KEYS_PER_QUERY } from '../queries/queries.js';
 
 /** A lock whose companions are read. */
 export interface KeyWithCompanions extends Pick<KnownKey, 'name' | 'leftMs' | 'waiters'> {
@@ -9,47 +9,41 @@ export interface KeyWithCompanions extends Pick<KnownKey, 'name' | 'leftMs' | 'w
   readonly lastSeen: Pick<KnownKey['lastSeen'], 'serverUs'>;
 }
 
-interface Question {
+interface Lookup {
   readonly key: KeyWithCompanions;
   readonly companion: Companion;
 }
 
 /**
- * Reads what libraries keep beside their locks: a queue of callers that wait, or the time at which a lock ends. Where the user has no
- * right to these keys, they are left alone until the next connection, so that the server's ACL LOG does not fill.
+ * Reads the companion keys of locks: a queue of waiters, or the time at which a lock ends. After a permission error it
+ * stops until the next connection, so that the server's ACL LOG does not fill up.
  */
 export class CompanionReader {
   #refusedOn: number | undefined;
 
-  /** Updates the keys. Never rejects for a failure of Redis: then the keys stay as they are. @returns the cost in µs */
+  /** Updates the keys. If Redis fails, it leaves them unchanged and does not reject. @returns the cost in µs */
   async read(node: SampledNode, keys: Iterable<KeyWithCompanions>): Promise<number> {
-    const questions: Question[] = [];
-    for (const key of keys) for (const companion of key.facts.companions) questions.push({ key, companion });
+    const lookups: Lookup[] = [];
+    for (const key of keys) for (const companion of key.facts.companions) lookups.push({ key, companion });
     let costUs = 0;
-    for (let at = 0; at < questions.length; at += KEYS_PER_QUERY) {
+    for (let at = 0; at < lookups.length; at += KEYS_PER_QUERY) {
       if (this.#refusedOn === node.redis.connections()) break;
-      costUs += await this.#ask(node, questions.slice(at, at + KEYS_PER_QUERY));
+      costUs += await this.#ask(node, lookups.slice(at, at + KEYS_PER_QUERY));
     }
     return costUs;
   }
 
-  async #ask(node: SampledNode, questions: readonly Question[]): Promise<number> {
-    try {
-      const { replies, costUs } = await node.ask(
-        questions.map(({ key, companion }) => [
-          companion.command,
-          Buffer.from(companion.keyOf(key.name), 'latin1'),
-        ]),
-      );
-      for (const [at, question] of questions.entries()) this.#take(question, replies[at], node);
-      return costUs;
-    } catch (error) {
-      if (error instanceof StepFailure) return 0;
-      throw error;
-    }
+  async #ask(node: SampledNode, lookups: readonly Lookup[]): Promise<number> {
+    const commands = lookups.map(
+      ({ key, companion }) => [companion.command, Buffer.from(companion.keyOf(key.name), 'latin1')] as const,
+    );
+    const answer = await node.ask(commands).catch(ignoreFailure);
+    if (answer === undefined) return 0;
+    for (const [at, lookup] of lookups.entries()) this.#apply(lookup, answer.replies[at], node);
+    return answer.costUs;
   }
 
-  #take({ key, companion }: Question, reply: unknown, node: SampledNode): void {
+  #apply({ key, companion }: Lookup, reply: unknown, node: SampledNode): void {
     if (reply instanceof Error && reply.message.startsWith('NOPERM')) {
       this.#refusedOn = node.redis.connections();
     } else if (companion.says === 'waiters' && typeof reply === 'number') {

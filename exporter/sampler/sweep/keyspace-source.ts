@@ -13,7 +13,7 @@ export interface KeyspaceOptions extends SweeperOptions {
   readonly limits: SweepLimits;
 }
 
-/** Sweeps the whole keyspace: all nodes at a time, each by its own pace. */
+/** Sweeps the whole keyspace: all nodes in parallel, each at its own pace. */
 export class KeyspaceSource implements SampleSource {
   readonly view: KeyspaceView;
   readonly #options: KeyspaceOptions;
@@ -34,8 +34,8 @@ export class KeyspaceSource implements SampleSource {
   async sample(signal: AbortSignal): Promise<SampleOutcome> {
     const set = await this.#options.deployment.nodes().catch(readFailure);
     if (!('sweep' in set)) return { kind: 'failed', reason: set.reason };
-    const sweepers = this.#placeSweepers(set.sweep);
-    const outcomes = await this.#sweepAll(set.sweep, sweepers, signal);
+    this.#dropSweepersExcept(set.sweep);
+    const outcomes = await this.#sweepAll(set.sweep, signal);
     const failures = set.sweep.flatMap(({ name }, at) => {
       const outcome = outcomes[at];
       return outcome?.kind === 'failed' ? [{ name, reason: outcome.reason }] : [];
@@ -44,52 +44,44 @@ export class KeyspaceSource implements SampleSource {
     const missing = working.length === 0 ? undefined : await set.missing();
     if (failures.length > 0 && missing === undefined && (await this.#isClusterDown(working)))
       failures.push(...working.map(({ name }) => ({ name, reason: 'cluster_down' as const })));
-    return this.#judge(missing, outcomes, failures);
+    return this.#finishSample(missing, outcomes, failures);
   }
 
   forget(): void {
-    for (const sweeper of this.#sweepers.values()) sweeper.leave();
-    this.#sweepers.clear();
+    this.#dropSweepersExcept([]);
   }
 
-  /** A node that left, or came, had keys handed over, which then went away from where they were. */
-  #placeSweepers(nodes: readonly SampledNode[]): NodeSweeper[] {
+  /** The keys of a removed node have moved, so they do not count as released. */
+  #dropSweepersExcept(nodes: readonly SampledNode[]): void {
     const names = new Set(nodes.map(({ name }) => name));
     for (const [name, sweeper] of this.#sweepers) {
       if (names.has(name)) continue;
       sweeper.leave();
       this.#sweepers.delete(name);
     }
-    return nodes.map(({ name }) => {
-      const sweeper = this.#sweepers.get(name) ?? new NodeSweeper(this.#options);
-      this.#sweepers.set(name, sweeper);
-      return sweeper;
-    });
   }
 
-  async #sweepAll(
-    nodes: readonly SampledNode[],
-    sweepers: readonly NodeSweeper[],
-    signal: AbortSignal,
-  ): Promise<readonly SweepOutcome[]> {
+  async #sweepAll(nodes: readonly SampledNode[], signal: AbortSignal): Promise<readonly SweepOutcome[]> {
     const { limits } = this.#options;
     const maxKeys = Math.ceil(limits.maxKeys / Math.max(1, nodes.length));
-    const sweeps = nodes.map((node, at) => sweepers[at]?.sweep(node, { ...limits, maxKeys }, signal));
-    const settled = await Promise.allSettled(sweeps);
-    return settled.flatMap((one) => {
-      if (one.status === 'rejected') throw one.reason;
-      return one.value ?? [];
+    const sweeps = nodes.map((node) => {
+      const sweeper = this.#sweepers.get(node.name) ?? new NodeSweeper(this.#options);
+      this.#sweepers.set(node.name, sweeper);
+      return sweeper.sweep(node, { ...limits, maxKeys }, signal);
     });
+    // Even if one sweep rejects, wait for the others, so that none runs into the next sample.
+    await Promise.allSettled(sweeps);
+    return Promise.all(sweeps);
   }
 
-  /** Redis then refuses only commands that name a key, so a node without lock keys can be swept all the same. */
+  /** Probes with a key. A cluster that is down refuses only commands with keys, so a sweep that finds no locks succeeds. */
   async #isClusterDown([node]: readonly SampledNode[]): Promise<boolean> {
-    const query = node?.query(this.#options.lockKeys.beginnings.slice(0, 1));
+    const query = node?.query(this.#options.lockKeys.prefixes.slice(0, 1));
     const failure = await query?.then(() => undefined, readFailure);
     return failure?.reason === 'cluster_down';
   }
 
-  #judge(
+  #finishSample(
     missing: 'cluster_down' | 'moved' | undefined,
     outcomes: readonly SweepOutcome[],
     failures: readonly NodeFailure[],
@@ -100,10 +92,11 @@ export class KeyspaceSource implements SampleSource {
     const faults = failures.map(({ reason }) => reason);
     if (counts.moved > 0 && missing !== 'moved') faults.push('moved');
     if (missing !== undefined) faults.push(missing);
-    // A key that may not be read any more looks like one that is gone.
+    // A key that has become unreadable cannot be distinguished from a deleted one.
     const isHidden = counts.unreadable > this.#unreadable;
     this.#unreadable = counts.unreadable;
-    if (faults.length > 0 || isHidden) for (const sweeper of this.#sweepers.values()) sweeper.doubt();
+    if (faults.length > 0 || isHidden)
+      for (const sweeper of this.#sweepers.values()) sweeper.ignoreVanishedKeys();
     this.view.endSweeps(clock.monoMs(), limits.maxKeys);
     if (failures.length === outcomes.length) return failedSample(failures);
     return {

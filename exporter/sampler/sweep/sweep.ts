@@ -5,13 +5,13 @@ import type { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { ReadingTime } from '../known-keys/known-key.js';
 import type { LockKeys } from '../queries/lock-keys.js';
-import { type Queries, StepFailure, type StepReply } from '../queries/queries.js';
+import { type Queries, readFailure, type StepReply } from '../queries/queries.js';
 import type { StepSize } from './step-size.js';
 
 export interface SweepLimits {
-  /** It is cut after this long. */
+  /** The sweep is cut after this long. */
   readonly deadlineMs: number;
-  /** It is cut before it keeps more lock keys than this. */
+  /** The sweep is cut when it reaches this many lock keys. */
   readonly maxKeys: number;
 }
 
@@ -23,14 +23,14 @@ export interface SweepOptions {
   readonly lockKeys: LockKeys;
   readonly clock: Clock;
   readonly limits: SweepLimits;
-  /** The sweep gives up between two steps once it is aborted. */
+  /** Stops the sweep between two steps. */
   readonly signal: AbortSignal;
 }
 
 export interface SweepCounts {
   /** Distinct lock keys. */
   readonly keys: number;
-  /** Keys that are no locks by their type or content. */
+  /** Keys whose type or content shows that they are not locks. */
   readonly ignored: number;
   readonly vanished: number;
   readonly moved: number;
@@ -43,7 +43,7 @@ export interface SweepCounts {
 
 export type CutReason = 'time_limit' | 'max_keys';
 
-/** How a sweep ended. `cut`: a limit was reached; the next one goes on at `cursor`. */
+/** How a sweep ended. `cut`: it reached a limit, and the next sweep resumes at `cursor`. */
 export type SweepOutcome = { readonly counts: SweepCounts } & (
   | { readonly kind: 'done'; readonly serverUs: number }
   | { readonly kind: 'cut'; readonly by: CutReason; readonly cursor: string }
@@ -51,7 +51,6 @@ export type SweepOutcome = { readonly counts: SweepCounts } & (
   | { readonly kind: 'failed'; readonly reason: RedisReason }
 );
 
-/** Of a sweep that was not begun. */
 export const NO_COUNTS: SweepCounts = Object.freeze({
   keys: 0,
   ignored: 0,
@@ -63,18 +62,13 @@ export const NO_COUNTS: SweepCounts = Object.freeze({
 });
 
 /**
- * Goes through a part of the keyspace from `cursor` on, step by step, and updates the view. Rejects only with a fault of
- * this program, never for a failure of Redis; no step is running then.
+ * Scans a part of the keyspace from `cursor`, step by step, and updates the view. Rejects only for a bug in the
+ * exporter, never for a failure of Redis, and leaves no step in flight.
  */
-export async function runSweep(cursor: string, options: SweepOptions): Promise<SweepOutcome> {
-  const sweep = new Sweep(options);
-  options.part.beginSweep(cursor === '0');
-  try {
-    return await sweep.run(cursor);
-  } catch (error) {
-    if (!(error instanceof StepFailure)) throw error;
-    return { kind: 'failed', counts: sweep.counts, reason: error.reason };
-  }
+export function runSweep(cursor: string, options: SweepOptions): Promise<SweepOutcome> {
+  if (cursor === '0') options.part.beginRound();
+  else options.part.resumeRound();
+  return new Sweep(options).run(cursor);
 }
 
 class Sweep {
@@ -87,7 +81,7 @@ class Sweep {
     this.#deadlineMs = options.clock.monoMs() + options.limits.deadlineMs;
   }
 
-  /** While Redis works on the next step, the keys of the last one are decoded and taken in. */
+  /** Decodes and applies the keys of one step while Redis works on the next. */
   async run(start: string): Promise<SweepOutcome> {
     let pending = this.#send(start);
     try {
@@ -99,13 +93,13 @@ class Sweep {
         this.counts.costUs += reply.costUs;
         const end = this.#endAfter(reply, time);
         if (end === undefined) pending = this.#send(reply.cursor);
-        for (const key of reply.keys) this.#take(key, time);
+        for (const key of reply.keys) this.#apply(key, time);
         if (end !== undefined) return end;
       }
     } catch (error) {
-      // The running step ends within a command's time limit; its own failure adds nothing.
+      // Wait for the step in flight, at most one command timeout. Only the first error matters.
       await pending.catch(() => {});
-      throw error;
+      return { kind: 'failed', counts: this.counts, reason: readFailure(error).reason };
     }
   }
 
@@ -114,7 +108,7 @@ class Sweep {
     return step({ cursor, lockKeys, count: size.count });
   }
 
-  /** Only cursor 0 is the end: a step may well return no keys before it. */
+  /** Only cursor 0 ends a round. Earlier steps may return no keys. */
   #endAfter({ cursor, found }: StepReply, { monoMs, serverUs }: ReadingTime): SweepOutcome | undefined {
     const { counts } = this;
     const { limits, signal } = this.#options;
@@ -125,7 +119,7 @@ class Sweep {
     return { kind: 'cut', by: isFull ? 'max_keys' : 'time_limit', counts, cursor };
   }
 
-  #take({ name, reading }: NamedReading, time: ReadingTime): void {
+  #apply({ name, reading }: NamedReading, time: ReadingTime): void {
     const { view, part } = this.#options;
     const { counts } = this;
     if (reading.state === 'gone') counts.vanished += 1;

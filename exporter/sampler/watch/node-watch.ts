@@ -4,47 +4,48 @@ import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { SampledNode } from '../nodes/deployment.js';
 import type { WatchReason } from '../ports.js';
 import type { LockKeys } from '../queries/lock-keys.js';
+import { ignoreFailure } from '../queries/queries.js';
 import type { ChangeListener } from '../redis/change-listener.js';
 import { ChangeRate } from './change-rate.js';
 import { ChangeReader } from './change-reader.js';
-import { endOf, publishesAll } from './notifications.js';
+import { END_EVENTS, publishesAll } from './notifications.js';
 
-/** What the watches of all nodes share. */
+/** Options shared by the watches of all nodes. */
 export interface NodeWatchOptions {
   readonly view: KeyspaceView;
   readonly lockKeys: LockKeys;
-  /** Literal beginnings of the keys: Redis names every change of a key that begins with one. */
+  /** Redis reports every change of a key with one of these prefixes. */
   readonly prefixes: readonly string[];
-  /** Most changes of lock keys a second. */
+  /** Maximum changes of lock keys per second. */
   readonly limit: number;
   readonly clock: Clock;
   /** Called when the state changes. */
   readonly onChange: () => void;
   /** Asks for a sweep, because changes were missed. */
   readonly sweepSoon: () => void;
-  /** Gets a fault of this program. */
+  /** Called for a bug in the exporter. */
   readonly reportFault: (error: unknown) => void;
 }
 
 const TICK_MS = 100;
-/** A server may fail without ending its connections. */
+/** Interval of the health check, because a server may fail without closing its connections. */
 const CHECK_MS = 5000;
 const RETRY_MS = 5000;
-/** After too many changes: long enough to cost nothing, short enough to notice that they have ended. */
-const REST_MS = 600_000;
-/** Other keys with the same beginnings cost the server as much as locks, but the exporter nothing. */
+/** Pause after too many changes: long enough to make retries cheap, short enough to notice when the load drops. */
+const OVERLOAD_PAUSE_MS = 600_000;
+/** Other keys with a watched prefix have a higher limit. They cost the server as much as locks, but are never read. */
 const OTHERS_PER_LOCK = 10;
 
 /**
- * Follows the locks of one server as they change. Redis names each changed key on a second connection: by keyspace notifications, where
- * the server publishes them anyway, else by CLIENT TRACKING.
+ * Follows the locks of one server as they change. Redis reports each changed key on a second connection: by keyspace
+ * notifications if the server already publishes them, otherwise by CLIENT TRACKING.
  *
- * - `starting`: the connections are made, and Redis is asked to name changes. A failure leads here again after some seconds.
+ * - `starting`: connects and subscribes to changes. A failure is retried after a few seconds.
  * - `ok`: changes come in. A lost connection leads to `starting`.
- * - `refused`: the user has no right to this. Tried again when the connection is another one.
- * - `too_many_changes`: the limit was exceeded. Tried again after ten minutes.
+ * - `refused`: the user lacks permission, or the server lacks support. Retried after a reconnect.
+ * - `too_many_changes`: the limit was exceeded. Retried after ten minutes.
  *
- * Outside `ok` nothing is known of the time between two sweeps, so that holds which were followed lose their beginning.
+ * Outside `ok`, changes between two sweeps are missed, so the start times of followed holds are discarded.
  */
 export class NodeWatch {
   readonly #options: NodeWatchOptions;
@@ -52,8 +53,8 @@ export class NodeWatch {
   /** Exists in state `ok`. */
   #reader: ChangeReader | undefined;
   #wasInterrupted = false;
-  #locksRate: ChangeRate;
-  #keysRate: ChangeRate;
+  readonly #locksRate: ChangeRate;
+  readonly #keysRate: ChangeRate;
   #state: WatchReason = 'starting';
   #sinceMs: number | undefined;
   #listener: ChangeListener | undefined;
@@ -77,7 +78,7 @@ export class NodeWatch {
     return this.#state;
   }
 
-  /** Wall time since which every change was seen; undefined while that is not so. */
+  /** Wall time since which no change was missed; undefined outside state `ok`. */
   get sinceMs(): number | undefined {
     return this.#sinceMs;
   }
@@ -99,7 +100,7 @@ export class NodeWatch {
   async #tick(): Promise<void> {
     const nowMs = this.#options.clock.monoMs();
     if (this.#state === 'ok') {
-      if (nowMs - this.#checkedMs >= CHECK_MS) await this.#check(nowMs);
+      if (nowMs - this.#checkedMs >= CHECK_MS) await this.#check(nowMs).catch(ignoreFailure);
       await this.#reader?.readExpired();
       return;
     }
@@ -115,18 +116,18 @@ export class NodeWatch {
     this.#retryMs = clock.monoMs() + RETRY_MS;
     this.#listener?.close();
     const listener = this.#node.listen({
-      onNames: (names) => this.#takeNames(names),
-      onEvent: (name, event) => this.#takeEvent(name, event),
-      onLost: () => this.#lose(listener),
+      onNames: (names) => this.#onNames(names),
+      onEvent: (name, event) => this.#onEvent(name, event),
+      onLost: () => this.#onLost(listener),
     });
     this.#listener = listener;
     try {
       const { clientId, serverId } = await listener.identify();
-      // The number of a client on another server would belong to somebody else, who would get our messages.
+      // On another server this client id would belong to an unrelated client, which would receive our messages.
       if (serverId === null) throw new Error('NOPERM: without INFO it is not known which server this is');
       if (serverId !== (await this.#node.readServerInfo()).id) throw new Error('another server');
-      const isNotified = await this.#hearEvents(listener);
-      if (!isNotified) await this.#hearNames(listener, clientId);
+      const isNotified = await this.#subscribeToEvents(listener);
+      if (!isNotified) await this.#startTracking(listener, clientId);
       if (this.#listener !== listener || this.#isClosed) return;
       this.#reader = new ChangeReader({
         ...this.#options,
@@ -136,18 +137,18 @@ export class NodeWatch {
       });
       this.#checkedMs = clock.monoMs();
       this.#sinceMs = clock.wallMs();
-      this.#change('ok');
+      this.#setState('ok');
     } catch (error) {
       listener.close();
-      this.#change(isRefusal(error) ? 'refused' : 'starting');
+      this.#setState(isRefusal(error) ? 'refused' : 'starting');
     }
   }
 
   /**
-   * Returns false where the server does not publish all that is needed, or the user has no right to it. In a cluster also, since keys
-   * that move to another node are published as deleted.
+   * Returns false if the server does not publish all required notifications, or the user may not subscribe. Also false
+   * in a cluster, where keys that move to another node are published as deleted.
    */
-  async #hearEvents(listener: ChangeListener): Promise<boolean> {
+  async #subscribeToEvents(listener: ChangeListener): Promise<boolean> {
     const { replies } = await this.#node.ask([
       ['CONFIG', 'GET', 'notify-keyspace-events'],
       ['INFO', 'cluster'],
@@ -155,14 +156,14 @@ export class NodeWatch {
     const [flags, cluster] = replies;
     if (!publishesAll(flags) || String(cluster).includes('cluster_enabled:1')) return false;
     const patterns = this.#options.prefixes.map((prefix) => toScanPattern([prefix, '']));
-    return listener.hearEvents(patterns).then(
+    return listener.subscribeToEvents(patterns).then(
       () => true,
       () => false,
     );
   }
 
-  async #hearNames(listener: ChangeListener, clientId: number): Promise<void> {
-    await listener.hearNames();
+  async #startTracking(listener: ChangeListener, clientId: number): Promise<void> {
+    await listener.subscribeToTracking();
     const prefixes = this.#options.prefixes.flatMap((prefix) => ['PREFIX', Buffer.from(prefix, 'latin1')]);
     const { replies } = await this.#node.ask([
       ['CLIENT', 'TRACKING', 'OFF'],
@@ -172,11 +173,11 @@ export class NodeWatch {
     if (refusal) throw refusal;
   }
 
-  /** Redis forgets its promise when either connection is replaced. */
+  /** Checks both connections, because tracking ends when either is replaced, and whether the server evicts keys. */
   async #check(nowMs: number): Promise<void> {
     this.#checkedMs = nowMs;
     const isSame = this.#connection === this.#node.redis.connections();
-    if (!isSame || !(await this.#listener?.isAlive())) this.#lose(this.#listener);
+    if (!isSame || !(await this.#listener?.isAlive())) this.#onLost(this.#listener);
     const { replies } = await this.#node.ask([['INFO', 'stats']]);
     const stats = Buffer.isBuffer(replies[0]) ? replies[0].toString('latin1') : '';
     const evicted = Number(/^evicted_keys:(\d+)/m.exec(stats)?.[1] ?? 0);
@@ -184,14 +185,14 @@ export class NodeWatch {
     this.#evicted = evicted;
   }
 
-  #lose(listener: ChangeListener | undefined): void {
+  #onLost(listener: ChangeListener | undefined): void {
     if (this.#isClosed || listener !== this.#listener || this.#state !== 'ok') return;
     listener?.close();
     this.#retryMs = 0;
-    this.#change('starting');
+    this.#setState('starting');
   }
 
-  #change(state: WatchReason): void {
+  #setState(state: WatchReason): void {
     if (state !== 'ok') {
       this.#sinceMs = undefined;
       this.#wasInterrupted = true;
@@ -204,8 +205,8 @@ export class NodeWatch {
     this.#options.onChange();
   }
 
-  /** `null`: this database or another was flushed, and no lock was released. */
-  #takeNames(names: readonly string[] | null): void {
+  /** @param names `null` when any database was flushed, which does not count as a release */
+  #onNames(names: readonly string[] | null): void {
     const { lockKeys, view, sweepSoon } = this.#options;
     if (this.#reader === undefined) return;
     if (names === null) {
@@ -213,32 +214,29 @@ export class NodeWatch {
       sweepSoon();
     }
     const locks = (names ?? []).filter((name) => lockKeys.matches(name));
-    if (this.#isTooMuch(names?.length ?? 1, locks.length)) return;
+    if (this.#stopIfOverLimit(names?.length ?? 1, locks.length)) return;
     for (const name of locks) this.#reader.changed(view.mainKeyOf(name));
   }
 
-  #takeEvent(name: string, event: string): void {
+  #onEvent(name: string, event: string): void {
     const { lockKeys, view } = this.#options;
     if (this.#reader === undefined) return;
     const isLock = lockKeys.matches(name);
-    const isAnother = isLock && !this.#reader.isUnread(name);
-    if (this.#isTooMuch(1, Number(isAnother)) || !isLock) return;
-    const end = endOf(event);
-    // One of several keys of a lock says nothing of the lock.
+    const isNewChange = isLock && !this.#reader.isUnread(name);
+    if (this.#stopIfOverLimit(1, Number(isNewChange)) || !isLock) return;
+    const end = END_EVENTS.get(event);
+    // If a lock has several keys, only the end of its main key ends the lock.
     if (end === undefined || view.mainKeyOf(name) !== name) this.#reader.changed(view.mainKeyOf(name));
     else this.#reader.ended(name, end);
   }
 
   /** Stops when there are more changes than the limit allows. */
-  #isTooMuch(keys: number, locks: number): boolean {
-    const { clock, limit } = this.#options;
-    const nowMs = clock.monoMs();
+  #stopIfOverLimit(keys: number, locks: number): boolean {
+    const nowMs = this.#options.clock.monoMs();
     const isExceeded = this.#locksRate.isExceeded(locks, nowMs) || this.#keysRate.isExceeded(keys, nowMs);
     if (!isExceeded) return false;
-    this.#locksRate = new ChangeRate(limit);
-    this.#keysRate = new ChangeRate(limit * OTHERS_PER_LOCK);
-    this.#retryMs = nowMs + REST_MS;
-    this.#change('too_many_changes');
+    this.#retryMs = nowMs + OVERLOAD_PAUSE_MS;
+    this.#setState('too_many_changes');
     this.#listener?.close();
     void this.#node.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(() => {});
     return true;
