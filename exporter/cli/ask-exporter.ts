@@ -10,14 +10,14 @@ export interface ExporterRequest {
   readonly token?: string;
 }
 
-/** Asks a running exporter. Rejects when it cannot be reached. */
+/** Sends a request to a running exporter. Rejects when the exporter cannot be reached. */
 export type AskExporter = (
   request: ExporterRequest,
 ) => Promise<{ readonly status: number; readonly text: string }>;
 
 const TIMEOUT_MS = 5000;
 
-/** Asks over HTTP, through a TCP port or a unix socket. */
+/** Sends the request over HTTP, to a TCP port or a unix socket. */
 export const askExporter: AskExporter = ({ address, path, body, token }) => {
   const isSocket = address.startsWith('unix:');
   const base = isSocket ? 'http://localhost' : `http://${address.replace(/^http:\/\//, '')}`;

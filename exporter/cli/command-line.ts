@@ -4,7 +4,7 @@ import { suggest } from '../config/values/message-text.js';
 /** Flags of one command. `switch` takes no value, `text` takes one. */
 export type OwnFlags = Readonly<Record<string, 'switch' | 'text'>>;
 
-/** A command's own flags and words, and the arguments that are options of the exporter. */
+/** A command's own flags and positional arguments, and the arguments that are options of the exporter. */
 export interface CommandLine<Flags extends OwnFlags> {
   readonly flags: { readonly [Name in keyof Flags]?: string };
   readonly words: readonly string[];
@@ -13,8 +13,8 @@ export interface CommandLine<Flags extends OwnFlags> {
 }
 
 /**
- * Reads what follows the name of a command. `--flag value` and `--flag=value` are the same; a repeated flag counts as the last one.
- * What follows `--` is a word, also when it begins with a dash.
+ * Parses the arguments after the command name. `--flag value` equals `--flag=value`, and the last of a repeated flag
+ * wins. Arguments after `--` are positional, even if they begin with a dash.
  */
 export function readCommandLine<Flags extends OwnFlags>(
   argv: readonly string[],

@@ -5,12 +5,12 @@ import type { Inspection } from '../inspection/inspector.js';
 import type { AskExporter } from './ask-exporter.js';
 import type { CommandLine, OwnFlags } from './command-line.js';
 
-/** A command cannot do what it was asked for. The message is for the person who typed it. */
+/** A command failed. The message is shown to the user. */
 export class CommandFault extends Error {
   override readonly name = 'CommandFault';
 }
 
-/** A command was typed wrongly. */
+/** A command was given invalid arguments. */
 export class UsageFault extends Error {
   override readonly name = 'UsageFault';
   readonly faults: readonly string[];
@@ -21,7 +21,7 @@ export class UsageFault extends Error {
   }
 }
 
-/** How far a search through Redis is. */
+/** Progress of a scan of Redis. */
 export interface SearchProgress {
   readonly keys: number;
   /** Keys in Redis; 0 when it is not known. */
@@ -29,43 +29,43 @@ export interface SearchProgress {
   readonly locks?: number;
 }
 
-/** Searches a Redis for locks, and resolves with settings as text, or with what went wrong. */
+/** Searches a Redis for locks, and resolves with settings as text, or with an error message. */
 export type Discover = (
   settings: Settings,
   search: { readonly deadlineMs: number; readonly onProgress: (progress: SearchProgress) => void },
 ) => Promise<{ readonly text: string } | { readonly fault: string }>;
 
-/** What commands work with: everything outside comes in here. */
+/** Dependencies of the commands. All I/O uses them. */
 export interface CommandTools extends ConfigSources {
   readonly clock: Clock;
   readonly writeOut: (text: string) => void;
   readonly writeError: (text: string) => void;
   readonly ask: AskExporter;
-  /** The text behind a URL. Rejects when there is no answer. */
+  /** Fetches the body of a URL. Rejects when there is no response. */
   readonly fetchText: (url: string, headers?: Readonly<Record<string, string>>) => Promise<string>;
   readonly discover: Discover;
   /** Connects to the Redis of the settings, to read its locks. */
   readonly inspect: (settings: Settings) => Inspection;
-  /** Asks the person a question; undefined where nobody sits at a terminal. */
+  /** Prompts the user; undefined without a terminal. */
   readonly question?: ((text: string) => Promise<string>) | undefined;
   /** Resolves with the signal's name when the process is asked to end. */
   readonly untilAsked: () => Promise<string>;
   /** Standard error is a terminal, so that progress is drawn. Default false. */
   readonly showsProgress?: boolean;
-  /** Columns of the terminal that standard output is; undefined when it is none. */
+  /** Terminal width in columns; undefined when standard output is not a terminal. */
   readonly width?: number | undefined;
 }
 
-/** A command beside the exporter itself. */
+/** A subcommand, such as `locks`. */
 export interface Command {
   readonly name: string;
   /** Its arguments, as `--help` shows them after the name. */
   readonly usage: string;
-  /** What it does, in one line. */
+  /** One-line summary. */
   readonly purpose: string;
   /** The rest of its `--help`. */
   readonly help: string;
-  /** @param argv what follows the name. @throws CommandFault, UsageFault */
+  /** @param argv the arguments after the name. @throws CommandFault, UsageFault */
   readonly run: (argv: readonly string[], tools: CommandTools) => Promise<void>;
 }
 

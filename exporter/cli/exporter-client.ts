@@ -11,7 +11,7 @@ export interface ExporterClientTools extends Pick<CommandTools, 'fetchText'> {
   readonly readFile: ReadFile;
 }
 
-/** Asks one running exporter for its JSON pages. */
+/** Client of one exporter's JSON API. */
 export class ExporterClient {
   /** `host:port` or `unix:/path`. */
   readonly address: string;
@@ -36,7 +36,7 @@ export class ExporterClient {
     throw new CommandFault(messageOf(answer.text) ?? `the exporter answered with status ${answer.status}`);
   }
 
-  /** A page of its other listener. @throws CommandFault */
+  /** Fetches a page from the metrics listener. @throws CommandFault */
   readPage(url: string): Promise<string> {
     return this.#tools.fetchText(url).catch((error: unknown) => {
       const reason = error instanceof Error ? error.message : 'no answer';
@@ -45,13 +45,13 @@ export class ExporterClient {
   }
 }
 
-/** An exporter that may run or not. */
-export interface PossibleExporter {
+/** An exporter that may not be running. */
+export interface OptionalExporter {
   /** Resolves with undefined where no exporter was named and none answers. @throws CommandFault */
   ask<T>(question: (client: ExporterClient) => Promise<T>): Promise<T | undefined>;
 }
 
-/** The exporter that a person named, or the one with the same settings on this host. */
+/** Client of the exporter named by `--exporter`, or else of the one with the same settings on this host. */
 export function connectExporter(
   named: string | undefined,
   settings: Pick<Settings, 'localListen' | 'tokenFile'>,
@@ -60,12 +60,12 @@ export function connectExporter(
   return new ExporterClient(named ?? localAddress(settings), settings.tokenFile, tools);
 }
 
-/** The same, where the command works without it too, unless a person named it. */
+/** Like {@link connectExporter}, but failed requests are ignored unless the user named the exporter. */
 export function findExporter(
   named: string | undefined,
   settings: Pick<Settings, 'localListen' | 'tokenFile'>,
   tools: ExporterClientTools,
-): PossibleExporter {
+): OptionalExporter {
   const client = connectExporter(named, settings, tools);
   return {
     ask: (question) =>

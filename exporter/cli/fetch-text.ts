@@ -1,9 +1,9 @@
 import type { CommandTools } from './command.js';
 
-/** Many days of many exporters take Prometheus a while. */
+/** Queries over many days and exporters are slow. */
 const TIMEOUT_MS = 60_000;
 
-/** Reads the text behind a URL, whatever its status: Prometheus explains a refusal in its body. */
+/** Returns the body for any status, because Prometheus explains errors in the body. */
 export const fetchText: CommandTools['fetchText'] = async (url, headers = {}) => {
   try {
     const response = await fetch(url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });

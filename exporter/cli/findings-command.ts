@@ -6,7 +6,7 @@ import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', resource: 'text', json: 'switch' } as const;
 
-/** A finding as the exporter shows it, which may be of another version. */
+/** A finding from the API. The exporter may be of another version. */
 interface ShownFinding {
   readonly kind: string;
   readonly foundAtMs: number;
@@ -30,13 +30,13 @@ interface FindingsAnswer {
   readonly findings: readonly ShownFinding[];
 }
 
-/** Lists what an exporter found lately. */
+/** Lists an exporter's recent findings. */
 export const FINDINGS: Command = {
   name: 'findings',
   usage: '[--resource NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists what a running exporter found: overlaps, losses, dead holders',
-  help: `Lists the findings that a running exporter remembers, the youngest first. LOCK is an id:
-\`redis-lock-exporter timeline LOCK\` shows how it came to the finding.
+  help: `Lists the findings that a running exporter remembers, newest first. LOCK is an id:
+\`redis-lock-exporter timeline LOCK\` shows what led to the finding.
 
   --resource NAME    only those of one resource
   --json             the exporter's own answer

@@ -6,7 +6,7 @@ import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', limit: 'text', json: 'switch' } as const;
 
-/** A lock as the exporter shows it, which may be of another version. */
+/** A hot lock from the API. The exporter may be of another version. */
 interface HotLock {
   readonly lock: string;
   readonly resource: string;
@@ -39,12 +39,12 @@ const COLUMNS: readonly Column<HotLock>[] = [
   },
 ];
 
-/** Lists the locks that most attempts go to. */
+/** Lists the locks with the most attempts. */
 export const HOT: Command = {
   name: 'hot',
   usage: '[--limit COUNT] [--json] [--exporter ADDRESS] [options]',
-  purpose: 'lists the locks that most attempts go to, and how busy they are',
-  help: `Lists the hottest locks of the last full minute, as one running exporter heard of them from clients.
+  purpose: 'lists the locks with the most attempts, and how busy they are',
+  help: `Lists the hottest locks of the last full minute, as clients reported them to one running exporter.
 LOCK is an id, which \`redis-lock-exporter timeline LOCK\` takes.
 
   --limit COUNT      up to 1024, 20 by default

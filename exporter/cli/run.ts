@@ -11,18 +11,18 @@ import { COMMANDS } from './commands.js';
 /** When an exporter may end: at once, after the grace for events, or also after a scrape of its last counts. */
 export type StopHow = 'at-once' | 'after-grace' | 'after-scrape';
 
-/** Dependencies of the command line: everything outside comes in here. */
+/** Dependencies of the command line. All I/O uses them. */
 export interface CliTools extends CommandTools {
   readonly version: string;
   readonly start: (settings: Settings, log: Log) => Promise<{ stop(how: StopHow): Promise<void> }>;
-  /** A person started it in a terminal, and waits for its end after Ctrl-C. Default false. */
+  /** The exporter runs in a terminal, where the user waits for it to exit after Ctrl-C. Default false. */
   readonly isTerminal?: boolean;
 }
 
 /** Exit statuses. `config` is the customary one for wrong usage. */
 const EXIT = { ok: 0, failed: 1, config: 2 } as const;
 
-/** Does what the command line asks for, and resolves with the exit status when that is done. */
+/** Runs the command line, and resolves with the exit status. */
 export async function run(tools: CliTools): Promise<number> {
   const { argv, writeOut, writeError } = tools;
   const [name = ''] = argv;
@@ -56,13 +56,13 @@ export async function run(tools: CliTools): Promise<number> {
 async function serve(tools: CliTools, settings: Settings, warnings: readonly string[]): Promise<number> {
   const log = createLog(settings.logLevel, tools.writeOut, tools.clock);
   for (const warning of warnings) log.warn('a setting may not do what was meant', { warning });
-  // Before the start, because the signal may come as soon as the log says that the exporter listens.
+  // Subscribe first, because the signal may arrive as soon as the exporter logs that it is listening.
   const asked = tools.untilAsked();
   try {
     const exporter = await tools.start(settings, log);
     const signal = await asked;
     log.info('stopping', { signal });
-    // SIGTERM comes from whatever runs services, which gives time to end.
+    // SIGTERM comes from a service manager, which allows time to shut down.
     const atInterrupt = tools.isTerminal ? 'at-once' : 'after-grace';
     await exporter.stop(signal === 'SIGTERM' ? 'after-scrape' : atInterrupt);
     log.info('stopped');

@@ -7,7 +7,7 @@ import { type Command, readSettings } from './command.js';
 import { readCommandLine } from './command-line.js';
 import { connectExporter, type ExporterClient } from './exporter-client.js';
 
-/** Prints what a running exporter remembers of one lock. */
+/** Prints the timeline of one lock from a running exporter. */
 export const TIMELINE: Command = {
   name: 'timeline',
   usage: '<key or lock id> [--last N] [--exporter ADDRESS] [--token-file FILE]',
@@ -33,7 +33,7 @@ of these settings; unix:/path works too.
   },
 };
 
-/** A lock id is searched among the locks that the exporter lists first. An older exporter refuses the question by key. */
+/** A lock id is found only among the first locks that the exporter lists. Older exporters reject queries by key. */
 async function findHeld(exporter: ExporterClient, name: string, id: string): Promise<HeldNow | undefined> {
   const body = name === id ? undefined : { keysBase64: [Buffer.from(name).toString('base64')] };
   const answer = (await exporter.ask('/api/v1/locks', body).catch(() => ({}))) as {
@@ -42,13 +42,13 @@ async function findHeld(exporter: ExporterClient, name: string, id: string): Pro
   return answer.locks?.find(({ lock }) => lock === id);
 }
 
-/** A name in the form of a lock id is one: no key prefix is hex digits only. */
+/** A name in the form of a lock id is treated as an id, because no key prefix consists only of hex digits. */
 function requestOf(name: string): { readonly path: string; readonly body?: object } {
   const isId = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`).test(name);
   return isId ? { path: `/api/v1/timeline?lock=${name}` } : { path: '/api/v1/timeline', body: { key: name } };
 }
 
-/** A hold is shown whole or not at all: a bar begins with its grant. */
+/** A hold is shown whole or not at all, because a bar begins with its grant. */
 function shorten(timeline: ShownTimeline, last: number): ShownTimeline {
   const owners = new Set(timeline.entries.slice(-last).map(({ owner }) => owner));
   const entries = timeline.entries.filter(({ owner }) => owners.has(owner));

@@ -11,8 +11,8 @@ type FileTexts = Partial<Record<OptionName, string | undefined>>;
 type AddFault = (option: OptionName, text: string) => void;
 
 /**
- * Checks settings that are good by themselves against each other, and the files that they name.
- * @param settings a value that had a fault is undefined, and brings no second one
+ * Checks individually valid settings against each other, and checks the files that they name.
+ * @param settings an invalid value is undefined, and causes no further fault
  */
 export function checkSettings(settings: Partial<Settings>, sources: Sources, readFile: ReadFile): string[] {
   const faults: string[] = [];
@@ -68,7 +68,7 @@ const CERTIFICATE = /^-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/m;
 const PRIVATE_KEY = /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m;
 const ENCRYPTED_KEY = /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m;
 
-/** Repeats nothing of a file. */
+/** Faults never quote the contents of a file. */
 function checkCertificates(files: FileTexts, sources: Sources, addFault: AddFault) {
   for (const option of ['redisCa', 'redisCert'] as const)
     if (!CERTIFICATE.test(files[option] ?? CERTIFICATE_START))

@@ -3,7 +3,7 @@ import { ALL_ROWS } from './options/options.js';
 /** Lines of up to 94 characters that end before a space; a longer word has a line of its own. */
 const LINES = /\S.{0,93}(?= |$)|\S+/g;
 
-/** What `--help` says of a command. */
+/** A command's entry in `--help`. */
 export interface CommandHelp {
   readonly name: string;
   readonly purpose: string;

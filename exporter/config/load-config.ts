@@ -16,30 +16,30 @@ export interface ConfigSources {
   readonly readFile: ReadFile;
 }
 
-/** The settings in force and where each comes from, without the texts, which may be secrets. */
+/** The effective settings and their origins. Raw texts are omitted, because they may be secrets. */
 export interface Config {
   readonly settings: Settings;
   readonly origins: Readonly<Record<OptionName, string>>;
 }
 
-/** The configuration, or every fault in it; and what is worth a warning. Each is one line, names the option, and holds no secret. */
+/** The configuration or all its faults, plus warnings. Each message is one line, names the option and has no secret. */
 export type ConfigReading = { readonly warnings: readonly string[] } & (
   | { readonly ok: true; readonly config: Config }
   | { readonly ok: false; readonly faults: readonly string[] }
 );
 
-/** What the program can do instead of serving. The first that is given wins, in this order. */
+/** Actions that replace serving, in order of precedence. */
 const ACTIONS = ['help', 'version', 'checkConfig', 'printConfig'] as const;
 
-/** Reads what the command line asks for; needs no valid configuration, so that `--help` always answers. */
+/** Reads the requested action. Needs no valid configuration, so that `--help` always works. */
 export function readAction(argv: readonly string[]): (typeof ACTIONS)[number] | 'run' {
   const flags = readFlags(argv, []);
   return ACTIONS.find((name) => flags[name] !== undefined) ?? 'run';
 }
 
 /**
- * Reads all settings: a flag wins over the environment, that over the file, that over the default. Checks them
- * one by one and against each other, and that named files can be read. Never throws for bad input.
+ * Reads all settings. Precedence: flag, environment, file, default. Validates each setting and their combination, and
+ * checks that named files are readable. Never throws for bad input.
  */
 export function loadConfig({ argv, env, readFile }: ConfigSources): ConfigReading {
   const problems: Problems = { faults: [], warnings: [] };
@@ -66,10 +66,10 @@ const DEFAULTS = Object.fromEntries(
   }),
 ) as Sources;
 
-/** A comma of a rule's pattern does not divide, since no "=" comes before it. */
+/** Rules are split only at a comma after "=", so that a pattern may contain commas. */
 const COMMAS = { rule: /(?<==[^,]*),/, other: ',' };
 
-/** One value or a list, as the option has it; undefined after a fault. */
+/** One value or a list, depending on the option's count; undefined after a fault. */
 function readValues(
   { texts, subject }: GivenTexts,
   { type, count }: OptionSpec,

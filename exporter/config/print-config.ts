@@ -3,8 +3,8 @@ import { OPTION_ROWS } from './options/options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, writePolicy } from './values/resource-policy.js';
 
 /**
- * The settings in force as YAML, each with the origin as a comment, secrets masked, also inside URLs. What is not
- * set is a comment. A row without a YAML key is shown as a comment too.
+ * Formats the effective settings as YAML, with their origins as comments. Secrets are masked, also inside URLs. Unset
+ * options and options without a YAML key are commented out.
  */
 export function printConfig({ settings, origins }: Config): string {
   const lines = OPTION_ROWS.map(([option, { flag, env, type, count }]) => {
@@ -12,7 +12,7 @@ export function printConfig({ settings, origins }: Config): string {
     const value = settings[option];
     if (value === undefined) return `# ${name} is not set`;
     const values = count === 'many' ? (value as unknown[]) : [value];
-    // A switch must stay bare; JSON strings are YAML.
+    // A switch must stay unquoted. JSON strings are valid YAML.
     const texts = values.map((one) =>
       type.form === 'switch' ? type.write(one) : JSON.stringify(type.write(one)),
     );

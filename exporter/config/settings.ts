@@ -6,11 +6,11 @@ type Setting<O> =
   O extends OptionSpec<infer T, infer C> ? { one: T; optional: T | undefined; many: readonly T[] }[C] : never;
 
 /**
- * The values in force, by row of the option table, and the policies of resources. Durations in ms, shares as
+ * The effective values, by row of the option table, and the policies of resources. Durations in ms, shares as
  * fractions.
  */
 export type Settings = { readonly [N in OptionName]: Setting<(typeof OPTIONS)[N]> } & {
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
-  /** Of every resource without a policy of its own. */
+  /** Applies to every resource without a policy of its own. */
   readonly commonPolicy: ResourcePolicy;
 };

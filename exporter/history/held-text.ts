@@ -10,7 +10,7 @@ export interface HeldNow {
   readonly heldMs?: number;
 }
 
-/** Stands in for the timeline of a lock that is held, but of which no change is remembered. */
+/** Replaces the timeline of a lock that is held but has no recorded changes. */
 export function heldText({ lock, owner, library, heldMs, leftMs }: HeldNow): string {
   const holder = `${owner === null ? 'somebody' : shortOwner(owner)}${library ? ` (${library})` : ''}`;
   const age = heldMs === undefined ? '' : `, for at least ${shortTime(heldMs)}`;

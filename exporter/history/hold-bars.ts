@@ -6,11 +6,11 @@ import { isGrant, type ShownEntry, US_PER_MS } from './shown-entry.js';
 export interface HoldBar {
   readonly grant: ShownEntry;
   readonly grantUs: number;
-  /** When Redis last confirmed that the lock was its own. */
+  /** When Redis last confirmed that the holder owned the lock. */
   ownUs: number;
   /** When the lease ended, or the lock is known to have been gone before that. */
   leaseEndUs: number;
-  /** It was gone before its lease ended: at some time since `ownUs`. */
+  /** The lock disappeared before its lease ended, at some time after `ownUs`. */
   isGoneEarly: boolean;
   /** When the work ended; left out while that is not known. */
   endUs?: number;
@@ -48,7 +48,7 @@ function addTo(bar: HoldBar, entry: ShownEntry, us: number, leaseEndUs: number):
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
 }
 
-/** Whether its hold had no lock any more. At `maxHoldMs` a client gives up a lease that Redis still keeps. */
+/** Whether the entry shows that the lock was gone. At `maxHoldMs` a client gives up a lease that Redis still keeps. */
 function showsGone({ kind, outcome }: ShownEntry): boolean {
   if (kind === 'lost') return outcome !== 'max_hold';
   return kind === 'overlap' || kind === 'ghost_holder' || outcome === 'expired' || outcome === 'stolen';

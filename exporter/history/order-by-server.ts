@@ -3,9 +3,9 @@ import { isFinding, isGrant, type ShownEntry, US_PER_MS } from './shown-entry.js
 /** An entry with its time by the clock of a server. */
 export interface TimedEntry {
   readonly entry: ShownEntry;
-  /** Undefined: nothing maps its wall time to that clock. */
+  /** Undefined when the entry's wall time cannot be mapped to the server's clock. */
   readonly us: number | undefined;
-  /** Worked out, not measured by Redis. */
+  /** Estimated, not measured by Redis. */
   readonly approximate: boolean;
 }
 
@@ -13,11 +13,11 @@ export interface TimedEntry {
 export interface ServerEntries {
   readonly serverId: string | undefined;
   readonly timed: readonly TimedEntry[];
-  /** Entries of other servers about the holds that this one granted: after a failover, their end. */
+  /** Entries from other servers about holds that this server granted, such as a release after a failover. */
   readonly elsewhere: readonly TimedEntry[];
 }
 
-/** Divides a timeline by server. An entry that names none belongs to the server of its hold, or to the only one there is. */
+/** Groups a timeline by server. An entry without a server id belongs to its hold's server, or to the only server. */
 export function orderByServer(entries: readonly ShownEntry[]): ServerEntries[] {
   const named = [...new Set(entries.flatMap(({ serverId }) => serverId ?? []))];
   const only = named.length === 1 ? named[0] : undefined;
@@ -26,19 +26,19 @@ export function orderByServer(entries: readonly ShownEntry[]): ServerEntries[] {
     const own = entries.filter((_, at) => serverIds[at] === serverId);
     const granted = new Set(own.filter(isGrant).map(({ owner }) => owner));
     const others = entries.filter((entry) => granted.has(entry.owner) && !own.includes(entry));
-    // Their own times are by another server's clock.
+    // Drop the timestamps, because they come from another server's clock.
     const withoutTimes = others.map(({ serverUs: _, settledUs: __, ...entry }) => entry);
     return { serverId, timed: sortByTime(own, own), elsewhere: sortByTime(withoutTimes, own) };
   });
 }
 
-/** A time of Redis without its server may be any server's. */
+/** Undefined for an entry with a Redis timestamp, because the timestamp could come from any server. */
 function serverOfHold({ owner, serverUs }: ShownEntry, entries: readonly ShownEntry[]): string | undefined {
   if (owner === undefined || serverUs !== undefined) return undefined;
   return entries.find((one) => one.owner === owner && one.serverId !== undefined)?.serverId;
 }
 
-/** @param known entries of the server whose clock counts */
+/** @param known entries of the server whose clock is used */
 function sortByTime(entries: readonly ShownEntry[], known: readonly ShownEntry[]): TimedEntry[] {
   const timed = entries.map((entry) => {
     const us = entry.serverUs ?? entry.settledUs;
@@ -52,10 +52,9 @@ function sortByTime(entries: readonly ShownEntry[], known: readonly ShownEntry[]
 const MEASURED_KINDS = ['lost', 'commit', 'release'];
 
 /**
- * When it happened within its hold. The client measures from the moment when it asked for the lock, by a clock that nobody sets;
- * Redis's clock is known at the grant, which came later, and mostly at the end of the work. So it is counted back from there. While
- * the end is not known, the client's wall clock says how long after the grant it was; no more than what was measured, unless it was
- * set.
+ * Estimates an entry's server time from its hold. `spanMs` is monotonic, but starts at the request, whose server time
+ * is unknown, so the estimate counts back from the end of the work. Without a known end, it adds the client's wall
+ * time since the grant, or `spanMs` if the wall clock has jumped.
  */
 function timeInHold(entry: ShownEntry, known: readonly ShownEntry[]): number | undefined {
   const { kind, owner, spanMs, atMs } = entry;
@@ -66,14 +65,16 @@ function timeInHold(entry: ShownEntry, known: readonly ShownEntry[]): number | u
   const grant = known.find((one) => isGrant(one) && one.owner === owner);
   if (grant?.serverUs === undefined) return undefined;
   const sinceMs = atMs - grant.atMs;
-  const wasSet = sinceMs < 0 || sinceMs > spanMs;
-  return grant.serverUs + (wasSet ? spanMs : sinceMs) * US_PER_MS;
+  const hasClockJumped = sinceMs < 0 || sinceMs > spanMs;
+  return grant.serverUs + (hasClockJumped ? spanMs : sinceMs) * US_PER_MS;
 }
 
-/** Clocks of two machines that seem further apart, or events that are, give no time to a finding among those events. */
+/** A finding gets no server time if the nearest event is further away, whether really or through clock skew. */
 const MAX_APART_MS = 60_000;
 
-/** By the nearest entry with its own time and Redis's: of the same client, or of any for what the exporter found. */
+/**
+ * Maps wall time to server time by the nearest event that has both: from the same client, or from any for a finding.
+ */
 function mapWallTime(entry: ShownEntry, known: readonly ShownEntry[]): number | undefined {
   const apartMs = ({ atMs }: ShownEntry) => Math.abs(atMs - entry.atMs);
   const [nearest] = known

@@ -12,7 +12,7 @@ export const US_PER_MS = 1000;
 /** Digits of an owner that distinguish the holds of one lock. */
 const OWNER_DIGITS = 8;
 
-/** An owner as the text names it. */
+/** The owner digest, shortened for display. */
 export function shortOwner(owner = ''): string {
   return owner.slice(0, OWNER_DIGITS).padEnd(OWNER_DIGITS);
 }
@@ -22,7 +22,7 @@ export function isGrant({ kind, outcome }: ShownEntry): boolean {
   return kind === 'acquire' && outcome === 'acquired';
 }
 
-/** Whether the exporter found it by itself: then its wall time is the exporter's, not a client's. */
+/** Whether the entry is a finding. A finding's wall time comes from the exporter, not from a client. */
 export function isFinding({ kind }: ShownEntry): boolean {
   return !EVENT_KINDS.some((eventKind) => eventKind === kind);
 }

@@ -6,8 +6,9 @@ const BAR_WIDTH = 60;
 const INDENT = ' '.repeat(shortOwner().length + 3);
 
 /**
- * The holds of one server as bars on one scale, with a legend and the scale's ends: `#` work under the lease, `?` work in the
- * time in which the lock went before its lease ended, `!` work without it, `>` not known to have ended. None without a grant.
+ * The holds of one server as bars on one scale, with a legend and the scale's ends: `#` work under the lease, `?` the
+ * period in which the lock disappeared early, `!` work without the lock, `>` not known to have ended. None without a
+ * grant.
  */
 export function barLines(server: ServerEntries, startUs: number): string[] {
   const bars = holdBars(server);
@@ -37,7 +38,7 @@ function barText(bar: HoldBar, startUs: number, lastUs: number): string {
 
 function markOf({ ownUs, leaseEndUs, isGoneEarly, endUs }: HoldBar, fromUs: number, toUs: number): string {
   if (endUs === undefined && fromUs >= leaseEndUs) return '>';
-  // However short the work without the lease was, it shows.
+  // Work without the lease always gets at least one cell.
   if (endUs !== undefined && toUs > leaseEndUs) return '!';
   return isGoneEarly && toUs > ownUs ? '?' : '#';
 }

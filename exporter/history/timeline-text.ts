@@ -6,13 +6,13 @@ export interface ShownTimeline {
   readonly store: string;
   readonly lock: string;
   readonly entries: readonly ShownEntry[];
-  /** Wall time of the exporter's start. This and the next are left out by older exporters. */
+  /** Wall time of the exporter's start. Older exporters send neither this field nor `omitted`. */
   readonly sinceAtMs?: number;
   readonly omitted?: { readonly after: number; readonly entries: number } | null;
   readonly forgotten?: number;
 }
 
-/** Others that an overlap's line names. */
+/** Maximum number of other holders on an overlap's line. */
 const MAX_OTHERS = 8;
 const TIME_WIDTH = 12;
 const CLOCK_WIDTH = '00:00:00.000'.length;
@@ -43,8 +43,8 @@ const SPANS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A lock's history as text: for each Redis server a list in the order of its clock, and a bar for each hold. Times of two
- * servers are never put on one scale. `~` marks a time that was worked out.
+ * A lock's history as text: for each Redis server a list in the order of its clock, and a bar for each hold. Times of
+ * two servers are never put on one scale. `~` marks an estimated time.
  */
 export function timelineText(timeline: ShownTimeline): string {
   const { store, lock, entries, sinceAtMs, omitted, forgotten = 0 } = timeline;
@@ -114,7 +114,9 @@ function entryText({ entry, us }: TimedEntry, all: readonly ShownEntry[]): strin
   return `${text}  at ${new Date(entry.atMs).toISOString()} by the ${whose}`;
 }
 
-/** Who was granted the lock from the beginning of an overlap until the late work settled; while that is not known: the first. */
+/**
+ * Lists the other grants from the start of an overlap until the late work ended; only the first if the end is unknown.
+ */
 function grantedMeanwhile(entry: ShownEntry, all: readonly ShownEntry[]): string | undefined {
   const { kind, owner, serverUs, settledUs } = entry;
   if (kind !== 'overlap' || serverUs === undefined) return undefined;

@@ -5,15 +5,15 @@ const UNITS = [
   ['s', 1],
 ] as const;
 
-/** Characters that a terminal obeys, or that turn the direction of the text. */
+/** Characters that control a terminal or change the text direction. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** A text of users on one line, in which nothing can steer a terminal. */
+/** Escapes untrusted text, so that it stays on one line and cannot control a terminal. */
 export function plainText(text: string): string {
   return text.replace(UNSAFE, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
 }
 
-/** A name as Redis stores it, one character for each byte, for people. */
+/** Makes a Redis key printable. `name` has one character for each byte. */
 export function keyText(name: string): string {
   return plainText(Buffer.from(name, 'latin1').toString());
 }
@@ -35,7 +35,7 @@ export function measuredTime(ms: number): string {
   return ms < 10_000 ? `${Number((ms / 1000).toFixed(1))}s` : shortTime(ms);
 }
 
-/** Cut in the middle: names differ at their ends. */
+/** Truncates in the middle, because names differ at their ends. */
 export function shorten(text: string, width: number): string {
   const characters = [...text];
   if (characters.length <= width) return text;

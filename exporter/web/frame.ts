@@ -4,7 +4,7 @@ import { STYLE } from './style.js';
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
 
-/** Nothing is loaded, no script runs, and no other page may show this one. */
+/** Nothing is loaded, no script runs, and no other page may embed this one. */
 export const SECURITY_POLICY = [
   "default-src 'none'",
   `style-src 'sha256-${STYLE_HASH}'`,
@@ -15,12 +15,12 @@ export const SECURITY_POLICY = [
 
 export interface PageFrame {
   readonly title: string;
-  /** Seconds after which the page loads itself again; left out: never. */
+  /** Reload interval in seconds. By default the page does not reload. */
   readonly refreshS?: number | undefined;
   readonly body: Html;
 }
 
-/** A whole document. */
+/** Wraps the body in a complete HTML document. */
 export function frame({ title, refreshS, body }: PageFrame): string {
   return html`<!doctype html>
 <html lang="en">

@@ -7,7 +7,7 @@ export class Html {
   }
 }
 
-/** What may stand in a template. Nothing is shown of `null`, `undefined` and `false`. */
+/** A value in a template. `null`, `undefined` and `false` render as nothing. */
 export type Part = Html | string | number | null | undefined | false | readonly Part[];
 
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** A template whose parts are text, and stay text whatever they hold, unless they are {@link Html}. */
+/** Template tag that escapes every value except {@link Html}. */
 export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Html {
   return new Html(strings.map((text, at) => text + textOf(parts[at])).join(''));
 }

@@ -12,7 +12,7 @@ export interface OverviewData {
   readonly nowMs: number;
   /** Show only locks of this resource. */
   readonly resource: string | undefined;
-  /** The page stands still. */
+  /** Automatic refresh is off. */
   readonly isStill: boolean;
 }
 
@@ -93,7 +93,7 @@ ${isStill && html`<input type="hidden" name="still">`}
 <button>Show</button>
 </form>
 ${locks.length > 0 && locksTable(locks)}
-${matching > locks.length && html`<p class="dim">The ${locks.length} that most deserve a look: without expiry first, then the longest held.</p>`}
+${matching > locks.length && html`<p class="dim">The ${locks.length} most notable: without expiry first, then the longest held.</p>`}
 </section>`;
 }
 
@@ -128,7 +128,7 @@ function keyOf({ key, keyBase64, lock }: PageLock): string {
 function holderText({ holder, owner, ownerInfo, key, keyBase64 }: PageLock): string {
   if (holder) return partyText({ ...holder, owner: owner ?? undefined });
   const info = Object.values(ownerInfo ?? {}).filter((value) => typeof value === 'string');
-  // Where keys are not revealed, these texts are digests, which say nothing.
+  // Where keys are not revealed, these texts are digests, which are of no use to a reader.
   const isRevealed = key !== undefined || keyBase64 !== undefined;
   return (isRevealed && plainText(info.join(' '))) || (owner?.slice(0, 8) ?? '');
 }

@@ -7,11 +7,11 @@ import { overviewPage } from './overview-page.js';
 import type { PageData } from './ports.js';
 import { RECENT_MS } from './verdict.js';
 
-/** Rows of the table of locks: a browser shows them at once, and a person reads no more. */
-const MOST_LOCKS = 100;
+/** Keeps the table quick to render and short enough to read. */
+const MAX_LOCKS = 100;
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
 
-/** Adds the pages for people: `/` and one for each lock. They are made anew for each request, and hold no script. */
+/** Adds the HTML pages: `/` and one for each lock. They are rendered on each request and contain no scripts. */
 export function addPages(app: Express, data: PageData, clock: Pick<Clock, 'wallMs'>): void {
   app.get('/', async (request, response) => {
     const { resource, still } = request.query;
@@ -19,7 +19,7 @@ export function addPages(app: Express, data: PageData, clock: Pick<Clock, 'wallM
     const page = overviewPage({
       status: await data.status(),
       findings: data.findings().findings,
-      locks: data.locks({ ...(wanted === undefined ? {} : { resource: wanted }), limit: MOST_LOCKS }),
+      locks: data.locks({ ...(wanted === undefined ? {} : { resource: wanted }), limit: MAX_LOCKS }),
       expiries: data.expiries(RECENT_MS),
       nowMs: clock.wallMs(),
       resource: wanted,
@@ -37,7 +37,7 @@ export function addPages(app: Express, data: PageData, clock: Pick<Clock, 'wallM
     const { store } = await data.status();
     const hold = typeof owner === 'string' && DIGEST.test(owner) ? owner : undefined;
     const timeline = data.timeline(id);
-    const listed = timeline.entries.length === 0 ? data.locks({ limit: MOST_LOCKS }).locks : [];
+    const listed = timeline.entries.length === 0 ? data.locks({ limit: MAX_LOCKS }).locks : [];
     const held = listed.find(({ lock }) => lock === id);
     send(response, lockPage(timeline, store, hold, held));
   });

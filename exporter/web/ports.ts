@@ -1,10 +1,10 @@
 import type { ShownEntry } from '../history/shown-entry.js';
 
-/** What the pages show: the answers of the JSON pages, as far as they are needed here. */
+/** Data for the pages: the parts of the JSON API that they need. */
 export interface PageData {
   status(): Promise<PageStatus> | PageStatus;
   findings(): { readonly findings: readonly PageFinding[] };
-  /** The locks that most deserve a look come first. */
+  /** Locks without expiry come first, then the longest held. */
   locks(query: { readonly resource?: string; readonly limit: number }): PageLocks;
   timeline(lock: string): PageTimeline;
   /** Undefined where Redis is not sampled. */

@@ -8,9 +8,9 @@ const WIDTH = 960;
 const LABELS = 190;
 const ROW = 28;
 const TOP = 24;
-const MOST_HOLDS = 12;
+const MAX_HOLDS = 12;
 /** Time around the hold that is shown, as a share of its length. */
-const AROUND = 0.5;
+const MARGIN = 0.5;
 const TICKS = 6;
 
 /** The part of a history that is drawn, by the clock of one server. */
@@ -21,8 +21,8 @@ interface View {
 }
 
 /**
- * The holds of one server as a picture: a row for each holder on one axis, with its lease, its work, renewals, commits and the
- * times in which two worked at once. Undefined without a hold.
+ * The holds of one server as a picture: a row for each holder on one axis, with its lease, its work, renewals, commits
+ * and the times in which holds overlapped. Undefined without a hold.
  * @param owner the hold to show; by default the latest
  */
 export function timelinePicture(server: ServerEntries, owner?: string): Html | undefined {
@@ -62,13 +62,13 @@ function chooseView(all: readonly HoldBar[], owner: string | undefined): View | 
   const chosen = all.findLast((bar) => bar.grant.owner === owner);
   const last = all.at(-1);
   if (last === undefined) return undefined;
-  if (chosen === undefined) return viewOf(all.slice(-MOST_HOLDS));
+  if (chosen === undefined) return viewOf(all.slice(-MAX_HOLDS));
   const endUs = endOf(chosen);
-  const aroundUs = (endUs - chosen.grantUs) * AROUND;
-  const [fromUs, toUs] = [chosen.grantUs - aroundUs, endUs + aroundUs];
+  const marginUs = (endUs - chosen.grantUs) * MARGIN;
+  const [fromUs, toUs] = [chosen.grantUs - marginUs, endUs + marginUs];
   const near = all.filter((bar) => endOf(bar) >= fromUs && bar.grantUs <= toUs);
   const at = near.indexOf(chosen);
-  return viewOf(near.slice(Math.max(0, at - MOST_HOLDS / 2), at + MOST_HOLDS / 2));
+  return viewOf(near.slice(Math.max(0, at - MAX_HOLDS / 2), at + MAX_HOLDS / 2));
 }
 
 function viewOf(bars: readonly HoldBar[]): View {

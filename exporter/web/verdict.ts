@@ -4,17 +4,17 @@ import type { PageExpiries, PageFinding, PageStatus } from './ports.js';
 export interface Verdict {
   readonly answer: 'yes' | 'no' | 'doubtful' | 'unknown';
   readonly text: string;
-  /** What this exporter does not see, and what to do about it. */
+  /** Gaps in this exporter's coverage, and how to close them. */
   readonly blindSpots: readonly string[];
 }
 
-/** How long a finding counts as now. */
+/** How long a finding counts as recent. */
 export const RECENT_MS = 15 * 60_000;
 
-/** Two worked under one lock. */
+/** Kinds of finding that count as broken mutual exclusion. */
 const BROKEN = ['overlap', 'split_brain', 'fence_regression'];
 
-/** Judges what was found lately, and whether enough is seen to say so. */
+/** Judges the recent findings, and whether the exporter sees enough for a verdict. */
 export function judgeLocks(
   findings: readonly PageFinding[],
   status: PageStatus,

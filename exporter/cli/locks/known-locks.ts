@@ -4,7 +4,7 @@ import type { FoundLock } from '../../inspection/found-lock.js';
 import type { ExporterClient } from '../exporter-client.js';
 import { readUsualHolds } from '../report/usual-holds.js';
 
-/** What a running exporter knows of a lock and its holder. The exporter may be of an older version. */
+/** A lock and its holder, as a running exporter reports them. The exporter may be of an older version. */
 export interface KnownLock {
   readonly lock: string;
   readonly owner: string | null;
@@ -18,7 +18,7 @@ export interface KnownLock {
 /** The client behind one holder. */
 export interface KnownClient extends NonNullable<KnownLock['holder']> {
   readonly owner: string;
-  /** Time until it counts as dead. An older exporter does not say. */
+  /** Time until the client counts as dead. Older exporters omit it. */
   readonly silentInMs?: number;
 }
 
@@ -33,12 +33,12 @@ interface LocksAnswer {
   readonly locks: readonly KnownLock[];
 }
 
-/** Most keys that an exporter takes at once. */
+/** Maximum that an exporter accepts. */
 const KEYS_PER_REQUEST = 1000;
 
-/** What a running exporter adds to the locks that were read. */
+/** Data from a running exporter about the locks that were read from Redis. */
 export interface ExporterKnowledge {
-  /** By the name of the lock. Only where the exporter has seen the same holder: it may watch another Redis. */
+  /** By lock name. Only locks whose holder matches, because the exporter may watch another Redis. */
   readonly locks: ReadonlyMap<string, KnownLock>;
   /** P99 of the holds of each resource, in ms. */
   readonly usualHoldsMs: ReadonlyMap<string, number>;
@@ -54,9 +54,9 @@ export async function askAbout(
   return { locks: await askForLocks(exporter, locks), usualHoldsMs };
 }
 
-/** What is known of a lock beside its key. */
-export interface Beside {
-  /** What a running exporter knows of the same holder. */
+/** Data about a lock that its key does not contain. */
+export interface LockContext {
+  /** The exporter's record of the lock, if the holder matches. */
   readonly known: KnownLock | undefined;
   /** P99 of the holds of the resource. */
   readonly usualHoldMs: number | undefined;
@@ -64,15 +64,15 @@ export interface Beside {
   readonly nowMs: number;
 }
 
-/** What is known beside the key of one lock. @param more undefined without a running exporter */
-export function besideLock(
+/** Selects the context of one lock. @param knowledge undefined without a running exporter */
+export function lockContext(
   { name, resource }: Pick<FoundLock, 'name' | 'resource'>,
-  more: ExporterKnowledge | undefined,
+  knowledge: ExporterKnowledge | undefined,
   clock: Pick<Clock, 'wallMs'>,
-): Beside {
+): LockContext {
   return {
-    known: more?.locks.get(name),
-    usualHoldMs: more?.usualHoldsMs.get(resource),
+    known: knowledge?.locks.get(name),
+    usualHoldMs: knowledge?.usualHoldsMs.get(resource),
     nowMs: clock.wallMs(),
   };
 }

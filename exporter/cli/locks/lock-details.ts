@@ -1,15 +1,15 @@
 import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
 import { keyText, plainText, shortTime } from '../../text/plain-text.js';
-import { type Beside, clientOf, type KnownClient } from './known-locks.js';
+import { clientOf, type KnownClient, type LockContext } from './known-locks.js';
 import { type LockRow, lockRow } from './lock-row.js';
 import { TROUBLE_TEXTS } from './locks-text.js';
 
 const LABEL_WIDTH = 10;
 const WORDS = { host: 'host', process: 'process', thread: 'thread', job: 'job', name: 'name' } as const;
 
-/** All that is known of one lock. */
-export function lockDetails(lock: FoundLock, beside: Beside): string[] {
-  const row = lockRow(lock, beside);
+/** Describes one lock in full. */
+export function lockDetails(lock: FoundLock, context: LockContext): string[] {
+  const row = lockRow(lock, context);
   const { library, type } = lock;
   return [
     keyText(lock.name),
@@ -17,7 +17,7 @@ export function lockDetails(lock: FoundLock, beside: Beside): string[] {
     line('library', library ? `${library.title} (${type})` : (row.library ?? `not known (${type})`)),
     ...lock.holders.flatMap((holder) => [
       line('holder', describeHolder(holder)),
-      ...clientLines(clientOf(beside.known, holder.owner)),
+      ...clientLines(clientOf(context.known, holder.owner)),
     ]),
     ...(lock.holders.length === 0 ? [line('holder', 'the key names nobody')] : []),
     line('held', heldText(row)),
@@ -29,7 +29,7 @@ export function lockDetails(lock: FoundLock, beside: Beside): string[] {
   ];
 }
 
-/** A holder in words: what the key says of it, and the digest by which commands name it. */
+/** Describes a holder by the details in the key and by its owner digest, which commands accept. */
 export function describeHolder({
   owner,
   startedAtMs: _,

@@ -9,16 +9,16 @@ interface Seen {
   pass: number;
 }
 
-/** An expiry that rises by less than this is rounding. */
+/** A smaller increase of the expiry is a rounding error. */
 const RENEWAL_MS = 100;
 
-/** What repeated readings of Redis show by themselves: how long a lock is held at least, and how often it was renewed. */
+/** Derives each lock's minimum age and its renewal count from repeated readings of Redis. */
 export class LockHistory {
   readonly #seen = new Map<string, Seen>();
   #pass = 0;
 
-  /** Takes all locks of one reading. @param nowMs monotonic */
-  see(locks: readonly FoundLock[], nowMs: number): ReadonlyMap<string, KnownLock> {
+  /** Records one complete reading. @param nowMs monotonic */
+  record(locks: readonly FoundLock[], nowMs: number): ReadonlyMap<string, KnownLock> {
     this.#pass += 1;
     const known = new Map<string, KnownLock>();
     for (const lock of locks) {

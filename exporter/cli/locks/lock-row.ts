@@ -2,14 +2,14 @@ import { isUtf8 } from 'node:buffer';
 import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
 import type { HolderText } from '../../layouts/layout.js';
 import { plainText } from '../../text/plain-text.js';
-import type { Beside, KnownLock } from './known-locks.js';
+import type { KnownLock, LockContext } from './known-locks.js';
 
-/** What looks wrong with a lock. */
+/** A warning sign of a lock. */
 export type Trouble = 'no_expiry' | 'renewed_without_end' | 'held_long';
 
 /** A lock as `locks` shows it, and as `--json` prints it. Fields that are not known are `null`. */
 export interface LockRow {
-  /** With `keyBase64` instead where the key is no UTF-8. */
+  /** Replaced by `keyBase64` when the key is not valid UTF-8. */
   readonly key?: string;
   readonly keyBase64?: string;
   readonly resource: string;
@@ -18,7 +18,7 @@ export interface LockRow {
   /** Digest of the owner, by which `release --owner` names it. */
   readonly owner: string | null;
   readonly holder: ShownHolder | null;
-  /** Several hold a semaphore, or read under a read/write lock. */
+  /** Can be above 1 for a semaphore, or for the readers of a read/write lock. */
   readonly holders: number;
   readonly heldMs: number | null;
   /** `null`: without expiry. */
@@ -28,20 +28,20 @@ export interface LockRow {
   readonly trouble: readonly Trouble[];
 }
 
-/** What the key says of its holder, and what an exporter knows from its client. */
+/** Holder details from the key, and from the client's reports to an exporter. */
 export interface ShownHolder extends Readonly<Partial<Record<HolderText, string>>> {
   readonly app?: string;
   readonly instance?: string;
 }
 
-/** A watchdog that renews for so many leases most likely does so for nobody. */
+/** A watchdog that renews for this many leases has probably outlived its work. */
 const ENDLESS_LEASES = 30;
-/** So many times the P99 of its resource. */
+/** A hold is long above this multiple of its resource's P99. */
 const LONG_HOLDS = 5;
 const TEXTS: readonly HolderText[] = ['host', 'process', 'thread', 'job', 'name'];
 
-/** Joins what stands in Redis with what is known beside it. */
-export function lockRow(lock: FoundLock, { known, usualHoldMs, nowMs }: Beside): LockRow {
+/** Combines a lock from Redis with its context. */
+export function lockRow(lock: FoundLock, { known, usualHoldMs, nowMs }: LockContext): LockRow {
   const { name, resource, library, type, holders, leftMs, waiters = null, isReporting } = lock;
   const bytes = Buffer.from(name, 'latin1');
   const holder = holders.find(({ owner }) => owner === known?.owner) ?? holders[0];
@@ -65,7 +65,7 @@ export function lockRow(lock: FoundLock, { known, usualHoldMs, nowMs }: Beside):
   };
 }
 
-/** The holder in a few characters: who it is, as far as the key or its client says; else the beginning of its digest. */
+/** Short name of the holder, from the key or its client. Falls back to the start of the owner digest. */
 export function holderText({ holder, owner, holders }: LockRow): string {
   const { app, instance, host, process, thread, job, name } = holder ?? {};
   const texts = [app, instance, host, process && shortId(process), thread && `thread ${thread}`, job, name];
@@ -84,7 +84,7 @@ function textOf(name = ''): string {
   return Buffer.from(name, 'latin1').toString();
 }
 
-/** Of a UUID the first part is enough to tell a few processes apart. */
+/** The first part of a UUID is enough to distinguish a few processes. */
 function shortId(process: string): string {
   return /^[0-9a-f-]{32,36}$/.test(process) ? process.slice(0, 8) : process;
 }

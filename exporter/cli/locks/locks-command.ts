@@ -6,7 +6,7 @@ import { readCommandLine } from '../command-line.js';
 import { findExporter } from '../exporter-client.js';
 import { csvText } from '../text/csv.js';
 import { ProgressBar } from '../text/progress-bar.js';
-import { askAbout, besideLock } from './known-locks.js';
+import { askAbout, lockContext } from './known-locks.js';
 import { LockHistory } from './lock-history.js';
 import { holderText, type LockRow, lockRow } from './lock-row.js';
 import { locksText, shownKey } from './locks-text.js';
@@ -29,7 +29,7 @@ const WATCH_EVERY_MS = 2000;
 const CLEAR_SCREEN = '\x1b[H\x1b[2J';
 
 /** Which locks to show, and how. */
-interface Wish {
+interface ListOptions {
   readonly holder: string | undefined;
   readonly resource: string | undefined;
   readonly olderThanMs: number;
@@ -60,7 +60,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);
     const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const wish = readWish(line.flags, faults);
+    const options = readListOptions(line.flags, faults);
     const deadlineMs = orFault(faults, '--for', () =>
       duration(1000, 3_600_000).read(line.flags.for ?? DEFAULT_TIME, () => {}),
     );
@@ -77,15 +77,15 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
           throw new CommandFault(explain(error));
         });
       bar.clear();
-      const seen = history.see(found.locks, tools.clock.monoMs());
-      const more = await exporter.ask((client) => askAbout(client, found.locks));
-      const chosen = chooseRows(found.locks, wish, (lock) => {
-        const beside = besideLock(lock, more, tools.clock);
-        return lockRow(lock, { ...beside, known: beside.known ?? seen.get(lock.name) });
+      const seen = history.record(found.locks, tools.clock.monoMs());
+      const knowledge = await exporter.ask((client) => askAbout(client, found.locks));
+      const chosen = chooseRows(found.locks, options, (lock) => {
+        const context = lockContext(lock, knowledge, tools.clock);
+        return lockRow(lock, { ...context, known: context.known ?? seen.get(lock.name) });
       });
-      const rows = olderThan(chosen, wish, tools);
+      const rows = olderThan(chosen, options, tools);
       const cut = found.isCut ? `, cut after ${line.flags.for ?? DEFAULT_TIME}: --for gives more time` : '';
-      return pageText(rows, wish, { source: `${redis}${cut}`, width: tools.width });
+      return pageText(rows, options, { source: `${redis}${cut}`, width: tools.width });
     };
     try {
       if (line.flags.watch === undefined) tools.writeOut(await read());
@@ -97,11 +97,11 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
 };
 
 async function watch(read: () => Promise<string>, tools: CommandTools): Promise<void> {
-  let isAsked = false;
+  let isStopping = false;
   const asked = tools.untilAsked().then(() => {
-    isAsked = true;
+    isStopping = true;
   });
-  while (!isAsked) {
+  while (!isStopping) {
     const text = await read();
     tools.writeOut(tools.width === undefined ? text : CLEAR_SCREEN + text);
     const pause = new Promise<void>((resolve) => void tools.clock.setTimer(resolve, WATCH_EVERY_MS));
@@ -109,7 +109,10 @@ async function watch(read: () => Promise<string>, tools: CommandTools): Promise<
   }
 }
 
-function readWish(flags: { readonly [Name in keyof typeof FLAGS]?: string }, faults: string[]): Wish {
+function readListOptions(
+  flags: { readonly [Name in keyof typeof FLAGS]?: string },
+  faults: string[],
+): ListOptions {
   const { holder, resource, json, csv } = flags;
   const age = flags['older-than'];
   const olderThanMs = age && orFault(faults, '--older-than', () => duration(1, 1e11).read(age, () => {}));
@@ -122,10 +125,10 @@ function readWish(flags: { readonly [Name in keyof typeof FLAGS]?: string }, fau
   return { holder, resource, olderThanMs: olderThanMs || 0, limit: all ? 1e9 : (limit ?? 1), form };
 }
 
-/** Those that fit the wish: first what looks wrong, then what is held longest. */
+/** Filters the locks and sorts them: warning signs first, then the longest held. */
 function chooseRows(
   locks: readonly FoundLock[],
-  { holder, resource }: Wish,
+  { holder, resource }: ListOptions,
   rowOf: (lock: FoundLock) => LockRow,
 ): LockRow[] {
   const wanted = holder?.toLowerCase();
@@ -146,7 +149,7 @@ function chooseRows(
 }
 
 /** Reports locks of unknown age, because an empty list would read as: no lock is that old. */
-function olderThan(rows: LockRow[], { olderThanMs }: Wish, { writeError }: CommandTools): LockRow[] {
+function olderThan(rows: LockRow[], { olderThanMs }: ListOptions, { writeError }: CommandTools): LockRow[] {
   if (olderThanMs === 0) return rows;
   const unknown = rows.filter(({ heldMs }) => heldMs === null).length;
   if (unknown > 0)
@@ -156,7 +159,7 @@ function olderThan(rows: LockRow[], { olderThanMs }: Wish, { writeError }: Comma
   return rows.filter(({ heldMs }) => Number(heldMs) > olderThanMs);
 }
 
-/** All that says who holds a lock. */
+/** The texts that `--holder` searches. */
 function textsOf({ holders }: FoundLock, { holder }: LockRow): string[] {
   const ofKey = holders.flatMap(({ token, owner }) => [Buffer.from(token, 'latin1').toString(), owner]);
   return [...ofKey, ...Object.values(holder ?? {})];
@@ -164,7 +167,7 @@ function textsOf({ holders }: FoundLock, { holder }: LockRow): string[] {
 
 function pageText(
   all: readonly LockRow[],
-  { limit, form }: Wish,
+  { limit, form }: ListOptions,
   page: { source: string; width: number | undefined },
 ): string {
   const rows = all.slice(0, limit);

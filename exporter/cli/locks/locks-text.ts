@@ -2,15 +2,15 @@ import { plainText, shortTime } from '../../text/plain-text.js';
 import { type Column, tableLines } from '../text/table.js';
 import { holderText, type LockRow, type Trouble } from './lock-row.js';
 
-/** Locks as a person reads them. */
+/** Input of the table of locks. */
 export interface LocksPage {
-  /** Those to show, in order. */
+  /** Rows to show, in order. */
   readonly rows: readonly LockRow[];
-  /** All that match, shown or not. */
+  /** Number of matching locks, including those beyond the limit. */
   readonly matching: number;
-  /** Columns of the terminal; undefined where the text goes into a file or a pipe. */
+  /** Terminal width in columns; undefined for a file or a pipe. */
   readonly width?: number | undefined;
-  /** Where they were read, and what is missing. */
+  /** Address of Redis, with a note if the scan was incomplete. */
   readonly source: string;
 }
 
@@ -20,7 +20,7 @@ export const TROUBLE_TEXTS: Readonly<Record<Trouble, string>> = {
   held_long: 'is held much longer than usual',
 };
 
-const MOST_TROUBLES = 5;
+const MAX_TROUBLES = 5;
 
 const COLUMNS: readonly Column<LockRow>[] = [
   { title: ' ', text: ({ trouble }) => (trouble.length > 0 ? '!' : ' ') },
@@ -33,12 +33,12 @@ const COLUMNS: readonly Column<LockRow>[] = [
   { title: 'WAITING', text: ({ waiters }) => (waiters === null ? '' : String(waiters)), align: 'right' },
 ];
 
-/** A key as a person reads it. */
+/** The key in printable form. */
 export function shownKey({ key, keyBase64 = '' }: Pick<LockRow, 'key' | 'keyBase64'>): string {
   return plainText(key ?? Buffer.from(keyBase64, 'base64').toString('latin1'));
 }
 
-/** A table of locks, and below it what looks wrong. */
+/** A table of locks, followed by their warning signs. */
 export function locksText({ rows, matching, width, source }: LocksPage): string {
   const count = `${matching} ${matching === 1 ? 'lock' : 'locks'}`;
   const head = `${count} in ${source}`;
@@ -50,8 +50,8 @@ export function locksText({ rows, matching, width, source }: LocksPage): string 
     '',
     ...tableLines(rows, COLUMNS, width),
     ...(more > 0 ? [`… and ${more} more: --limit, --resource, --holder and --older-than choose others`] : []),
-    ...(troubled.length > 0 ? ['', ...troubled.slice(0, MOST_TROUBLES).flatMap(troubleLines)] : []),
-    ...(troubled.length > MOST_TROUBLES ? [`! and ${troubled.length - MOST_TROUBLES} more`] : []),
+    ...(troubled.length > 0 ? ['', ...troubled.slice(0, MAX_TROUBLES).flatMap(troubleLines)] : []),
+    ...(troubled.length > MAX_TROUBLES ? [`! and ${troubled.length - MAX_TROUBLES} more`] : []),
     '',
   ].join('\n');
 }

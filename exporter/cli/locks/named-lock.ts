@@ -8,7 +8,7 @@ import type { CommandLine, OwnFlags } from '../command-line.js';
 /** Flags of the commands about one lock. */
 export const KEY_FLAGS = { base64: 'switch', exporter: 'text' } as const;
 
-/** The key that a person named, one character for each byte; undefined with a fault when it is not exactly one. */
+/** Reads the key argument, one character for each byte. Adds a fault unless there is exactly one key. */
 export function readKey({ words, flags }: CommandLine<OwnFlags>, faults: string[]): string | undefined {
   const [key, ...others] = words;
   if (key === undefined || key === '' || others.length > 0) {
@@ -18,7 +18,7 @@ export function readKey({ words, flags }: CommandLine<OwnFlags>, faults: string[
   return Buffer.from(key, flags.base64 ? 'base64' : 'utf8').toString('latin1');
 }
 
-/** Finds the lock, also by what follows a key prefix. @throws CommandFault */
+/** Finds a lock by its key, with or without a configured key prefix. @throws CommandFault */
 export async function findNamed(
   name: string,
   { inspector, redis, explain }: Inspection,

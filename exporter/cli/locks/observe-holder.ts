@@ -3,11 +3,11 @@ import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
 import type { Inspection } from '../../inspection/inspector.js';
 import { CommandFault } from '../command.js';
 
-/** What became of a lock. `still`: its holder has it, and did not renew it. */
+/** Outcome of watching a lock. `still`: same holder, no renewal. `other`: the holder changed. */
 export type Observed = 'renewed' | 'still' | 'gone' | 'other';
 
-const LOOK_EVERY_MS = 250;
-/** An expiry that rises by less than this is rounding. */
+const POLL_EVERY_MS = 250;
+/** A smaller increase of the expiry is a rounding error. */
 const RENEWAL_MS = 50;
 
 /** Reads a lock repeatedly until its holder renews it, it ends, or the time is up. @throws CommandFault */
@@ -23,7 +23,7 @@ export async function observeHolder(
   const endMs = clock.monoMs() + observeMs;
   const leaseEndMs = leaseEndOf(lock, holder, clock);
   while (clock.monoMs() < endMs) {
-    await new Promise<void>((resolve) => void clock.setTimer(resolve, LOOK_EVERY_MS));
+    await new Promise<void>((resolve) => void clock.setTimer(resolve, POLL_EVERY_MS));
     const now = await inspector.find(lock.name).catch((error: unknown) => {
       throw new CommandFault(explain(error));
     });
@@ -35,7 +35,7 @@ export async function observeHolder(
   return 'still';
 }
 
-/** A time that only a renewal moves. In a sorted set each holder has its own: its score. */
+/** A time that changes only with a renewal. In a sorted set, this is the holder's score. */
 function leaseEndOf(
   { type, leftMs }: FoundLock,
   { startedAtMs, endsAtMs }: FoundHolder,

@@ -6,17 +6,17 @@ import { keyText, shortTime } from '../../text/plain-text.js';
 import { type Command, CommandFault, type CommandTools, readSettings } from '../command.js';
 import { readCommandLine } from '../command-line.js';
 import { findExporter } from '../exporter-client.js';
-import { askAbout, besideLock, clientOf, type KnownClient } from './known-locks.js';
+import { askAbout, clientOf, type KnownClient, lockContext } from './known-locks.js';
 import { describeHolder, lockDetails } from './lock-details.js';
 import { findNamed, KEY_FLAGS, readKey } from './named-lock.js';
 import { observeHolder } from './observe-holder.js';
 
 const FLAGS = { ...KEY_FLAGS, owner: 'text', yes: 'switch', force: 'switch', observe: 'text' } as const;
 /** Watchdogs of most libraries renew more often than this: Redisson every 10 s, BullMQ every 15 s. */
-const LEAST_OBSERVE_MS = 16_000;
-const DEFAULT_OBSERVE = `${LEAST_OBSERVE_MS / 1000}s`;
-/** Shorter beginnings of a digest could name two holders. */
-const LEAST_OWNER_DIGITS = 8;
+const MIN_OBSERVE_MS = 16_000;
+const DEFAULT_OBSERVE = `${MIN_OBSERVE_MS / 1000}s`;
+/** A shorter prefix of a digest could match two holders. */
+const MIN_OWNER_DIGITS = 8;
 
 /** Frees the lock of a dead holder. */
 export const RELEASE: Command = {
@@ -40,22 +40,22 @@ A live holder does not notice that its lock is gone: it works on, beside the nex
     const faults = [...line.faults];
     const name = readKey(line, faults) ?? '';
     if (yes && !owner) faults.push('--yes needs --owner DIGEST, so that no other holder loses the lock');
-    if (owner !== undefined && owner.length < LEAST_OWNER_DIGITS)
-      faults.push(`--owner needs at least ${LEAST_OWNER_DIGITS} digits`);
+    if (owner !== undefined && owner.length < MIN_OWNER_DIGITS)
+      faults.push(`--owner needs at least ${MIN_OWNER_DIGITS} digits`);
     if (!yes && !tools.question) faults.push('there is no terminal to confirm in: give --owner DIGEST --yes');
     const observeMs =
-      orFault(faults, '--observe', () => duration(LEAST_OBSERVE_MS, 3_600_000).read(observe, () => {})) ?? 0;
+      orFault(faults, '--observe', () => duration(MIN_OBSERVE_MS, 3_600_000).read(observe, () => {})) ?? 0;
     const settings = readSettings({ ...line, faults }, tools);
     const inspection = tools.inspect(settings);
     try {
       const lock = await findNamed(name, inspection, settings);
       const holder = chooseHolder(lock, owner);
       const exporter = findExporter(line.flags.exporter, settings, tools);
-      const more = await exporter.ask((client) => askAbout(client, [lock]));
-      const beside = besideLock(lock, more, tools.clock);
-      tools.writeError(`${lockDetails(lock, beside).join('\n')}\n\n`);
+      const knowledge = await exporter.ask((client) => askAbout(client, [lock]));
+      const context = lockContext(lock, knowledge, tools.clock);
+      tools.writeError(`${lockDetails(lock, context).join('\n')}\n\n`);
       if (!force) {
-        refuseLiveClient(clientOf(beside.known, holder.owner));
+        refuseLiveClient(clientOf(context.known, holder.owner));
         if (await hasEnded({ lock, holder, inspection, observeMs }, tools)) return;
       }
       if (!yes) await confirm(lock, holder, tools);
@@ -68,7 +68,7 @@ A live holder does not notice that its lock is gone: it works on, beside the nex
   },
 };
 
-const FORCE_HINT = 'Nothing was freed. Stop the holder first; --force frees the lock all the same';
+const FORCE_HINT = 'Nothing was freed. Stop the holder first; --force frees the lock anyway';
 
 function refuseLiveClient(client: KnownClient | undefined): void {
   if (client === undefined || client.silentInMs === 0) return;
@@ -99,7 +99,11 @@ interface Observation {
   readonly observeMs: number;
 }
 
-/** Looks whether the holder lives. @returns whether the lock has ended by itself. @throws CommandFault when the holder lives */
+/**
+ * Watches for renewals.
+ * @returns whether the lock has ended by itself.
+ * @throws CommandFault when the holder is alive or has changed
+ */
 async function hasEnded(
   { lock, holder, inspection, observeMs }: Observation,
   tools: CommandTools,

@@ -5,11 +5,11 @@ import { type Command, readSettings } from '../command.js';
 import { type CommandLine, readCommandLine } from '../command-line.js';
 import { findExporter } from '../exporter-client.js';
 import { shellWord } from '../text/shell-word.js';
-import { askAbout, besideLock } from './known-locks.js';
+import { askAbout, lockContext } from './known-locks.js';
 import { lockDetails } from './lock-details.js';
 import { findNamed, KEY_FLAGS, readKey } from './named-lock.js';
 
-/** Shows all that is known of one lock, and how to free it. */
+/** Shows the details of one lock, and how to free it. */
 export const WHO: Command = {
   name: 'who',
   usage: 'KEY [--exporter ADDRESS] [options]',
@@ -29,7 +29,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config.
       const lock = await findNamed(name ?? '', inspection, settings);
       const keyBase64 = Buffer.from(lock.name, 'latin1').toString('base64');
       const exporter = findExporter(line.flags.exporter, settings, tools);
-      const more = await exporter.ask((client) => askAbout(client, [lock]));
+      const knowledge = await exporter.ask((client) => askAbout(client, [lock]));
       const timeline = (await exporter.ask((client) => client.ask('/api/v1/timeline', { keyBase64 }))) as
         | ShownTimeline
         | undefined;
@@ -37,7 +37,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config.
         [
           // First, because a long history would push the answer off the screen.
           ...(timeline && timeline.entries.length > 0 ? [timelineText(timeline)] : []),
-          ...lockDetails(lock, besideLock(lock, more, tools.clock)),
+          ...lockDetails(lock, lockContext(lock, knowledge, tools.clock)),
           '',
           'To free it, once you know that its holder is dead:',
           `  ${releaseCommand(lock.name, line)}`,
@@ -50,7 +50,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config.
   },
 };
 
-/** Repeats the options: without them the command would free a lock of the same name in another Redis. */
+/** Repeats the options, because without them the command would free a lock of the same name in another Redis. */
 function releaseCommand(name: string, { flags, others }: CommandLine<typeof KEY_FLAGS>): string {
   const bytes = Buffer.from(name, 'latin1');
   const isPlain = !flags.base64 && !name.startsWith('-') && keyText(name) === bytes.toString();

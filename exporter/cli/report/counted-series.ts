@@ -1,6 +1,6 @@
-/** How much one series counted in a period. */
+/** Increase of one series over a period. */
 export interface CountedSample {
-  /** Without `redis_lock_`, with the ending of a histogram: `hold_seconds_bucket`. */
+  /** Without `redis_lock_`, with the suffix of a histogram: `hold_seconds_bucket`. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
@@ -8,7 +8,7 @@ export interface CountedSample {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** What was counted of one resource in a period: sums and quantiles, wherever the samples come from. */
+/** Sums and quantiles of one resource over a period, from either an exporter or Prometheus. */
 export class CountedSeries {
   readonly #samples: readonly CountedSample[];
 
@@ -16,7 +16,7 @@ export class CountedSeries {
     this.#samples = samples;
   }
 
-  /** One for each store and resource. */
+  /** Groups samples by store and resource. */
   static byResource(
     samples: readonly CountedSample[],
   ): { store: string; resource: string; counted: CountedSeries }[] {

@@ -12,7 +12,7 @@ const LINE = /^redis_lock_(\w+)\{(.*)\} (\S+)$/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\\\': '\\' };
 
-/** What one exporter has counted since its start. @throws CommandFault */
+/** Reads one exporter's counts since its start. @throws CommandFault */
 export async function readFromExporter(exporter: ExporterClient): Promise<ReportNumbers> {
   const { uptimeS, listeners } = (await exporter.ask('/api/v1/status')) as Status;
   const { locks } = (await exporter.ask('/api/v1/hot')) as { locks: readonly HotLock[] };
@@ -25,7 +25,7 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
   };
 }
 
-/** The series of a metrics page that a report needs. @throws CommandFault when it is none */
+/** The series of a metrics page that a report needs. @throws CommandFault when the page has no lock metrics */
 export function readPage(page: string): CountedSample[] {
   if (!page.includes('redis_lock_')) throw new CommandFault('the page of metrics has nothing about locks');
   return page.split('\n').flatMap((line) => {

@@ -16,10 +16,10 @@ interface Vector {
 
 const DAY_S = 86_400;
 const HOT_LOCKS = 10;
-/** Points at which a period is searched for its first data. */
+/** Resolution of the search for the first data in a period. */
 const PERIOD_STEPS = 2000;
 
-/** What all exporters counted in some days, by the Prometheus that scrapes them. @throws CommandFault */
+/** Reads the counts of all exporters over the last `days` from Prometheus. @throws CommandFault */
 export async function readFromPrometheus(
   url: string,
   days: number,
@@ -110,7 +110,7 @@ class Prometheus {
     try {
       answer = JSON.parse(text) as Vector;
     } catch {
-      throw new CommandFault(`${this.address} is no Prometheus: it does not answer in JSON`);
+      throw new CommandFault(`${this.address} is not Prometheus: it does not answer in JSON`);
     }
     if (answer.data) return answer.data.result;
     throw new CommandFault(`${this.address} refuses the query: ${answer.error ?? answer.status}`);

@@ -1,6 +1,6 @@
 import type { CountedSample } from './counted-series.js';
 
-/** One of the locks that most attempts went to. */
+/** One of the locks with the most attempts. */
 export interface HotLock {
   /** Lock id. */
   readonly lock: string;
@@ -11,7 +11,7 @@ export interface HotLock {
   readonly busyRatio: number;
 }
 
-/** Everything that a report is made of. */
+/** Input of a report. */
 export interface ReportNumbers {
   /** Where the numbers come from, in words. */
   readonly source: string;
@@ -22,7 +22,7 @@ export interface ReportNumbers {
   readonly hotLocks: readonly HotLock[];
 }
 
-/** The families of a report, with the labels beside store and resource that it needs. */
+/** Metric families that a report reads, with the labels it needs besides store and resource. */
 export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
   acquire_total: [],
   acquire_failures_total: ['reason'],

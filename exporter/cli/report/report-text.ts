@@ -9,7 +9,7 @@ const NAME: Column<ResourceReport> = {
   text: ({ resource }) => plainText(resource),
   leastWidth: 12,
 };
-/** Resources whose review is printed unless one was asked for. */
+/** Maximum number of resources whose review is printed. */
 const REVIEWED = 3;
 const HOT_LOCKS = 10;
 
@@ -42,7 +42,7 @@ const HOT: readonly Column<HotLock>[] = [
   { title: 'HEADROOM', text: ({ busyRatio }) => percentText(Math.max(0, 1 - busyRatio)), align: 'right' },
 ];
 
-/** The report for people. @param width columns of the terminal */
+/** Formats the report as text. @param width columns of the terminal */
 export function reportText(
   reports: readonly ResourceReport[],
   { source, periodMs, hotLocks }: ReportNumbers,
@@ -84,7 +84,7 @@ function number(title: string, read: (report: ResourceReport) => number): Column
   return { title, text: (report) => read(report).toLocaleString('en'), align: 'right' };
 }
 
-/** A count that only lock clients report: without them it is unknown, not 0. */
+/** A count that only lock clients report. Without a client it is unknown, not 0. */
 function reported(title: string, read: (report: ResourceReport) => number): Column<ResourceReport> {
   const column = number(title, read);
   return { ...column, text: (report) => (isOnlyObserved(report) ? '' : column.text(report)) };

@@ -1,11 +1,11 @@
 import { ABORT_REASONS } from '../../../contract/outcomes.js';
 import type { CountedSeries } from './counted-series.js';
 
-/** What a capacity review asks about one resource. Times in ms; `null`: not known, because nothing was observed. */
+/** Capacity figures of one resource. Times are in ms; `null` means that nothing was observed. */
 export interface ResourceNumbers {
   /** Calls to acquire that clients reported. */
   readonly calls: number;
-  /** Share of the calls that ended without the lock, without refused tries and calls that the caller gave up. */
+  /** Share of the calls that ended without the lock, excluding contended tries and aborted calls. */
   readonly failedRatio: number | null;
   readonly waitP99Ms: number | null;
   readonly holds: number;
@@ -15,7 +15,7 @@ export interface ResourceNumbers {
   /** P99 of the share of a lease that was used before it was renewed or released. */
   readonly leaseUseP99: number | null;
   readonly holdsBeyondLease: number;
-  /** Locks held at a time, on average. Of a resource with one lock: its busy share. */
+  /** Locks held at a time, on average. For a resource with one lock, this is its busy share. */
   readonly heldAtOnce: number;
   /** Holds lost in mid-work, and locks of other libraries that ended by their expiry. */
   readonly lost: number;
@@ -28,12 +28,12 @@ export interface ResourceNumbers {
 
 /** Beyond this a hold has outlived its lease; the histogram has no bound at 1. */
 const WHOLE_LEASE = 1.001;
-/** A P99 of fewer holds is the longest of them. */
-const LEAST_HOLDS = 100;
-/** A pause of a garbage collector, a slow disk, a busy neighbour. */
+/** With fewer holds, the P99 is just the maximum. */
+const MIN_HOLDS = 100;
+/** Allows for a GC pause, a slow disk or a noisy neighbour. */
 const MARGIN = 2;
 const LEASES_S = [1, 2, 5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
-const NO_FAILURES = ['contended', ...ABORT_REASONS];
+const EXCLUDED_REASONS = ['contended', ...ABORT_REASONS];
 
 /** @param laterCalls calls in the later half of the period, where they are known */
 export function numbersOf(
@@ -42,7 +42,7 @@ export function numbersOf(
   laterCalls: number | undefined,
 ): ResourceNumbers {
   const calls = Math.round(counted.sum('acquire_total'));
-  const givenUp = NO_FAILURES.map((reason) => counted.sum('acquire_failures_total', { reason }));
+  const givenUp = EXCLUDED_REASONS.map((reason) => counted.sum('acquire_failures_total', { reason }));
   const failures = counted.sum('acquire_failures_total') - sum(givenUp);
   const heldS = counted.sum('hold_seconds_sum');
   const leases = counted.sum('hold_lease_ratio_sum');
@@ -62,16 +62,18 @@ export function numbersOf(
     lost: Math.round(counted.sum('lost_total') + counted.sum('observed_unreported_expired_total')),
     overlaps: Math.round(counted.sum('overlaps_total')),
     growth: laterCalls !== undefined && earlier > 0 ? laterCalls / earlier - 1 : null,
-    suggestedLeaseMs: holds >= LEAST_HOLDS && holdP99Ms !== null ? suggestLease(holdP99Ms) : null,
+    suggestedLeaseMs: holds >= MIN_HOLDS && holdP99Ms !== null ? suggestLease(holdP99Ms) : null,
   };
 }
 
-/** Whether only Redis showed these holds. It shows no calls, and nothing of the work after an expiry. */
+/** Whether the holds are known only from sampling, which shows neither calls nor work after an expiry. */
 export function isOnlyObserved({ calls, holds }: ResourceNumbers): boolean {
   return calls === 0 && holds > 0;
 }
 
-/** Twice the P99 of the work, rounded up to a time that people write. `null`: no lease is that long, so a watchdog must renew it. */
+/**
+ * Twice the P99 of the work, rounded up to a common lease. `null`: no lease is that long, so a watchdog must renew it.
+ */
 export function suggestLease(holdP99Ms: number): number | null {
   const seconds = LEASES_S.find((lease) => lease * 1000 >= MARGIN * holdP99Ms);
   return seconds === undefined ? null : seconds * 1000;

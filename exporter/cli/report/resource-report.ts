@@ -3,7 +3,7 @@ import type { ReportNumbers } from './report-source.js';
 import { isOnlyObserved, numbersOf, type ResourceNumbers } from './resource-numbers.js';
 import { type ReviewAnswer, reviewAnswers } from './review-answers.js';
 
-/** What a capacity review asks about one resource, and the answers to its questions. */
+/** Capacity figures and review answers of one resource. */
 export interface ResourceReport extends ResourceNumbers {
   readonly store: string;
   readonly resource: string;
@@ -29,7 +29,10 @@ export function resourceReports({ samples, laterCalls = [], periodMs }: ReportNu
 
 type ClientCount = 'calls' | 'holdsBeyondLease' | 'overlaps';
 
-/** The report for programs. Counts that only lock clients report are `null` without them, because 0 would claim that all is well. */
+/**
+ * The report for programs. Counts that only lock clients report are `null` without a client, because 0 would claim
+ * that all is well.
+ */
 export function withUnknowns(
   report: ResourceReport,
 ): Omit<ResourceReport, ClientCount> & Record<ClientCount, number | null> {

@@ -46,7 +46,7 @@ function waitAnswer(counted: CountedSeries): string {
 
 function renewalAnswer(counted: CountedSeries, { lost }: ResourceNumbers): string {
   const renewals = count(counted, 'renewals_total');
-  if (renewals > 0) return `its holders: ${renewals} renewals; ${lost} holds were lost all the same`;
+  if (renewals > 0) return `its holders: ${renewals} renewals; ${lost} holds were lost anyway`;
   return `nobody: the work must end within the lease. ${lost} holds did not`;
 }
 

@@ -1,7 +1,7 @@
-/** What a spreadsheet would calculate with. */
+/** Text that a spreadsheet would evaluate as a formula. */
 const FORMULA = /^[=+\-@\t\r]/;
 
-/** Rows as CSV (RFC 4180). A text that a spreadsheet would take for a formula gets an apostrophe before it, so that it stays text. */
+/** Formats rows as CSV (RFC 4180). Text that resembles a formula is escaped with a leading apostrophe. */
 export function csvText(
   head: readonly string[],
   rows: readonly (readonly (string | number | boolean | null)[])[],

@@ -3,7 +3,7 @@ import type { CommandTools, SearchProgress } from '../command.js';
 const BAR_WIDTH = 30;
 const REDRAW_MS = 100;
 
-/** One line on a terminal that is drawn again and again. Elsewhere nothing is shown. */
+/** A progress line that redraws itself. Prints nothing without a terminal. */
 export class ProgressBar {
   readonly #tools: Pick<CommandTools, 'clock' | 'showsProgress' | 'writeError'>;
   #drawnMs = Number.NEGATIVE_INFINITY;

@@ -1,6 +1,5 @@
 import { shorten } from '../../text/plain-text.js';
 
-/** A column of a table. */
 export interface Column<Row> {
   readonly title: string;
   /** The text of a cell; empty where nothing is known. A column without any text is left out. */
@@ -12,7 +11,7 @@ export interface Column<Row> {
 
 const GAP = '  ';
 
-/** Rows as lines below a head. @param width of the terminal; undefined: as wide as the texts */
+/** Formats rows under a header. @param width of the terminal; undefined: as wide as the texts */
 export function tableLines<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -36,7 +35,7 @@ export function tableLines<Row>(
   ];
 }
 
-/** Takes from the widest column that may be narrower, until the table fits or none is left. */
+/** Shrinks the widest column that can shrink, until the table fits or all columns are at their minimum. */
 function narrow(
   widths: number[],
   columns: readonly Pick<Column<never>, 'leastWidth'>[],

@@ -32,7 +32,7 @@ export const LISTENER_OPTIONS = {
   maxConnections: option('--max-connections', count(10, 100_000), {
     default: '10000',
     description:
-      'Most open connections of each listener. Each lock client keeps one. Further ones are closed at once and counted.',
+      'Maximum open connections of each listener. Each lock client keeps one. Further ones are closed at once and counted.',
   }),
   tokenFile: option('--token-file', path(), {
     count: 'optional',

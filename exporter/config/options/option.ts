@@ -9,15 +9,15 @@ export type Count = 'one' | 'optional' | 'many';
 /** One row of the option table. Flags, variables, keys of the settings file, help and reference pages come from here. */
 export interface OptionSpec<T = unknown, C extends Count = Count> {
   /**
-   * `--name`; the key in the settings file is the same without its dashes. Null where a value on the command line would
-   * show a secret to every process of the machine, and in the file would be copied with it.
+   * `--name`; the key in the settings file is the same without its dashes. Null for a secret, because every process
+   * can read the command line, and settings files get copied.
    */
   readonly flag: `--${string}` | null;
   /** Environment variables; the first that is set wins. An empty variable counts as not set. */
   readonly env: readonly string[];
   readonly type: ValueType<T>;
   readonly count: C;
-  /** As one would write it. */
+  /** In the syntax of the command line. */
   readonly default?: string;
   readonly description: string;
 }

@@ -11,7 +11,7 @@ import { SAMPLING_OPTIONS } from './sampling.js';
  */
 export const OPTIONS = { ...REDIS_OPTIONS, ...SAMPLING_OPTIONS, ...LISTENER_OPTIONS, ...PROCESS_OPTIONS };
 
-/** Flags that are no settings: the settings file, and what the program does instead of serving. */
+/** Flags that are not settings: the settings file, and actions that replace serving. */
 export const ACTIONS = {
   config: option('--config', path(), {
     count: 'optional',
@@ -19,14 +19,14 @@ export const ACTIONS = {
   }),
   checkConfig: action(
     '--check-config',
-    'Check the configuration, say every fault, and end: status 0 when there is none, else 2.',
+    'Check the configuration, report every fault, and exit: status 0 when there is none, else 2.',
   ),
   printConfig: action(
     '--print-config',
-    'Print the settings in force and where each comes from, secrets masked, and end.',
+    'Print the effective settings and where each comes from, secrets masked, and exit.',
   ),
-  version: action('--version', 'Print the version and end.'),
-  help: action('--help', 'Print this text and end.'),
+  version: action('--version', 'Print the version and exit.'),
+  help: action('--help', 'Print this text and exit.'),
 };
 
 function action(flag: `--${string}`, description: string) {
@@ -37,5 +37,5 @@ export type OptionName = keyof typeof OPTIONS;
 type ActionName = keyof typeof ACTIONS;
 
 export const OPTION_ROWS = Object.entries(OPTIONS) as [OptionName, OptionSpec][];
-/** The same rows, and those of all other flags. */
+/** Rows of both the options and the actions. */
 export const ALL_ROWS = Object.entries({ ...OPTIONS, ...ACTIONS }) as [OptionName | ActionName, OptionSpec][];

@@ -6,7 +6,7 @@ export const PROCESS_OPTIONS = {
   firstIncrementHoldMs: option('--first-increment-hold', duration(0, 600_000), {
     default: '60s',
     description:
-      'How long a newborn counter is shown as 0 before its first increments, so that increase() sees them. At ' +
+      'How long a new counter is shown as 0 before its first increments, so that increase() sees them. At ' +
       'least two scrape intervals.',
   }),
   finalScrapeWaitMs: option('--final-scrape-wait', duration(0, 600_000), {
@@ -18,10 +18,10 @@ export const PROCESS_OPTIONS = {
   shutdownGraceMs: option('--shutdown-grace', duration(0, 300_000), {
     default: '5s',
     description:
-      'How long events are still taken and metrics served after SIGTERM: the application’s last batch.',
+      'How long events are still accepted and metrics served after SIGTERM, to receive the application’s last batch.',
   }),
   logLevel: option('--log-level', choice(...LOG_LEVELS), {
     default: 'info',
-    description: 'The least level of log lines that are written.',
+    description: 'The lowest level of log lines that are written.',
   }),
 };

@@ -69,7 +69,7 @@ export const SAMPLING_OPTIONS = {
     default: 'master',
     description:
       'replica: sweep a replica of each master, with Sentinels and clusters. It lags behind, so a sweep may show ' +
-      'locks that are gone. Keys that clients hold are sampled on the master all the same.',
+      'locks that are gone. Keys that clients hold are still sampled on the master.',
   }),
   sampleSchedule: option(
     '--sample-schedule',
@@ -95,13 +95,13 @@ export const SAMPLING_OPTIONS = {
   sampleMaxKeys: option('--sample-max-keys', count(1000, 2_000_000), {
     default: '250000',
     description:
-      'Most lock keys that are known at a time; a cluster divides them among its masters. Beyond it a sample shows a ' +
+      'Maximum number of lock keys tracked at a time; a cluster divides them among its masters. Beyond it a sample shows a ' +
       'changing part of them, and redis_lock_sample_incomplete{reason="max_keys"} is 1. With a million keys of ' +
       '25 bytes the exporter takes about 230 MB.',
   }),
 };
 
-/** Quotes that a template left would be part of the prefix, and a pattern finds nothing: neither is noticed later. */
+/** Catches two silent mistakes: quotes left by a template, and a pattern, which would match nothing. */
 function readPrefix(prefix: string, warn: Warn): string {
   if (/^["']|["']$/.test(prefix))
     throw new InvalidValue('begins or ends with a quote, which would be part of it: drop the quotes');
@@ -112,7 +112,7 @@ function readPrefix(prefix: string, warn: Warn): string {
   return PREFIX.read(prefix, warn);
 }
 
-/** More stars take too long on a long name; a pattern of stars alone would make every key a lock. */
+/** Limits the stars, because matching long names gets slow. Stars alone would make every key a lock. */
 function readKeyPattern(pattern: string, warn: Warn): string {
   const texts = PATTERN.read(pattern, warn).split(/\*+/);
   if (texts.every((part) => part === '')) throw new InvalidValue('must have more than *');

@@ -37,7 +37,7 @@ export function readFlags(argv: readonly string[], faults: string[]): Given {
   return given;
 }
 
-/** Whether the argument after a flag is its value. What follows an unknown flag most likely is. */
+/** Whether the argument after a flag is its value. An unknown flag is assumed to have a value. */
 function isValue(next: string, form: ValueForm | undefined): boolean {
   if (form === 'switch') return /^(true|false)$/i.test(next);
   return form !== 'none' && !next.startsWith('--');
@@ -49,7 +49,7 @@ function unknownFlag(flag: string): string {
   return `${shown} is not an option${suggest(flag, known)}; --help shows all`;
 }
 
-/** A plain word is quoted, and the name of a settings file; anything else may be a misplaced secret. */
+/** Quotes only a plain word or the name of a settings file, because anything else may be a misplaced secret. */
 function strayArgument(text: string, index: number): string {
   if (/^[\w./-]{1,80}\.ya?ml$/.test(text))
     return `${quote(text)} belongs to no flag; a settings file is named with --config`;

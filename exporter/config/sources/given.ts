@@ -1,7 +1,7 @@
 import type { ACTIONS, OptionName } from '../options/options.js';
 import { InvalidValue } from '../values/value-type.js';
 
-/** The texts of one option as a source gave them, unread. */
+/** Unparsed values of one option from one source. */
 export interface GivenTexts {
   readonly texts: readonly string[];
   /** `--store`, `REDIS_URL`, `exporter.yaml:3` or `default`. */
@@ -14,13 +14,13 @@ export type Given = Partial<Record<OptionName | keyof typeof ACTIONS, GivenTexts
 
 export type Sources = Readonly<Record<OptionName, GivenTexts>>;
 
-/** What is wrong with a configuration, and what may not do what was meant: one line each, without a secret. */
+/** Faults and warnings of a configuration. Each is one line and contains no secret. */
 export interface Problems {
   readonly faults: string[];
   readonly warnings: string[];
 }
 
-/** Returns what `read` gives; an {@link InvalidValue} becomes a fault of `subject`. */
+/** Returns the result of `read`; an {@link InvalidValue} becomes a fault of `subject`. */
 export function orFault<T>(faults: string[], subject: string, read: () => T): T | undefined {
   try {
     return read();

@@ -2,12 +2,12 @@ import type { ReadFile } from '../../process/read-regular-file.js';
 import { quote } from '../values/message-text.js';
 import { InvalidValue } from '../values/value-type.js';
 
-/** Node's error codes for a text that is no path of a file. */
+/** Node's error codes for a path that does not exist. */
 const NO_PATH: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
 
 /**
  * Reads the file that an option names.
- * @throws InvalidValue whose message does not repeat a text that is no path of a file, since it may be the secret itself
+ * @throws InvalidValue whose message omits a path that does not exist, because it may be the secret itself
  */
 export function readOptionFile(path: string, readFile: ReadFile): string {
   let text: string;
@@ -25,7 +25,7 @@ export function readOptionFile(path: string, readFile: ReadFile): string {
   return text;
 }
 
-/** `ENOENT` and the like; an error's message could quote the file. */
+/** The error code, such as `ENOENT`. The message is not used, because it could quote the file. */
 export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }

@@ -11,7 +11,7 @@ import {
 import { orFault, type Problems } from './given.js';
 import { scalarText, scalarValue } from './yaml-text.js';
 
-/** Most resources with a policy: as many as may have series of their own, and some to spare. */
+/** Comfortably above the number of resources that can have their own series. */
 const MAX_POLICIES = 1000;
 
 /**
@@ -67,8 +67,8 @@ function readPolicy(node: unknown, subject: string, faults: string[]): ResourceP
       );
   }
   const { interval: intervalMs, ...others } = fields;
-  // A kind with a fault may be meant as cron.
+  // An invalid kind may be a misspelling of cron.
   if ('interval' in fields && others.kind !== undefined && others.kind !== 'cron')
-    faults.push(`${subject} interval goes with kind cron only`);
+    faults.push(`${subject} interval is allowed only with kind cron`);
   return { ...(others as unknown as ResourcePolicy), intervalMs: intervalMs as number | undefined };
 }

@@ -10,7 +10,7 @@ import { readPolicies } from './policies.js';
 import { describeYamlErrors } from './yaml-faults.js';
 import { scalarText, scalarValue } from './yaml-text.js';
 
-/** Largest settings file in UTF-16 units: a settings file has some lines, and parsing must not stall the start. */
+/** In UTF-16 units. Real settings files are short, and parsing must not stall startup. */
 const MAX_LENGTH = 262_144;
 
 export interface SettingsFile {
@@ -66,7 +66,7 @@ function readText(path: string, readFile: ReadFile): string {
   if (text.length > MAX_LENGTH) throw new InvalidValue(`${path} is larger than ${MAX_LENGTH} characters`);
   if (/[\0\ufffd]/.test(text))
     throw new InvalidValue(`${path} is not saved as UTF-8 (perhaps as UTF-16): save it as UTF-8`);
-  // In YAML a bare CR ends no line, so that the whole file would be its first comment.
+  // The parser does not end a line at a bare CR, so the first comment would swallow the rest of the file.
   return text.replace(/\r\n?/g, '\n');
 }
 

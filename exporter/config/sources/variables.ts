@@ -21,8 +21,8 @@ export function readVariables(env: Environment, warnings: string[]): Given {
 }
 
 /**
- * One warning for all variables `REDIS_LOCK_…` that no option knows. They are no faults: applications have variables of
- * their own, and a shared ConfigMap passes them to the exporter too. The warning shows no value.
+ * One warning for all variables `REDIS_LOCK_…` that no option knows. They are not faults, because applications have
+ * variables of their own, and a shared ConfigMap passes them to the exporter too. The warning shows no value.
  */
 function unknownVariables(env: Environment): string[] {
   const known = ALL_ROWS.flatMap(([, spec]) => spec.env);

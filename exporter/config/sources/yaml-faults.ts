@@ -1,7 +1,7 @@
 import { type Document, isMap, isScalar, type YAMLError } from 'yaml';
 import { quote } from '../values/message-text.js';
 
-/** In the order in which they are tried: by the parser's code, or by its words where one code means much. */
+/** Tried in order. A pattern matches the parser's error code, or its message where the code is ambiguous. */
 const WORDS: readonly (readonly [RegExp, string])[] = [
   [/closing ['"].*quote/i, 'has a quote that is never closed'],
   [/end with a [\]}]/, 'has a [ or { that is never closed'],
@@ -18,8 +18,8 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Puts the parser's errors into plain words, one for each line. What is never closed is reported at the entry that
- * opens it: the parser notices it at the end of the file only.
+ * Describes the parser's errors, one for each line. An unclosed quote or bracket is reported at the entry that opens
+ * it, because the parser only notices it at the end of the file.
  * @param at writes file and line of an offset
  */
 export function describeYamlErrors(
@@ -38,9 +38,9 @@ export function describeYamlErrors(
 
 function wordsOf({ code, message, pos }: YAMLError, text: string): string {
   if (code === 'DUPLICATE_KEY') {
-    // A key ends at its colon; only names are repeated, never what may be a value.
+    // A key ends at its colon; only names are quoted, never a possible value.
     const [, key = 'a key'] = /^["']?([\w.*<>:$-]*[\w.*<>$-])["']?\s*:/.exec(text.slice(pos[0])) ?? [];
-    return `${quote(key)} stands there a second time`;
+    return `${quote(key)} appears twice`;
   }
   const known = WORDS.find(([pattern]) => pattern.test(code) || pattern.test(message));
   return known?.[1] ?? `is no YAML (${code})`;

@@ -1,15 +1,12 @@
 import { isAlias, isMap, isScalar } from 'yaml';
 import { InvalidValue, type ValueType } from '../values/value-type.js';
 
-/** Null for nothing, undefined for a list, a map or an alias. */
+/** Null for an empty value, undefined for a list, a map or an alias. */
 export function scalarValue(node: unknown): unknown {
   return isScalar(node) ? node.value : node === null ? null : undefined;
 }
 
-/**
- * The text of a scalar as it is written, so that `007` stays what it is.
- * @throws InvalidValue
- */
+/** The text of a scalar as it is written, so that `007` keeps its zeros. @throws InvalidValue */
 export function scalarText(node: unknown, { range }: ValueType<unknown>): string {
   if (isAlias(node))
     throw new InvalidValue('begins with *, which means an alias in YAML: put the value in quotes');

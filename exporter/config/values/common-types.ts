@@ -24,7 +24,7 @@ export function duration(minMs: number, maxMs: number): ValueType<number> {
   return { form: 'duration', range, read, write: writeDuration };
 }
 
-/** A share such as `1%`, as a fraction. The percent sign is required: a bare `1` could mean all or a hundredth. */
+/** A share such as `1%`, as a fraction. The percent sign is required, because `1` could mean 100% or 1%. */
 export function percentage(min: number, max: number): ValueType<number> {
   const range = `${min}% to ${max}%`;
   const read = (text: string) => {
@@ -60,7 +60,7 @@ export function choice<const C extends string>(...choices: readonly C[]): ValueT
   return { form: 'word', range, read, write: String };
 }
 
-/** `true` or `false` and nothing else: no guess what `1`, `yes` or `on` might mean. */
+/** Accepts only `true` and `false`, not `1`, `yes` or `on`. */
 export const SWITCH: ValueType<boolean> = {
   form: 'switch',
   range: 'true or false',
@@ -79,7 +79,7 @@ export function text(maxBytes: number, range: string): ValueType<string> {
   return { form: 'text', range, read, write: String };
 }
 
-/** The path of a file. It is not shown in messages: somebody may have given what belongs in the file. */
+/** A file path. Hidden in messages, because the user may have passed the secret instead of its path. */
 export function path(range = 'path'): ValueType<string> {
   return { ...text(4096, range), form: 'file', isSecret: true };
 }

@@ -2,7 +2,7 @@ import { isIP, isIPv6 } from 'node:net';
 import type { ListenAddress } from '../../../contract/listen-address.js';
 import { InvalidValue } from './value-type.js';
 
-/** Longest path of a unix socket in bytes: Linux keeps 108 with the closing zero byte. */
+/** Longest path of a unix socket in bytes. Linux allows 108, including the terminating zero byte. */
 const MAX_SOCKET_PATH_BYTES = 107;
 const HOST_NAME = /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/;
 
@@ -47,7 +47,7 @@ function readSocketPath(path: string): ListenAddress {
   return { kind: 'unix', path };
 }
 
-/** All digits and dots must be an address: `127.0.0.300` is a typing error, not a name to look up. */
+/** A name of only digits and dots must be an IP address, so that `127.0.0.300` is rejected as a typo. */
 function isHostName(name: string): boolean {
   return isIP(name) !== 0 || (HOST_NAME.test(name) && !/^[\d.]+$/.test(name));
 }

@@ -2,12 +2,12 @@ import { distance } from 'fastest-levenshtein';
 
 const MAX_QUOTED = 80;
 
-/** Longer names are no typing errors; they are not compared, because the comparison's time grows with the length. */
+/** Longer names are not typos, and comparing them is slow. */
 const MAX_COMPARED = 64;
 
 /**
- * ` (did you mean NAME?)` for the nearest known name, or nothing when none is near. Upper and lower case count as one.
- * @param prefix begins all names and is not compared: with it, every short name would be near to another
+ * ` (did you mean NAME?)` for the nearest known name, or nothing when none is near. Ignores case.
+ * @param prefix common to all names; ignored, because it would make all short names similar
  */
 export function suggest(unknown: string, known: readonly string[], prefix = ''): string {
   if (unknown.length > MAX_COMPARED) return '';
@@ -17,8 +17,8 @@ export function suggest(unknown: string, known: readonly string[], prefix = ''):
     .map((name) => ({ name, steps: distance(text, name.slice(prefix.length).toLowerCase()) }));
   const [nearest] = distances.sort((a, b) => a.steps - b.steps);
   // Two edits turn most words of three letters into each other.
-  const mostSteps = text.length <= 3 ? 1 : Math.max(2, Math.floor(text.length / 3));
-  const isNear = nearest !== undefined && nearest.steps <= mostSteps;
+  const maxSteps = text.length <= 3 ? 1 : Math.max(2, Math.floor(text.length / 3));
+  const isNear = nearest !== undefined && nearest.steps <= maxSteps;
   return isNear ? ` (did you mean ${nearest.name}?)` : '';
 }
 

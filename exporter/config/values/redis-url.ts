@@ -12,14 +12,14 @@ export type RedisAddress =
   | {
       readonly kind: 'sentinel';
       readonly hosts: readonly HostPort[];
-      /** The name under which they watch the master. */
+      /** The name under which the Sentinels monitor the master. */
       readonly master: string;
-      /** To Sentinels and servers. */
+      /** Applies to both Sentinels and servers. */
       readonly tls: boolean;
     }
   | {
       readonly kind: 'cluster';
-      /** Some of its nodes; they know the others. */
+      /** Seed nodes, from which the others are discovered. */
       readonly hosts: readonly HostPort[];
       readonly tls: boolean;
     };
@@ -128,7 +128,7 @@ function readQuery(query: string, db: number, warn: Warn): number {
   if (db !== 0 && db !== Number(text))
     throw new InvalidValue(`names two databases: ${db}, and ${text} after db=`);
   const ignored = [...new Set(parameters.keys())].filter((name) => name !== 'db');
-  // Anything else than a usual name may be a piece of a password.
+  // An unusual name may be part of a password.
   const names = ignored.map((name) => (/^[a-z_]{1,32}$/i.test(name) ? name : '…'));
   if (names.length > 0) warn(`has parameters that are ignored: ${names.join(', ')}`);
   return Number(text);

@@ -15,7 +15,7 @@ export interface ResourcePolicy {
   readonly intervalMs: number | undefined;
 }
 
-/** What counts for a resource, or a field, that the file does not name. */
+/** Defaults for resources and fields that the file omits. */
 export const DEFAULT_POLICY: ResourcePolicy = {
   kind: 'mutex',
   page: true,
@@ -38,7 +38,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: choice('mutex', 'try', 'cron', 'leader'),
     default: DEFAULT_POLICY.kind,
     description:
-      'What the lock is for. cron and leader are contended by design, leader is held for good: the alerts that would fire for that leave them out.',
+      'What the lock is for. cron and leader are contended by design, leader is held permanently, so the alerts on those conditions skip them.',
   },
   page: {
     type: SWITCH,

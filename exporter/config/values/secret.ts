@@ -1,6 +1,6 @@
 export const MASK = '***';
 
-/** A text that may be used but not seen: neither printing, serializing nor inspecting the object shows it. */
+/** A string that stays hidden when the object is printed, serialized or inspected. */
 export class Secret {
   readonly #value: string;
 

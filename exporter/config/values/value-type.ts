@@ -1,17 +1,17 @@
 /**
- * Thrown for a text that is no value of its option. The message follows the option's name, as `must be …`, and never
- * repeats a text that may be a secret.
+ * Thrown for an invalid option value. The message follows the option's name, as `must be …`, and never repeats a text
+ * that may be a secret.
  */
 export class InvalidValue extends Error {}
 
-/** Reports what is accepted, but may not do what was meant. The text follows the option's name. */
+/** Reports a value that is valid but probably a mistake. The text follows the option's name. */
 export type Warn = (warning: string) => void;
 
 /** The form of a value, for help: `--store TEXT`. */
 export type ValueForm =
   | 'url'
   | 'text'
-  /** Read as it is: white space at its ends may belong to it. */
+  /** Not trimmed, because white space may be part of a password. */
   | 'password'
   | 'file'
   | 'rule'
@@ -31,7 +31,7 @@ export interface ValueType<T> {
   readonly range: string;
   /** @throws InvalidValue */
   read(text: string, warn: Warn): T;
-  /** The value as a settings file may have it, secrets masked. */
+  /** Formats the value for a settings file, with secrets masked. */
   write(value: T): string;
   /** The text is never shown in a message. */
   readonly isSecret?: boolean;

@@ -29,7 +29,7 @@ const FINDINGS = {
   findings: [FINDING, { ...FINDING, resource: 'order' }],
 };
 
-it('findings are a table, the youngest first', async () => {
+it('findings are a table, newest first', async () => {
   const { out, asked } = await runWith(['findings', '--exporter', 'unix:/run/x'], FINDINGS);
   expect(asked).toMatchObject([{ address: 'unix:/run/x', path: '/api/v1/findings' }]);
   expect(out).toMatch(/^2 findings since the exporter's start 1h ago$/m);

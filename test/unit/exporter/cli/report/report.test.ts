@@ -104,7 +104,7 @@ describe('a report of Prometheus', () => {
   });
 
   it.each([
-    ['<html>', 'is no Prometheus'],
+    ['<html>', 'is not Prometheus'],
     [JSON.stringify({ status: 'error', error: 'query timed out' }), 'refuses the query: query timed out'],
     [answer([]), 'has no metrics of Redis locks'],
   ])('says what is wrong with the answer %s', async (text, words) => {
