@@ -1,5 +1,5 @@
 import { ALL_ROWS } from '../config/options/options.js';
-import { suggest } from '../config/values/message-text.js';
+import { FLAG, unknownFlag } from '../config/sources/flags.js';
 
 /** Flags of one command. `switch` takes no value, `text` takes one. */
 export type OwnFlags = Readonly<Record<string, 'switch' | 'text'>>;
@@ -9,7 +9,8 @@ export interface CommandLine<Flags extends OwnFlags> {
   readonly flags: { readonly [Name in keyof Flags]?: string };
   readonly words: readonly string[];
   readonly others: readonly string[];
-  readonly faults: readonly string[];
+  /** A command adds its own faults, and `readSettings` reports all of them together. */
+  readonly faults: string[];
 }
 
 /**
@@ -20,6 +21,7 @@ export function readCommandLine<Flags extends OwnFlags>(
   argv: readonly string[],
   own: Flags,
 ): CommandLine<Flags> {
+  const ownFlags = Object.keys(own).map((name) => `--${name}`);
   const flags: Record<string, string> = {};
   const words: string[] = [];
   const others: string[] = [];
@@ -30,7 +32,7 @@ export function readCommandLine<Flags extends OwnFlags>(
       words.push(...argv.slice(at + 1));
       break;
     }
-    const [, flag, inline] = /^(--?[^=]+)(?:=(.*))?$/s.exec(arg) ?? [];
+    const [, flag, inline] = FLAG.exec(arg) ?? [];
     if (flag === undefined) {
       words.push(arg);
       continue;
@@ -43,7 +45,7 @@ export function readCommandLine<Flags extends OwnFlags>(
       const option = ALL_ROWS.find(([, row]) => row.flag === flag)?.[1];
       const takesNext = hasNext && !['switch', 'none'].includes(option?.type.form ?? '');
       if (option) others.push(arg, ...(takesNext ? [next] : []));
-      else faults.push(`${shownFlag(flag)} is not an option${suggest(flag, knownFlags(own))}`);
+      else faults.push(unknownFlag(flag, ownFlags));
       if (takesNext) at += 1;
     } else if (form === 'switch') {
       if (inline === undefined) flags[name] = 'true';
@@ -56,11 +58,12 @@ export function readCommandLine<Flags extends OwnFlags>(
   return { flags: flags as CommandLine<Flags>['flags'], words, others, faults };
 }
 
-function knownFlags(own: OwnFlags): string[] {
-  return [...Object.keys(own).map((name) => `--${name}`), ...ALL_ROWS.flatMap(([, row]) => row.flag ?? [])];
-}
-
-/** Anything else may be a misplaced secret. */
-function shownFlag(flag: string): string {
-  return /^--?[A-Za-z0-9-]{1,64}$/.test(flag) ? flag : 'an argument that begins with "-"';
+/** Parses the arguments of a command that has only flags. Positional arguments are faults. */
+export function readFlagsOnly<Flags extends OwnFlags>(
+  argv: readonly string[],
+  own: Flags,
+): CommandLine<Flags> {
+  const line = readCommandLine(argv, own);
+  line.faults.push(...line.words.map((_, at) => `word ${at + 1} belongs to no option`));
+  return line;
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { withoutSecrets } from '../../contract/hide-secrets.js';
 import { type ConfigSources, loadConfig } from '../config/load-config.js';
 import type { Settings } from '../config/settings.js';
 import type { Inspection } from '../inspection/inspector.js';
@@ -10,8 +11,14 @@ export class CommandFault extends Error {
   override readonly name = 'CommandFault';
 }
 
+/** The fault for a failed HTTP request, with secrets masked. */
+export function requestFault(message: string, error: unknown): CommandFault {
+  const reason = error instanceof Error ? error.message : 'no answer';
+  return new CommandFault(withoutSecrets(`${message}: ${reason}`));
+}
+
 /** A command was given invalid arguments. */
-export class UsageFault extends Error {
+class UsageFault extends Error {
   override readonly name = 'UsageFault';
   readonly faults: readonly string[];
 

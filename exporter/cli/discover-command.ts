@@ -1,7 +1,7 @@
-import { orFault } from '../config/sources/given.js';
+import { readValue } from '../config/sources/given.js';
 import { duration } from '../config/values/common-types.js';
 import { type Command, CommandFault, readSettings } from './command.js';
-import { readCommandLine } from './command-line.js';
+import { readFlagsOnly } from './command-line.js';
 import { ProgressBar } from './text/progress-bar.js';
 
 const DEFAULT_TIME = '30s';
@@ -17,10 +17,9 @@ It writes nothing to Redis, takes at most a quarter of its time, and ends after 
 The user needs the rights to read all keys. Redis is named as for the exporter: by flags, variables or --config.
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, { for: 'text' });
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const deadlineMs = orFault(faults, '--for', () => TIME.read(line.flags.for ?? DEFAULT_TIME, () => {}));
-    const settings = readSettings({ ...line, faults }, tools);
+    const line = readFlagsOnly(argv, { for: 'text' });
+    const deadlineMs = readValue(line.faults, '--for', TIME, line.flags.for ?? DEFAULT_TIME);
+    const settings = readSettings(line, tools);
     const bar = new ProgressBar(tools);
     const result = await tools.discover(settings, {
       deadlineMs: deadlineMs ?? 0,

@@ -1,26 +1,23 @@
-import { withoutSecrets } from '../../contract/hide-secrets.js';
+import { type ListenAddress, writeListenAddress } from '../../contract/listen-address.js';
 import type { Settings } from '../config/settings.js';
 import { readOptionFile } from '../config/sources/option-file.js';
 import { InvalidValue } from '../config/values/value-type.js';
 import type { ReadFile } from '../process/read-regular-file.js';
-import type { AskExporter } from './ask-exporter.js';
-import { CommandFault, type CommandTools } from './command.js';
-
-export interface ExporterClientTools extends Pick<CommandTools, 'fetchText'> {
-  readonly ask: AskExporter;
-  readonly readFile: ReadFile;
-}
+import { CommandFault, type CommandTools, requestFault } from './command.js';
 
 /** Client of one exporter's JSON API. */
 export class ExporterClient {
   /** `host:port` or `unix:/path`. */
   readonly address: string;
-  readonly #tools: ExporterClientTools;
+  readonly #tools: CommandTools;
   readonly #token: { readonly token?: string };
 
-  /** @throws CommandFault when the file of the token cannot be read */
-  constructor(address: string, tokenFile: string | undefined, tools: ExporterClientTools) {
-    this.address = address;
+  /**
+   * @param named value of `--exporter`; by default the exporter with the same settings on this host
+   * @throws CommandFault when the token file cannot be read
+   */
+  constructor(named: string | undefined, { localListen, tokenFile }: Settings, tools: CommandTools) {
+    this.address = named ?? localAddress(localListen);
     this.#tools = tools;
     this.#token = tokenFile === undefined ? {} : { token: readToken(tokenFile, tools.readFile) };
   }
@@ -29,8 +26,7 @@ export class ExporterClient {
   async ask(path: string, body?: object): Promise<unknown> {
     const request = { address: this.address, path, ...(body && { body }), ...this.#token };
     const answer = await this.#tools.ask(request).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : 'no answer';
-      throw new CommandFault(withoutSecrets(`${this.address} cannot be asked: ${reason}`));
+      throw requestFault(`${this.address} cannot be asked`, error);
     });
     if (answer.status === 200) return JSON.parse(answer.text);
     throw new CommandFault(messageOf(answer.text) ?? `the exporter answered with status ${answer.status}`);
@@ -39,8 +35,7 @@ export class ExporterClient {
   /** Fetches a page from the metrics listener. @throws CommandFault */
   readPage(url: string): Promise<string> {
     return this.#tools.fetchText(url).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : 'no answer';
-      throw new CommandFault(withoutSecrets(`${url} cannot be read: ${reason}`));
+      throw requestFault(`${url} cannot be read`, error);
     });
   }
 }
@@ -51,22 +46,13 @@ export interface OptionalExporter {
   ask<T>(question: (client: ExporterClient) => Promise<T>): Promise<T | undefined>;
 }
 
-/** Client of the exporter named by `--exporter`, or else of the one with the same settings on this host. */
-export function connectExporter(
-  named: string | undefined,
-  settings: Pick<Settings, 'localListen' | 'tokenFile'>,
-  tools: ExporterClientTools,
-): ExporterClient {
-  return new ExporterClient(named ?? localAddress(settings), settings.tokenFile, tools);
-}
-
-/** Like {@link connectExporter}, but failed requests are ignored unless the user named the exporter. */
+/** For commands that also work without an exporter. Failed requests are ignored unless the user named the exporter. */
 export function findExporter(
   named: string | undefined,
-  settings: Pick<Settings, 'localListen' | 'tokenFile'>,
-  tools: ExporterClientTools,
+  settings: Settings,
+  tools: CommandTools,
 ): OptionalExporter {
-  const client = connectExporter(named, settings, tools);
+  const client = new ExporterClient(named, settings, tools);
   return {
     ask: (question) =>
       question(client).catch((error: unknown) => {
@@ -77,11 +63,9 @@ export function findExporter(
 }
 
 /** Where the exporter with these settings listens, for a command on the same host. */
-function localAddress({ localListen }: Pick<Settings, 'localListen'>): string {
-  if (localListen.kind === 'unix') return `unix:${localListen.path}`;
-  const { host, port } = localListen;
-  const isAny = host === '0.0.0.0' || host === '::';
-  return `${isAny ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`;
+function localAddress(localListen: ListenAddress): string {
+  const isWildcard = localListen.kind === 'tcp' && ['0.0.0.0', '::'].includes(localListen.host);
+  return isWildcard ? `localhost:${localListen.port}` : writeListenAddress(localListen);
 }
 
 function readToken(path: string, readFile: ReadFile): string {

@@ -1,7 +1,7 @@
 import { plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
-import { readCommandLine } from './command-line.js';
-import { connectExporter } from './exporter-client.js';
+import { readFlagsOnly } from './command-line.js';
+import { ExporterClient } from './exporter-client.js';
 import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', resource: 'text', json: 'switch' } as const;
@@ -15,7 +15,6 @@ interface ShownFinding {
   readonly holder?: Party;
   readonly other?: Party | null;
   readonly cause?: string | null;
-  readonly lengthMs?: number | null;
 }
 
 interface Party {
@@ -43,10 +42,9 @@ export const FINDINGS: Command = {
   --exporter ADDRESS its --local-listen, such as 127.0.0.1:9723 or unix:/path; by default that of these settings
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, FLAGS);
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const settings = readSettings({ ...line, faults }, tools);
-    const exporter = connectExporter(line.flags.exporter, settings, tools);
+    const line = readFlagsOnly(argv, FLAGS);
+    const settings = readSettings(line, tools);
+    const exporter = new ExporterClient(line.flags.exporter, settings, tools);
     const answer = (await exporter.ask('/api/v1/findings')) as FindingsAnswer;
     const { resource, json } = line.flags;
     const findings = answer.findings.filter((one) => resource === undefined || one.resource === resource);

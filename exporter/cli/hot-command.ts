@@ -1,7 +1,7 @@
-import { plainText, shortTime } from '../text/plain-text.js';
+import { percentText, plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
-import { readCommandLine } from './command-line.js';
-import { connectExporter } from './exporter-client.js';
+import { readFlagsOnly } from './command-line.js';
+import { ExporterClient } from './exporter-client.js';
 import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', limit: 'text', json: 'switch' } as const;
@@ -29,9 +29,9 @@ const COLUMNS: readonly Column<HotLock>[] = [
   { title: 'LOCK', text: ({ lock }) => lock },
   { title: 'RESOURCE', text: ({ resource }) => plainText(resource), leastWidth: 12 },
   { title: 'ATTEMPTS', text: ({ attempts }) => attempts.toLocaleString('en'), align: 'right' },
-  { title: 'REFUSED', text: ({ contendedRatio }) => percent(contendedRatio), align: 'right' },
-  { title: 'BUSY', text: ({ busyRatio }) => percent(busyRatio), align: 'right' },
-  { title: 'FREE', text: ({ headroomRatio }) => percent(headroomRatio), align: 'right' },
+  { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio), align: 'right' },
+  { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },
+  { title: 'FREE', text: ({ headroomRatio }) => percentText(headroomRatio), align: 'right' },
   {
     title: 'MEAN HOLD',
     text: ({ meanHoldMs }) => (meanHoldMs === null ? '' : `${Math.round(meanHoldMs)}ms`),
@@ -52,12 +52,13 @@ LOCK is an id, which \`redis-lock-exporter timeline LOCK\` takes.
   --exporter ADDRESS its --local-listen, such as 127.0.0.1:9723 or unix:/path; by default that of these settings
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, FLAGS);
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const settings = readSettings({ ...line, faults }, tools);
+    const line = readFlagsOnly(argv, FLAGS);
+    const settings = readSettings(line, tools);
     const { exporter, limit, json } = line.flags;
     const query = limit === undefined ? '' : `?${new URLSearchParams({ limit })}`;
-    const answer = (await connectExporter(exporter, settings, tools).ask(`/api/v1/hot${query}`)) as HotAnswer;
+    const answer = (await new ExporterClient(exporter, settings, tools).ask(
+      `/api/v1/hot${query}`,
+    )) as HotAnswer;
     tools.writeOut(
       json ? `${JSON.stringify(answer, null, 2)}\n` : hotText(answer, tools.clock.wallMs(), tools.width),
     );
@@ -74,8 +75,4 @@ function hotText(
   if (locks.length === 0) return `No lock client reported an attempt in the last ${shortTime(windowMs)}.\n`;
   const head = `${attempts.toLocaleString('en')} attempts in the last ${shortTime(windowMs)}`;
   return `${[head, '', ...tableLines(locks, COLUMNS, width)].join('\n')}\n`;
-}
-
-function percent(ratio: number): string {
-  return `${Number((ratio * 100).toPrecision(2))}%`;
 }

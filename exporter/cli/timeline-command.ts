@@ -1,11 +1,11 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
-import { orFault } from '../config/sources/given.js';
+import { readValue } from '../config/sources/given.js';
 import { count } from '../config/values/common-types.js';
 import { type HeldNow, heldText } from '../history/held-text.js';
 import { type ShownTimeline, timelineText } from '../history/timeline-text.js';
 import { type Command, readSettings } from './command.js';
 import { readCommandLine } from './command-line.js';
-import { connectExporter, type ExporterClient } from './exporter-client.js';
+import { ExporterClient } from './exporter-client.js';
 
 /** Prints the timeline of one lock from a running exporter. */
 export const TIMELINE: Command = {
@@ -20,13 +20,11 @@ of these settings; unix:/path works too.
   run: async (argv, tools) => {
     const line = readCommandLine(argv, { last: 'text', exporter: 'text' });
     const [name = '', ...rest] = line.words;
-    const faults = [...line.faults];
-    if (name === '' || rest.length > 0) faults.push('needs one key or lock id');
-    const last =
-      line.flags.last && orFault(faults, '--last', () => count(1, 1e6).read(line.flags.last ?? '', () => {}));
-    const settings = readSettings({ ...line, faults }, tools);
+    if (name === '' || rest.length > 0) line.faults.push('needs one key or lock id');
+    const last = line.flags.last && readValue(line.faults, '--last', count(1, 1e6), line.flags.last);
+    const settings = readSettings(line, tools);
     const { path, body } = requestOf(name);
-    const exporter = connectExporter(line.flags.exporter, settings, tools);
+    const exporter = new ExporterClient(line.flags.exporter, settings, tools);
     const timeline = (await exporter.ask(path, body)) as ShownTimeline;
     const held = timeline.entries.length === 0 ? await findHeld(exporter, name, timeline.lock) : undefined;
     tools.writeOut(held ? heldText(held) : timelineText(last ? shorten(timeline, last) : timeline));

@@ -42,3 +42,9 @@ export function shorten(text: string, width: number): string {
   const tail = Math.floor((width - 1) / 2);
   return `${characters.slice(0, width - 1 - tail).join('')}…${tail > 0 ? characters.slice(-tail).join('') : ''}`;
 }
+
+/** A ratio as a percentage with two significant digits; empty when unknown. */
+export function percentText(ratio: number | null): string {
+  if (ratio === null) return '';
+  return Number.isFinite(ratio) ? `${Number((ratio * 100).toPrecision(2))}%` : '>1000%';
+}

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Html, html, Html as Raw } from './html.js';
+import { Html, html } from './html.js';
 import { STYLE } from './style.js';
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
@@ -29,7 +29,7 @@ export function frame({ title, refreshS, body }: PageFrame): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 ${refreshS !== undefined && html`<meta http-equiv="refresh" content="${refreshS}">`}
 <title>${title}</title>
-<style>${new Raw(STYLE)}</style>
+<style>${new Html(STYLE)}</style>
 </head>
 <body>
 ${body}

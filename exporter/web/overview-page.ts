@@ -39,7 +39,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 /** The page at `/`: are locks safe now, what was found, and which locks are held. */
 export function overviewPage(data: OverviewData): string {
-  const { status, findings, locks, nowMs, resource, isStill } = data;
+  const { status, findings, nowMs, isStill } = data;
   const { answer, text, blindSpots } = judgeLocks(findings, status, nowMs, data.expiries);
   const body = html`<header>
 <h1>Redis locks of ${status.store}</h1>
@@ -52,7 +52,7 @@ ${isStill ? html`<a href="/">Refresh every ${REFRESH_S} s</a>` : html`<a href="/
 ${blindSpots.length > 0 && html`<ul>${blindSpots.map((spot) => html`<li>${spot}</li>`)}</ul>`}
 </section>
 ${findings.length > 0 && findingsSection(findings, nowMs)}
-${status.sampler.status === 'ok' && locksSection(locks, resource, isStill)}
+${status.sampler.status === 'ok' && locksSection(data)}
 </main>`;
   return frame({
     title: `${answer === 'yes' ? '✓' : '!'} Redis locks`,
@@ -83,7 +83,7 @@ ${findings.length > SHOWN_FINDINGS && html`<p class="dim">The latest ${SHOWN_FIN
 </section>`;
 }
 
-function locksSection({ matching, locks }: PageLocks, resource: string | undefined, isStill: boolean): Html {
+function locksSection({ locks: { matching, locks }, resource, isStill }: OverviewData): Html {
   const count = `${matching.toLocaleString('en')} ${matching === 1 ? 'lock' : 'locks'}`;
   return html`<section>
 <h2>${count} held now${resource !== undefined && ` of ${plainText(resource)}`}</h2>

@@ -8,7 +8,6 @@ import { readUsualHolds } from '../report/usual-holds.js';
 export interface KnownLock {
   readonly lock: string;
   readonly owner: string | null;
-  readonly resource?: string;
   readonly holder?: { readonly app?: string; readonly instance?: string; readonly fence?: number } | null;
   readonly clients?: readonly KnownClient[];
   readonly heldMs?: number | null;

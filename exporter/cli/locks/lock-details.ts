@@ -1,11 +1,10 @@
 import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
 import { keyText, plainText, shortTime } from '../../text/plain-text.js';
 import { clientOf, type KnownClient, type LockContext } from './known-locks.js';
-import { type LockRow, lockRow } from './lock-row.js';
+import { HOLDER_FIELDS, type LockRow, lockRow } from './lock-row.js';
 import { TROUBLE_TEXTS } from './locks-text.js';
 
 const LABEL_WIDTH = 10;
-const WORDS = { host: 'host', process: 'process', thread: 'thread', job: 'job', name: 'name' } as const;
 
 /** Describes one lock in full. */
 export function lockDetails(lock: FoundLock, context: LockContext): string[] {
@@ -30,18 +29,12 @@ export function lockDetails(lock: FoundLock, context: LockContext): string[] {
 }
 
 /** Describes a holder by the details in the key and by its owner digest, which commands accept. */
-export function describeHolder({
-  owner,
-  startedAtMs: _,
-  endsAtMs: __,
-  token: ___,
-  ...texts
-}: FoundHolder): string {
-  const known = Object.entries(WORDS).flatMap(([name, word]) => {
-    const text = texts[name as keyof typeof WORDS];
-    return text ? [`${word} ${keyText(text)}`] : [];
+export function describeHolder(holder: FoundHolder): string {
+  const known = HOLDER_FIELDS.flatMap((field) => {
+    const text = holder[field];
+    return text ? [`${field} ${keyText(text)}`] : [];
   });
-  return [...known, `owner ${owner}`].join(', ');
+  return [...known, `owner ${holder.owner}`].join(', ');
 }
 
 function clientLines(client: KnownClient | undefined): string[] {

@@ -38,7 +38,7 @@ export interface ShownHolder extends Readonly<Partial<Record<HolderText, string>
 const ENDLESS_LEASES = 30;
 /** A hold is long above this multiple of its resource's P99. */
 const LONG_HOLDS = 5;
-const TEXTS: readonly HolderText[] = ['host', 'process', 'thread', 'job', 'name'];
+export const HOLDER_FIELDS: readonly HolderText[] = ['host', 'process', 'thread', 'job', 'name'];
 
 /** Combines a lock from Redis with its context. */
 export function lockRow(lock: FoundLock, { known, usualHoldMs, nowMs }: LockContext): LockRow {
@@ -74,7 +74,7 @@ export function holderText({ holder, owner, holders }: LockRow): string {
 }
 
 function showHolder(holder: FoundHolder | undefined, known: KnownLock | undefined): ShownHolder | null {
-  const texts = TEXTS.filter((name) => holder?.[name]).map((name) => [name, textOf(holder?.[name])]);
+  const texts = HOLDER_FIELDS.filter((name) => holder?.[name]).map((name) => [name, textOf(holder?.[name])]);
   const { app, instance } = known?.holder ?? {};
   const shown = { ...Object.fromEntries(texts), ...(app && { app }), ...(instance && { instance }) };
   return Object.keys(shown).length > 0 ? shown : null;

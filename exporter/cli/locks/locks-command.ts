@@ -1,8 +1,8 @@
-import { orFault } from '../../config/sources/given.js';
+import { readValue } from '../../config/sources/given.js';
 import { count, duration } from '../../config/values/common-types.js';
 import type { FoundLock } from '../../inspection/found-lock.js';
-import { type Command, CommandFault, type CommandTools, readSettings, UsageFault } from '../command.js';
-import { readCommandLine } from '../command-line.js';
+import { type Command, CommandFault, type CommandTools, readSettings } from '../command.js';
+import { type CommandLine, readFlagsOnly } from '../command-line.js';
 import { findExporter } from '../exporter-client.js';
 import { csvText } from '../text/csv.js';
 import { ProgressBar } from '../text/progress-bar.js';
@@ -58,14 +58,11 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
 --key-pattern or --locks-of select some.
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, FLAGS);
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const options = readListOptions(line.flags, faults);
-    const deadlineMs = orFault(faults, '--for', () =>
-      duration(1000, 3_600_000).read(line.flags.for ?? DEFAULT_TIME, () => {}),
-    );
-    const settings = readSettings({ ...line, faults }, tools);
-    if (deadlineMs === undefined) throw new UsageFault(faults);
+    const line = readFlagsOnly(argv, FLAGS);
+    const options = readListOptions(line);
+    const time = line.flags.for ?? DEFAULT_TIME;
+    const deadlineMs = readValue(line.faults, '--for', duration(1000, 3_600_000), time) ?? 0;
+    const settings = readSettings(line, tools);
     const { inspector, redis, explain } = tools.inspect(settings);
     const exporter = findExporter(line.flags.exporter, settings, tools);
     const history = new LockHistory();
@@ -84,7 +81,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
         return lockRow(lock, { ...context, known: context.known ?? seen.get(lock.name) });
       });
       const rows = olderThan(chosen, options, tools);
-      const cut = found.isCut ? `, cut after ${line.flags.for ?? DEFAULT_TIME}: --for gives more time` : '';
+      const cut = found.isCut ? `, cut after ${time}: --for gives more time` : '';
       return pageText(rows, options, { source: `${redis}${cut}`, width: tools.width });
     };
     try {
@@ -109,16 +106,11 @@ async function watch(read: () => Promise<string>, tools: CommandTools): Promise<
   }
 }
 
-function readListOptions(
-  flags: { readonly [Name in keyof typeof FLAGS]?: string },
-  faults: string[],
-): ListOptions {
+function readListOptions({ flags, faults }: CommandLine<typeof FLAGS>): ListOptions {
   const { holder, resource, json, csv } = flags;
   const age = flags['older-than'];
-  const olderThanMs = age && orFault(faults, '--older-than', () => duration(1, 1e11).read(age, () => {}));
-  const limit = orFault(faults, '--limit', () =>
-    count(1, 1e9).read(flags.limit ?? String(DEFAULT_LIMIT), () => {}),
-  );
+  const olderThanMs = age && readValue(faults, '--older-than', duration(1, 1e11), age);
+  const limit = readValue(faults, '--limit', count(1, 1e9), flags.limit ?? String(DEFAULT_LIMIT));
   if (json && csv) faults.push('--json and --csv cannot be given together');
   const form = json ? 'json' : csv ? 'csv' : 'text';
   const all = form !== 'text' && flags.limit === undefined;

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.js';
 import type { FoundLock } from '../../inspection/found-lock.js';
 import type { Inspection } from '../../inspection/inspector.js';
-import { plainText } from '../../text/plain-text.js';
+import { keyText } from '../../text/plain-text.js';
 import { CommandFault } from '../command.js';
 import type { CommandLine, OwnFlags } from '../command-line.js';
 
@@ -9,12 +9,9 @@ import type { CommandLine, OwnFlags } from '../command-line.js';
 export const KEY_FLAGS = { base64: 'switch', exporter: 'text' } as const;
 
 /** Reads the key argument, one character for each byte. Adds a fault unless there is exactly one key. */
-export function readKey({ words, flags }: CommandLine<OwnFlags>, faults: string[]): string | undefined {
-  const [key, ...others] = words;
-  if (key === undefined || key === '' || others.length > 0) {
-    faults.push('needs one key, as `redis-lock-exporter locks` shows it');
-    return undefined;
-  }
+export function readKey({ words, flags, faults }: CommandLine<OwnFlags>): string {
+  const [key = '', ...others] = words;
+  if (key === '' || others.length > 0) faults.push('needs one key, as `redis-lock-exporter locks` shows it');
   return Buffer.from(key, flags.base64 ? 'base64' : 'utf8').toString('latin1');
 }
 
@@ -31,7 +28,7 @@ export async function findNamed(
     });
     if (lock) return lock;
   }
-  const key = plainText(Buffer.from(name, 'latin1').toString());
+  const key = keyText(name);
   if (/^[0-9a-f]{16}$/.test(name))
     throw new CommandFault(
       `${key} looks like a lock id, but this command needs the key; \`timeline\` takes the id`,

@@ -6,26 +6,28 @@ import { CommandFault } from '../command.js';
 /** Outcome of watching a lock. `still`: same holder, no renewal. `other`: the holder changed. */
 export type Observed = 'renewed' | 'still' | 'gone' | 'other';
 
+export interface Observation {
+  readonly lock: FoundLock;
+  readonly holder: FoundHolder;
+  readonly inspection: Inspection;
+  readonly observeMs: number;
+}
+
 const POLL_EVERY_MS = 250;
 /** A smaller increase of the expiry is a rounding error. */
 const RENEWAL_MS = 50;
 
 /** Reads a lock repeatedly until its holder renews it, it ends, or the time is up. @throws CommandFault */
 export async function observeHolder(
-  {
-    lock,
-    holder,
-    observeMs,
-  }: { readonly lock: FoundLock; readonly holder: FoundHolder; readonly observeMs: number },
-  { inspector, explain }: Inspection,
+  { lock, holder, inspection, observeMs }: Observation,
   clock: Clock,
 ): Promise<Observed> {
   const endMs = clock.monoMs() + observeMs;
   const leaseEndMs = leaseEndOf(lock, holder, clock);
   while (clock.monoMs() < endMs) {
     await new Promise<void>((resolve) => void clock.setTimer(resolve, POLL_EVERY_MS));
-    const now = await inspector.find(lock.name).catch((error: unknown) => {
-      throw new CommandFault(explain(error));
+    const now = await inspection.inspector.find(lock.name).catch((error: unknown) => {
+      throw new CommandFault(inspection.explain(error));
     });
     if (now === undefined) return 'gone';
     const same = now.holders.find(({ owner }) => owner === holder.owner);

@@ -1,4 +1,4 @@
-import { orFault } from '../../config/sources/given.js';
+import { readValue } from '../../config/sources/given.js';
 import { duration } from '../../config/values/common-types.js';
 import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
 import type { Inspection } from '../../inspection/inspector.js';
@@ -9,7 +9,7 @@ import { findExporter } from '../exporter-client.js';
 import { askAbout, clientOf, type KnownClient, lockContext } from './known-locks.js';
 import { describeHolder, lockDetails } from './lock-details.js';
 import { findNamed, KEY_FLAGS, readKey } from './named-lock.js';
-import { observeHolder } from './observe-holder.js';
+import { type Observation, observeHolder } from './observe-holder.js';
 
 const FLAGS = { ...KEY_FLAGS, owner: 'text', yes: 'switch', force: 'switch', observe: 'text' } as const;
 /** Watchdogs of most libraries renew more often than this: Redisson every 10 s, BullMQ every 15 s. */
@@ -37,15 +37,14 @@ A live holder does not notice that its lock is gone: it works on, beside the nex
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);
     const { owner, yes, force, observe = DEFAULT_OBSERVE } = line.flags;
-    const faults = [...line.faults];
-    const name = readKey(line, faults) ?? '';
-    if (yes && !owner) faults.push('--yes needs --owner DIGEST, so that no other holder loses the lock');
+    const name = readKey(line);
+    if (yes && !owner) line.faults.push('--yes needs --owner DIGEST, so that no other holder loses the lock');
     if (owner !== undefined && owner.length < MIN_OWNER_DIGITS)
-      faults.push(`--owner needs at least ${MIN_OWNER_DIGITS} digits`);
-    if (!yes && !tools.question) faults.push('there is no terminal to confirm in: give --owner DIGEST --yes');
-    const observeMs =
-      orFault(faults, '--observe', () => duration(MIN_OBSERVE_MS, 3_600_000).read(observe, () => {})) ?? 0;
-    const settings = readSettings({ ...line, faults }, tools);
+      line.faults.push(`--owner needs at least ${MIN_OWNER_DIGITS} digits`);
+    if (!yes && !tools.question)
+      line.faults.push('there is no terminal to confirm in: give --owner DIGEST --yes');
+    const observeMs = readValue(line.faults, '--observe', duration(MIN_OBSERVE_MS, 3_600_000), observe) ?? 0;
+    const settings = readSettings(line, tools);
     const inspection = tools.inspect(settings);
     try {
       const lock = await findNamed(name, inspection, settings);
@@ -92,22 +91,13 @@ function chooseHolder({ holders }: FoundLock, owner: string | undefined): FoundH
   throw new CommandFault(`several hold it: choose one with --owner:${list}`);
 }
 
-interface Observation {
-  readonly lock: FoundLock;
-  readonly holder: FoundHolder;
-  readonly inspection: Inspection;
-  readonly observeMs: number;
-}
-
 /**
  * Watches for renewals.
  * @returns whether the lock has ended by itself.
  * @throws CommandFault when the holder is alive or has changed
  */
-async function hasEnded(
-  { lock, holder, inspection, observeMs }: Observation,
-  tools: CommandTools,
-): Promise<boolean> {
+async function hasEnded(observation: Observation, tools: CommandTools): Promise<boolean> {
+  const { lock, observeMs } = observation;
   const { leftMs, name } = lock;
   if (leftMs === null) return false;
   tools.writeError(
@@ -115,7 +105,7 @@ async function hasEnded(
       ? `It ends by itself in ${shortTime(leftMs)}, unless it is renewed. Waiting for that …\n`
       : `Watching for renewals for ${shortTime(observeMs)} …\n`,
   );
-  const seen = await observeHolder({ lock, holder, observeMs }, inspection, tools.clock);
+  const seen = await observeHolder(observation, tools.clock);
   if (seen === 'renewed')
     throw new CommandFault(`its holder is alive: it has just renewed the lock. ${FORCE_HINT}`);
   if (seen === 'other') throw new CommandFault('somebody else holds it now. Nothing was freed');

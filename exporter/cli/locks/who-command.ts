@@ -21,12 +21,11 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config.
 `,
   run: async (argv, tools) => {
     const line = readCommandLine(argv, KEY_FLAGS);
-    const faults = [...line.faults];
-    const name = readKey(line, faults);
-    const settings = readSettings({ ...line, faults }, tools);
+    const name = readKey(line);
+    const settings = readSettings(line, tools);
     const inspection = tools.inspect(settings);
     try {
-      const lock = await findNamed(name ?? '', inspection, settings);
+      const lock = await findNamed(name, inspection, settings);
       const keyBase64 = Buffer.from(lock.name, 'latin1').toString('base64');
       const exporter = findExporter(line.flags.exporter, settings, tools);
       const knowledge = await exporter.ask((client) => askAbout(client, [lock]));

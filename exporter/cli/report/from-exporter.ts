@@ -20,13 +20,13 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
-    samples: readPage(page),
+    samples: parseMetrics(page),
     hotLocks: locks,
   };
 }
 
 /** The series of a metrics page that a report needs. @throws CommandFault when the page has no lock metrics */
-export function readPage(page: string): CountedSample[] {
+function parseMetrics(page: string): CountedSample[] {
   if (!page.includes('redis_lock_')) throw new CommandFault('the page of metrics has nothing about locks');
   return page.split('\n').flatMap((line) => {
     const [, name = '', labels = '', value] = LINE.exec(line) ?? [];

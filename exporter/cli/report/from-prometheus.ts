@@ -1,5 +1,4 @@
-import { withoutSecrets } from '../../../contract/hide-secrets.js';
-import { CommandFault, type CommandTools } from '../command.js';
+import { CommandFault, type CommandTools, requestFault } from '../command.js';
 import type { CountedSample } from './counted-series.js';
 import { type HotLock, REPORT_FAMILIES, type ReportNumbers } from './report-source.js';
 
@@ -99,8 +98,7 @@ class Prometheus {
     const login = [username, password].map(decodeURIComponent).join(':');
     const headers = username ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {};
     const text = await this.#fetchText(url.href, headers).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : 'no answer';
-      throw new CommandFault(withoutSecrets(`${this.address} cannot be asked: ${reason}`));
+      throw requestFault(`${this.address} cannot be asked`, error);
     });
     return this.#resultOf(text);
   }

@@ -1,8 +1,8 @@
 import { orFault } from '../../config/sources/given.js';
 import { InvalidValue } from '../../config/values/value-type.js';
 import { type Command, readSettings } from '../command.js';
-import { readCommandLine } from '../command-line.js';
-import { connectExporter } from '../exporter-client.js';
+import { readFlagsOnly } from '../command-line.js';
+import { ExporterClient } from '../exporter-client.js';
 import { csvText } from '../text/csv.js';
 import { readFromExporter } from './from-exporter.js';
 import { readFromPrometheus } from './from-prometheus.js';
@@ -34,15 +34,14 @@ export const REPORT: Command = {
   --json, --csv      for programs and spreadsheets
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, FLAGS);
+    const line = readFlagsOnly(argv, FLAGS);
     const { prometheus, resource, json, csv, exporter } = line.flags;
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    if (json && csv) faults.push('--json and --csv cannot be given together');
-    const days = orFault(faults, '--days', () => readDays(line.flags.days ?? String(DEFAULT_DAYS)));
-    const settings = readSettings({ ...line, faults }, tools);
+    if (json && csv) line.faults.push('--json and --csv cannot be given together');
+    const days = orFault(line.faults, '--days', () => readDays(line.flags.days ?? String(DEFAULT_DAYS)));
+    const settings = readSettings(line, tools);
     const numbers =
       prometheus === undefined
-        ? await readFromExporter(connectExporter(exporter, settings, tools))
+        ? await readFromExporter(new ExporterClient(exporter, settings, tools))
         : await readFromPrometheus(prometheus, days ?? DEFAULT_DAYS, tools.fetchText);
     const reports = resourceReports(numbers).filter(
       (one) => resource === undefined || one.resource === resource,

@@ -1,4 +1,4 @@
-import { measuredTime, plainText, shortTime } from '../../text/plain-text.js';
+import { measuredTime, percentText, plainText, shortTime } from '../../text/plain-text.js';
 import { type Column, tableLines } from '../text/table.js';
 import type { HotLock, ReportNumbers } from './report-source.js';
 import { isOnlyObserved } from './resource-numbers.js';
@@ -101,9 +101,4 @@ function time(title: string, read: (report: ResourceReport) => number | null): C
     return Number.isFinite(ms) ? measuredTime(ms) : '>30m';
   };
   return { title, text, align: 'right' };
-}
-
-function percentText(ratio: number | null): string {
-  if (ratio === null) return '';
-  return Number.isFinite(ratio) ? `${Number((ratio * 100).toPrecision(2))}%` : '>1000%';
 }

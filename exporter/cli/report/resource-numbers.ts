@@ -29,7 +29,7 @@ export interface ResourceNumbers {
 /** Beyond this a hold has outlived its lease; the histogram has no bound at 1. */
 const WHOLE_LEASE = 1.001;
 /** With fewer holds, the P99 is just the maximum. */
-const MIN_HOLDS = 100;
+export const MIN_HOLDS = 100;
 /** Allows for a GC pause, a slow disk or a noisy neighbour. */
 const MARGIN = 2;
 const LEASES_S = [1, 2, 5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];

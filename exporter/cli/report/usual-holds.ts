@@ -1,9 +1,7 @@
 import type { ExporterClient } from '../exporter-client.js';
 import { readFromExporter } from './from-exporter.js';
+import { MIN_HOLDS } from './resource-numbers.js';
 import { resourceReports } from './resource-report.js';
-
-/** A P99 of fewer holds says little. */
-const MIN_HOLDS = 100;
 
 /** Reads each resource's P99 hold time in ms from one exporter. @throws CommandFault */
 export async function readUsualHolds(exporter: ExporterClient): Promise<ReadonlyMap<string, number>> {

@@ -3,6 +3,9 @@ import { quote, suggest } from '../values/message-text.js';
 import type { ValueForm } from '../values/value-type.js';
 import type { Given } from './given.js';
 
+/** Captures a flag and, after `=`, its value. */
+export const FLAG = /^(--?[^=]+)(?:=(.*))?$/s;
+
 /**
  * Reads the command line. `--flag=value` and `--flag value` are the same; a switch needs no value. When a flag with one
  * value is repeated, the last one counts, so that a wrapper's flags can be overridden. No fault repeats a value,
@@ -14,7 +17,7 @@ export function readFlags(argv: readonly string[], faults: string[]): Given {
   const given: Given = {};
   for (let at = 0; at < argv.length; at += 1) {
     const arg = argv[at] === '-h' ? '--help' : (argv[at] ?? '');
-    const [, flag, inline] = /^(--?[^=]+)(?:=(.*))?$/s.exec(arg) ?? [];
+    const [, flag, inline] = FLAG.exec(arg) ?? [];
     if (flag === undefined) {
       faults.push(strayArgument(arg, at));
       continue;
@@ -26,7 +29,7 @@ export function readFlags(argv: readonly string[], faults: string[]): Given {
     if (isNextItsValue) at += 1;
     const value = isNextItsValue ? next : inline;
     const text = value ?? (form === 'switch' || form === 'none' ? 'true' : undefined);
-    if (name === undefined) faults.push(unknownFlag(flag));
+    if (name === undefined) faults.push(`${unknownFlag(flag)}; --help shows all`);
     else if (form === 'none' && value !== undefined) faults.push(`${flag} takes no value`);
     else if (text === undefined) faults.push(`${flag} needs a value: ${spec?.type.range}`);
     else {
@@ -43,10 +46,11 @@ function isValue(next: string, form: ValueForm | undefined): boolean {
   return form !== 'none' && !next.startsWith('--');
 }
 
-function unknownFlag(flag: string): string {
+/** The fault for an unknown flag. An unusual name is not quoted, because it may be a misplaced secret. */
+export function unknownFlag(flag: string, commandFlags: readonly string[] = []): string {
   const known = ALL_ROWS.flatMap(([, spec]) => spec.flag ?? []);
   const shown = /^--?[A-Za-z0-9-]{1,64}$/.test(flag) ? flag : 'an argument that begins with "-"';
-  return `${shown} is not an option${suggest(flag, known)}; --help shows all`;
+  return `${shown} is not an option${suggest(flag, [...commandFlags, ...known])}`;
 }
 
 /** Quotes only a plain word or the name of a settings file, because anything else may be a misplaced secret. */

@@ -1,5 +1,5 @@
 import type { ACTIONS, OptionName } from '../options/options.js';
-import { InvalidValue } from '../values/value-type.js';
+import { InvalidValue, type ValueType } from '../values/value-type.js';
 
 /** Unparsed values of one option from one source. */
 export interface GivenTexts {
@@ -29,4 +29,14 @@ export function orFault<T>(faults: string[], subject: string, read: () => T): T 
     faults.push(`${subject} ${error.message}`);
     return undefined;
   }
+}
+
+/** Parses a value, ignoring warnings. An invalid value becomes a fault of `subject`. */
+export function readValue<T>(
+  faults: string[],
+  subject: string,
+  type: ValueType<T>,
+  text: string,
+): T | undefined {
+  return orFault(faults, subject, () => type.read(text, () => {}));
 }

@@ -49,5 +49,5 @@ function wordsOf({ code, message, pos }: YAMLError, text: string): string {
 function openedAt({ contents }: Document.Parsed, offset: number): number {
   if (!isMap(contents)) return offset;
   const starts = contents.items.flatMap(({ key }) => (isScalar(key) ? (key.range?.[0] ?? []) : []));
-  return starts.filter((start) => start < offset).at(-1) ?? offset;
+  return starts.findLast((start) => start < offset) ?? offset;
 }
