@@ -17,9 +17,9 @@ const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 await run(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--outDir', fresh, ...process.argv.slice(2)]);
 writeFileSync(join(fresh, 'lua', 'texts.js'), luaTexts());
 await run(process.execPath, [join(ROOT, 'scripts', 'commonjs.mjs'), fresh]);
-if (!replace()) fail('dist/ could not be replaced: another build goes on in this folder.');
+if (!replace()) fail('dist/ could not be replaced: another build is running in this folder.');
 
-/** The module that stands in the place of lua/texts.ts. */
+/** The module that replaces lua/texts.ts. */
 function luaTexts() {
   const files = readdirSync(join(ROOT, 'lua'), { recursive: true }).filter((file) => file.endsWith('.lua'));
   const texts = files.map((file) => [

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 
-/** What the public entries consist of. */
+/** Source folders of the public entry points. */
 const FOLDERS = ['contract', 'lua', 'client'];
 
 const TARGET = 'commonjs';

@@ -1,5 +1,5 @@
-// What a fresh machine needs before anything else can run. Plain JavaScript without dependencies: it runs before
-// `npm ci` and before the build.
+// Installs the prerequisites on a fresh machine. Plain JavaScript without dependencies, because it runs before `npm
+// ci` and before the build.
 import { spawn, spawnSync } from 'node:child_process';
 import {
   accessSync,
@@ -48,7 +48,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
  * Runs a command and shows what it prints. Ends this process when the command fails, or when a signal comes, which is
- * passed on first: nothing goes on behind the back of whoever stopped it.
+ * forwarded first so that the command does not keep running.
  */
 export function run(command, args, options = {}) {
   return new Promise((resolve) => {
@@ -143,7 +143,7 @@ export function ensurePrograms(names, alternative = '') {
     fail(`Could not install ${packages.join(', ')}. ${hint}`);
 }
 
-/** Where Debian looks whether a package may start its service. */
+/** The script with which Debian decides whether a package may start its service. */
 const SERVICE_POLICY = '/usr/sbin/policy-rc.d';
 
 /** A package's own service must not start: it would take Redis's and Prometheus's ports on this machine. */

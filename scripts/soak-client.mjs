@@ -1,5 +1,5 @@
 // One of the clients of `npm run soak`: takes locks that others want too, some for longer than their lease. On the
-// line "stop" it ends its work, delivers its last events, and tells its books as one line of JSON.
+// line "stop" it ends its work, delivers its last events, and prints its totals as one line of JSON.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createHttpEmitter, createLockConnection, LockClient } from 'redis-lock-exporter/client';

@@ -62,7 +62,7 @@ async function soak() {
   await watch.scrape(1);
   judgeClients(books);
   judgeExporter(watch);
-  tell(books, watch);
+  printSummary(books, watch);
   return faults.length === 0 ? 0 : 1;
 }
 
@@ -72,15 +72,15 @@ function planRestarts() {
     .sort((a, b) => a.at - b.at);
 }
 
-/** Lets every client end its work, deliver the rest, and tell its books. */
+/** Lets every client end its work, deliver the rest, and report its totals. */
 async function settle(clients) {
   const asked = clients.map(async (client) => {
     client.child.stdin.write('stop\n');
-    const told = await Promise.race([client.books, sleep(SETTLE_MS)]);
-    if (told === undefined) faults.push(`client ${client.index} did not settle within ${SETTLE_MS} ms`);
-    return told;
+    const totals = await Promise.race([client.books, sleep(SETTLE_MS)]);
+    if (totals === undefined) faults.push(`client ${client.index} did not settle within ${SETTLE_MS} ms`);
+    return totals;
   });
-  return (await Promise.all(asked)).filter((told) => told !== undefined);
+  return (await Promise.all(asked)).filter((totals) => totals !== undefined);
 }
 
 function judgeClients(books) {
@@ -117,7 +117,7 @@ function judgeExporter(watch) {
     faults.push(`exporter: memory grew from ${mb(first)} to ${mb(lastRss)} MB`);
 }
 
-function tell(books, watch) {
+function printSummary(books, watch) {
   const { first, lastRss } = watch.memory();
   const emitted = sum(books.map((one) => one.emitted));
   const result = {
@@ -136,7 +136,7 @@ function tell(books, watch) {
   for (const fault of faults) console.error(fault);
 }
 
-/** Scrapes, and watches that no counter goes down while the exporter runs. */
+/** Scrapes, and checks that no counter decreases while the exporter runs. */
 class Watch {
   scrapes = 0;
   failed = 0;
@@ -150,7 +150,7 @@ class Watch {
     this.#url = url;
   }
 
-  /** After a restart of the exporter its counters begin at 0, and its memory anew. */
+  /** A restart of the exporter resets its counters and its memory usage. */
   forget(exporterRestarted) {
     if (!exporterRestarted) return;
     this.last = new Map();

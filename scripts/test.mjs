@@ -25,7 +25,7 @@ ensurePrograms([
   'prometheus-alertmanager',
   'amtool',
 ]);
-// The tests install nothing, so they are told which browser there is.
+// The tests install nothing, so they are given the browser's path.
 process.env.BROWSER_BIN = ensureBrowser();
 await ensureDependencies();
 for (const folder of ['test/peers', 'test/package', 'dashboards/preview']) await ensureDependencies(folder);

@@ -29,8 +29,8 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): RuleGr
 }
 
 /**
- * What alerts remember from one evaluation to the next. It stands before them in their group, so that they read what was
- * recorded a moment ago, and whoever takes `alert-rules.yml` has it.
+ * Recording rules that keep state between evaluations. They precede the alerts in the same group, so that alerts read
+ * fresh values and `alert-rules.yml` includes them.
  */
 export function alertMemory(thresholds: Thresholds): RecordingRule[] {
   return [lastGrantRule(thresholds)];

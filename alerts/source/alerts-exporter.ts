@@ -2,7 +2,7 @@ import { bridged, duration, INSTANCE, increases, JOB, policy, ratio, STORE } fro
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
-/** Alerts on the watcher: whatever is not evaluated must not look green. */
+/** Alerts on the exporter itself, so that missing data does not appear healthy. */
 export function exporterAlerts(thresholds: Thresholds, job: string): AlertSpec[] {
   return [
     eventsMissing(thresholds),

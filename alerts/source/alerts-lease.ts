@@ -85,7 +85,7 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
 function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow, bridge } = durations;
   const noLeader = `unless\n${policy('kind="leader"', policyWindow)}`;
-  // Only of locks that were seen to be renewed: a fixed lease near its end looks old against the time it has left.
+  // Only locks with an observed renewal, because a fixed lease near its end is old relative to its remaining time.
   const oldest = `max by (${RESOURCE_AT}) (${bridged('oldest_renewed_hold_seconds', bridge)})`;
   const latestExpiry = `max by (${RESOURCE_AT}) (${bridged('latest_expiry_timestamp_seconds', bridge)})`;
   const sampled = `max by (${STORE}, instance) (${bridged('sample_timestamp_seconds', bridge)})`;

@@ -45,7 +45,8 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
     },
     {
       ...state,
-      // Tells nobody. RedisDown ends at once, so that the next outage pages; this mutes what the last one left behind.
+      // Notifies nobody. RedisDown resolves at once so that the next outage pages; this alert inhibits the
+      // after-effects.
       name: 'RedisWasDown',
       severity: 'info',
       expr: down,
@@ -127,7 +128,7 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
 
 function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
   const { foreignWindow, policyWindow } = durations;
-  // Sampled: exporters that look at one Redis see the same keys, so the largest share counts, not that of the sums.
+  // Sampled: exporters that sample one Redis see the same keys, so the largest share counts, not that of the sums.
   const ends = (how: string, fn: string) =>
     `max by (${RESOURCE_AT}) (${fn}(redis_lock_observed_${how}_total[${duration(foreignWindow)}]))`;
   const expired = ends('unreported_expired', 'rate');

@@ -4,8 +4,8 @@ export const INSTANCE = `${JOB}, instance`;
 export const STORE = `${JOB}, store`;
 export const RESOURCE = `${STORE}, resource`;
 /**
- * What one exporter knows of a resource. A sidecar samples the locks of its pod, and another exporter all of them without
- * knowing their clients: values are compared within one exporter before the exporters are joined.
+ * Labels of one resource at one exporter. A sidecar samples the locks of its pod, and another exporter all of them
+ * without knowing their clients, so values are compared within one exporter before the exporters are joined.
  */
 export const RESOURCE_AT = `${RESOURCE}, instance`;
 

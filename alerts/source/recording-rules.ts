@@ -76,8 +76,8 @@ function leaseRules(): RecordingRule[] {
 }
 
 /**
- * What a quarterly review asks for, kept as a few series a day longer than raw data is. Evaluated once an hour: the
- * hourly rules come first, the daily ones add them up, so that few read a day of raw samples. Query them with
+ * A few daily series for the quarterly review, kept longer than the raw data. Evaluated once an hour: the hourly rules
+ * come first, the daily ones add them up, so that few read a day of raw samples. Query them with
  * `last_over_time(…[2h])`.
  * @param hour seconds that an hour takes here; a live proof has shorter ones, and days of 24 of them
  */

@@ -23,7 +23,7 @@ export interface RuleGroup<Rule> {
   readonly rules: readonly Rule[];
 }
 
-/** What an alert's labels may be: `subject` groups alerts that tell of the same fault, for inhibition. */
+/** Values of the label `subject`, which groups alerts about the same fault for inhibition. */
 export type Subject =
   | 'ownership'
   | 'fencing'
@@ -70,7 +70,7 @@ export interface Links {
   readonly grafana: string;
 }
 
-/** What the rules are made from. */
+/** Input of the rule generator. */
 export interface RuleOptions {
   /** The value of `job` under which Prometheus scrapes the exporters. */
   readonly job: string;

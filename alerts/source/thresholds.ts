@@ -26,8 +26,8 @@ export const THRESHOLDS = {
     /** At least the window, so that two of them within half an hour are one alert, not two. */
     eventKeep: 15 * MINUTE,
     /**
-     * What mutes others must outlive them, or they come up as news when it ends. A page keeps five minutes longer than a
-     * ticket: a release may find the lock gone that long after the loss.
+     * An inhibiting alert must outlast the alerts it mutes, or they notify when it resolves. A page keeps firing five
+     * minutes longer than a ticket, because a release may find the lock gone that long after the loss.
      */
     eventPageKeep: 20 * MINUTE,
     /** It mutes the loss that is part of it. */
@@ -47,7 +47,7 @@ export const THRESHOLDS = {
     grantMemory: 30 * MINUTE,
     /** Enough calls for the floor at four a minute, and short enough to end soon after the fault. */
     pageWindow: 5 * MINUTE,
-    /** Tickets look longer: calls are rarer, and nobody waits for the answer. */
+    /** Tickets use a longer window, because calls are rarer, and nobody waits for the answer. */
     ticketWindow: 15 * MINUTE,
     /** Foreign locks end rarely. */
     foreignWindow: HOUR,
@@ -98,7 +98,7 @@ export const THRESHOLDS = {
     acquireFailureRateHigh: 0.2,
     /** Not 1: the buckets end at 1.001, and a quantile is interpolated within them; at 1 a hold of 0.99 leases could page. */
     holdBeyondLease: 1.001,
-    /** A fifth of the lease is the room for one pause or slow call. */
+    /** A fifth of the lease is the margin for one pause or slow call. */
     holdNearLease: 0.8,
     /** A watchdog at a third of the lease shows about 0.35; 0.8 means that two renewals in a row came too late. */
     leaseNearlyUsedUp: 0.8,

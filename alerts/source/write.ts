@@ -30,7 +30,7 @@ const links = { runbooks: runbooks.replace(/\/+$/, ''), grafana };
 for (const [name, text] of ruleFiles(scaleDurations(THRESHOLDS, factor), { job: values.job, links })) {
   writeFileSync(join(values.out, name), text);
 }
-// Who is told when goes with the rules.
+// The routing's durations are scaled together with the rules.
 if (factor !== 1) {
   const routing = readFileSync(join('alerts', 'alertmanager.yml'), 'utf8');
   writeFileSync(join(values.out, 'alertmanager.yml'), scaleRouting(routing, factor));

@@ -7,7 +7,7 @@ import { DATA_SOURCE, type Due } from './panel-source.js';
 /** How often the expression of an annotation is evaluated: an event shorter than that is still seen, counters remember. */
 const STEP = '60s';
 
-/** What Redis answers while another server takes over, or right after. */
+/** Errors that Redis returns during or right after a failover. */
 const FAILOVER_REASONS = 'reason=~"readonly|master_down|loading|cluster_down|no_replicas"';
 
 interface AnnotationSource {
@@ -22,7 +22,7 @@ interface AnnotationSource {
   readonly due: Due;
 }
 
-/** What is marked on every graph. */
+/** Events that are marked on every graph. */
 export const ANNOTATIONS: readonly AnnotationSource[] = [
   {
     name: 'Pages',

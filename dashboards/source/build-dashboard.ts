@@ -1,5 +1,5 @@
 import { annotations } from './annotations.js';
-import type { ClassicDashboard, HeadingPanel, Place, QueryPanel } from './grafana-types.js';
+import type { ClassicDashboard, GridPosition, HeadingPanel, QueryPanel } from './grafana-types.js';
 import { DASHBOARD_TITLES, links } from './links.js';
 import type { DashboardSource, PanelSource, Section } from './panel-source.js';
 import { variables } from './variables.js';
@@ -29,7 +29,7 @@ export function buildDashboard(source: DashboardSource): ClassicDashboard {
   };
 }
 
-/** Panels with numbers in their order and places in the grid: left to right, a new line where one does not fit. */
+/** Assigns ids and grid positions: left to right, wrapping when a panel does not fit. */
 function placed(sections: readonly Section[]): readonly (QueryPanel | HeadingPanel)[] {
   const panels: (QueryPanel | HeadingPanel)[] = [];
   let id = 1;
@@ -55,7 +55,7 @@ function flow(sources: readonly PanelSource[], firstId: number, top: number) {
   for (const line of lines(sources)) {
     let x = 0;
     for (const { panel, width, height } of line) {
-      panels.push(withPlace(panel, firstId + panels.length, { x, y, w: width, h: height }));
+      panels.push(withPosition(panel, firstId + panels.length, { x, y, w: width, h: height }));
       x += width;
     }
     y += Math.max(...line.map(({ height }) => height));
@@ -65,19 +65,19 @@ function flow(sources: readonly PanelSource[], firstId: number, top: number) {
 
 function lines(panels: readonly PanelSource[]): PanelSource[][] {
   const result: PanelSource[][] = [];
-  let room = 0;
+  let freeColumns = 0;
   for (const panel of panels) {
-    if (panel.width > room) {
+    if (panel.width > freeColumns) {
       result.push([]);
-      room = COLUMNS;
+      freeColumns = COLUMNS;
     }
     result.at(-1)?.push(panel);
-    room -= panel.width;
+    freeColumns -= panel.width;
   }
   return result;
 }
 
-function withPlace(panel: PanelSource['panel'], id: number, gridPos: Place): QueryPanel {
+function withPosition(panel: PanelSource['panel'], id: number, gridPos: GridPosition): QueryPanel {
   return { id, gridPos, ...panel };
 }
 

@@ -111,12 +111,12 @@ export function growing(): Section {
   };
 }
 
-/** The daily rules keep a sample an hour, which is too old for a plain look between two of them. */
+/** The daily rules keep a sample an hour, which is too old for an instant query between two samples. */
 function daily(name: `resource:${string}`, at = ''): string {
   return `last_over_time(${recorded(name)}[2h]${at})`;
 }
 
-/** What the daily recording rules keep: one value a day. */
+/** Graphs of the daily recording rules, with one value a day. */
 export function lastDays(): Section {
   const shown = { width: 12, timeFrom: '90d', noData: NO_DAYS } as const;
   const top = (name: `resource:${string}`) =>

@@ -15,7 +15,7 @@ const BY_LOCK = [...BY_RESOURCE, 'lock'] as const;
 /** Fewer holds than this say little about their 99th percentile. */
 const ENOUGH: Steps = [[1000, 'plain']];
 
-/** What to look at once a quarter: headroom, growth, hot locks, leases. */
+/** The quarterly review: headroom, growth, hot locks, leases. */
 export function capacityReview(): DashboardSource {
   return {
     uid: 'redis-lock-capacity',
@@ -34,8 +34,8 @@ export function capacityReview(): DashboardSource {
 }
 
 /**
- * How busy each hot lock is but in its busiest minutes: a single full minute is no lack of room. The sum is over exporters, since
- * each knows the holds of its own clients.
+ * Busy share of each hot lock without its busiest minutes, because one saturated minute is not a capacity problem. The
+ * sum is over exporters, since each knows the holds of its own clients.
  */
 function busy(by: readonly string[]): string {
   const usual = `quantile_over_time(0.95, ${family('hot_busy_ratio')}[$__range])`;
@@ -97,7 +97,7 @@ function headroom(): PanelSource {
   return table({
     title: 'Headroom and growth by resource',
     description:
-      'Good: more headroom than growth. Headroom is what the hottest lock of the resource leaves of its time; with 30 % left, 1.4 × more is all there is. “–”: none of its locks is among the ten hottest, so there is room. Growth compares the last seven days with the seven before, whatever time is shown.',
+      'Good: more headroom than growth. Headroom is what the hottest lock of the resource leaves of its time; with 30 % left, 1.4 × more is all there is. “–”: none of its locks is among the ten hottest, so there is headroom. Growth compares the last seven days with the seven before, whatever time is shown.',
     noData: NOTHING.traffic,
     width: 24,
     rows: BY_RESOURCE,

@@ -4,7 +4,7 @@ import { NOTHING } from './meaning.js';
 import { family, target } from './metrics.js';
 import type { Due, Section } from './panel-source.js';
 
-/** What exporters cost. Dashed lines are their limits. */
+/** Resource usage of the exporters. Dashed lines are their limits. */
 export function cost(): Section {
   const line = (legend: string, expr: string, due: Due = 'alive') => ({ legend, expr, due });
   const byTarget = (name: string) => maxBy(['instance'], target(name));

@@ -3,7 +3,7 @@ import { buckets, type FamilyName, largestBucket } from './metrics.js';
 /** Labels that one line of a graph is about. */
 export type By = readonly string[];
 
-/** What a lock is known by in graphs. */
+/** Labels that identify a resource in graphs. */
 export const BY_RESOURCE = ['store', 'resource'] as const;
 
 /** Per second, over a window that always spans at least four scrapes. */
@@ -44,7 +44,7 @@ export function minBy(by: By, expression: string): string {
   return by.length === 0 ? `min(${expression})` : `min by (${by.join(', ')}) (${expression})`;
 }
 
-/** What several exporters see in the same Redis, counted once. */
+/** Deduplicates a series that several exporters sample from the same Redis. */
 export function sampledOnce(selector: string): string {
   return `max without (instance, pod) (${selector})`;
 }

@@ -26,8 +26,8 @@ import type {
 import type { Options as TimeSeriesOptions } from '@grafana/schema/dist/esm/raw/composable/timeseries/panelcfg/x/TimeSeriesPanelCfg_types.gen';
 
 /**
- * A published type of Grafana as it looks in JSON: its enums as their plain words and numbers, so that nothing of
- * Grafana's is imported at run time.
+ * The JSON form of a published Grafana type: its enums as their plain words and numbers, so that nothing of Grafana's
+ * is imported at run time.
  */
 export type Plain<T> = unknown extends T
   ? T
@@ -85,7 +85,7 @@ export interface FieldOverride {
   readonly properties: readonly { readonly id: string; readonly value: unknown }[];
 }
 
-/** What the first versions of Grafana 10 read of a heatmap's tooltip. */
+/** Heatmap tooltip options that early versions of Grafana 10 read. */
 interface OlderTooltip {
   readonly show: boolean;
 }
@@ -118,8 +118,8 @@ export type Variable = Plain<VariableModel>;
 /** A link at the top of a dashboard. */
 export type Link = Plain<DashboardLink>;
 
-/** A place in the grid of 24 columns. */
-export type Place = Plain<GridPos>;
+/** A position in the grid of 24 columns. */
+export type GridPosition = Plain<GridPos>;
 
 /** A whole dashboard in the classic format, which is the one that file provisioning takes. */
 export type ClassicDashboard = Omit<

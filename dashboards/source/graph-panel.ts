@@ -8,9 +8,9 @@ interface GraphWords extends WithQueries {
   readonly stacked?: boolean;
   /** Bars on top of each other, each with the additions since the one before: see `perBar`. */
   readonly bars?: boolean;
-  /** Time between two bars: `1d`. Default: as many as can be told apart. */
+  /** Time between two bars: `1d`. Default: as many as stay legible. */
   readonly barEvery?: string;
-  /** The axis goes up to here when all values are lower, so that a small value does not look large. */
+  /** The axis extends at least to this value, so that a small value does not look large. */
   readonly softMax?: number;
   /** Always shows this much time, whatever is chosen at the top: `90d`. */
   readonly timeFrom?: string;
@@ -22,7 +22,7 @@ interface GraphWords extends WithQueries {
   readonly meanings?: Readonly<Record<string, Meaning>>;
 }
 
-/** More bars than this can't be told apart at half the width of a small screen. */
+/** More bars than this are illegible at half the width of a small screen. */
 const BARS = 60;
 
 /**

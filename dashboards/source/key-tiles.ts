@@ -49,7 +49,7 @@ export function verdictTile(size: Size): PanelSource {
   });
 }
 
-/** What clients report of the chosen resources. */
+/** Tiles of client metrics for the selected resources. */
 export function clientTiles(size: Size): PanelSource[] {
   const tile = { ...size, unit: 'locale', decimals: 0, noData: NOTHING.clients } as const;
   return [
@@ -118,7 +118,7 @@ export function clientTiles(size: Size): PanelSource[] {
   ];
 }
 
-/** What Redis shows of the chosen resources, whatever library locks them. */
+/** Tiles of sampled metrics for the selected resources, from any lock library. */
 export function redisTiles(size: Size): PanelSource[] {
   const tile = { ...size, unit: 'locale', decimals: 0, noData: NOTHING.sample } as const;
   return [

@@ -29,7 +29,7 @@ export const NOTHING = {
   sample: 'Redis is not sampled',
   /** For series by resource, which a sampled Redis without locks does not have either. */
   keys: 'No lock seen in Redis',
-  /** Redis shows no calls, so locks of other libraries may be busy all the same. */
+  /** Redis shows no calls, so locks of other libraries may still be busy. */
   traffic: 'No traffic reported',
   renewals: 'No lock is renewed',
   rules: 'Rules are not loaded',

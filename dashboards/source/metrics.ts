@@ -5,7 +5,7 @@ import { plannedSpecs } from './planned-families.js';
 /** A family of ours without its prefix: what is in the catalogue or planned. Anything else stops the generator. */
 export type FamilyName = string;
 
-/** What a scrape target is known by. A target without the label `cluster` or `namespace` fits `.*` as well. */
+/** Labels that identify a scrape target. A target without the label `cluster` or `namespace` fits `.*` as well. */
 const TARGET = ['job', 'instance', 'cluster', 'namespace'] as const;
 
 const matchersOf = (labels: readonly string[]) => labels.map((label) => `${label}=~"$${label}"`);

@@ -12,7 +12,9 @@ import { ANY } from './steps.js';
 import { table } from './table-panel.js';
 import { firstTrue } from './verdict.js';
 
-/** The first look: are locks safe, which resource is in trouble, what is not watched; then since when, and where. */
+/**
+ * The entry dashboard: are locks safe, which resource is in trouble, what is not watched; then since when, and where.
+ */
 export function overview(): DashboardSource {
   return {
     uid: 'redis-lock-overview',

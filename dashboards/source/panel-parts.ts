@@ -12,7 +12,7 @@ export type GrafanaUnit =
   | 'dateTimeAsIso'
   | 'suffix:×';
 
-/** What panels with numbers in one unit say. */
+/** Definition of a panel whose queries share one unit. */
 export interface WithQueries extends PanelWords {
   readonly queries: readonly QuerySource[];
   readonly unit: GrafanaUnit;
@@ -21,7 +21,7 @@ export interface WithQueries extends PanelWords {
   readonly words?: Words;
 }
 
-/** What panels of every kind have. */
+/** Fields common to all panel types. */
 export function head(words: PanelWords) {
   return { title: words.title, description: words.description, datasource: DATA_SOURCE };
 }

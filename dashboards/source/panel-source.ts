@@ -20,10 +20,10 @@ export interface QuerySource {
   readonly meaning?: Meaning;
 }
 
-/** What every panel says. */
+/** Texts that every panel has. */
 export interface PanelWords {
   readonly title: string;
-  /** What good looks like, and what to do if it does not. */
+  /** Describes the healthy state, and what to do otherwise. */
   readonly description: string;
   /** Shown instead of "No data". */
   readonly noData: string;
@@ -33,16 +33,16 @@ export interface PanelWords {
   readonly height?: number;
 }
 
-/** A panel before it has a number and a place. */
+/** A panel before it has an id and a position. */
 export interface PanelSource {
   readonly width: number;
   readonly height: number;
-  readonly panel: WithoutPlace<QueryPanel>;
+  readonly panel: WithoutPosition<QueryPanel>;
   /** By reference id of the query. */
   readonly due: ReadonlyMap<string, Due>;
 }
 
-type WithoutPlace<Panel> = Panel extends QueryPanel ? Omit<Panel, 'id' | 'gridPos'> : never;
+type WithoutPosition<Panel> = Panel extends QueryPanel ? Omit<Panel, 'id' | 'gridPos'> : never;
 
 /** Panels, which flow from left to right. */
 export interface Section {
@@ -58,7 +58,7 @@ export interface DashboardSource {
   /** `redis-lock-overview`; also the name of its file. Never changes: links and alerts name it. */
   readonly uid: DashboardUid;
   readonly description: string;
-  /** What is shown at first, such as `now-6h`. */
+  /** Start of the default time range, such as `now-6h`. */
   readonly from: string;
   readonly refresh: string;
   readonly sections: readonly Section[];

@@ -20,7 +20,7 @@ import { LEASE_USE } from './steps.js';
 
 const NAMED = '{{store}} {{resource}}';
 
-/** Who waits, and how long. */
+/** Panels about contention and wait times. */
 export function waiting(): Section {
   const contended = rate(family('acquire_failures_total', 'mode="try"', 'reason="contended"'));
   return {
@@ -165,7 +165,7 @@ export function losing(): Section {
         ...bars,
         title: 'Lost by detection',
         description:
-          'Good: no bars. deadline: the client’s own clock, before anybody told it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction. max_hold: given up on purpose.',
+          'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction. max_hold: given up on purpose.',
         noData: NOTHING.traffic,
         shades: 'stolen',
         meanings: { deadline: 'expired', max_hold: 'unknown' },

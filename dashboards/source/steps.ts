@@ -4,8 +4,8 @@ import type { Meaning, Steps } from './meaning.js';
 export const ANY = (meaning: Meaning): Steps => [[0.5, meaning]];
 
 /**
- * Hold time against the lease: a fifth of the lease is the room for one pause or slow call. Not 1, which is where a lock ends that
- * expired: a quantile of those may come out slightly above.
+ * Hold time against the lease: a fifth of the lease is the margin for one pause or slow call. Not 1, which is where a
+ * lock ends that expired: a quantile of those may come out slightly above.
  */
 export const LEASE_USE: Steps = [
   [0.8, 'expired'],

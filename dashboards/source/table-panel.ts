@@ -59,7 +59,7 @@ export function table(words: TableWords): PanelSource {
       },
       fieldConfig: {
         defaults: {
-          // Of the labels and as long as a column says nothing else.
+          // Applies to label columns, and to columns without a unit of their own.
           unit: 'none',
           noValue: words.noData,
           custom: {

@@ -4,7 +4,7 @@ import ts from 'typescript';
 /** One option of an interface, as its doc comment describes it. */
 export interface DocumentedOption {
   readonly name: string;
-  /** What follows "Default" in the comment; `required`; or undefined when it has none. */
+  /** The text after "Default" in the comment; `required`; or undefined when it has none. */
   readonly byDefault: string | undefined;
   /** The comment without its default. */
   readonly description: string;

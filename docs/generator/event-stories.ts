@@ -1,4 +1,4 @@
-/** What happens to a lock, and the events that its client sends. */
+/** Typical lock histories, and the events that the client sends for each. */
 export const EVENT_STORIES = [
   ['granted and released', '`acquire acquired`, `release released`'],
   ['waited until `waitMs` was over', '`acquire timeout` (`wait_limit`); all attempts are one event'],

@@ -20,7 +20,7 @@ import {
 import { EVENT_STORIES } from './event-stories.js';
 import { code, page, table } from './markdown.js';
 
-/** A batch that the exporter takes as it stands. The tests post it. */
+/** A batch that the exporter accepts unchanged. The tests post it. */
 export const EXAMPLE_BATCH = {
   v: 1,
   producer: 'checkout-7f9c-1796000000',
@@ -89,7 +89,7 @@ function protocol(): string {
     `One batch is under way at a time. Number batches from 1 in ${code('seq')}; a resend has the same number and the same bytes. The exporter counts each (${code('producer')}, ${code('seq')}) once and repeats its first answer.`,
     `A bad event costs only itself: it is listed in ${code('rejected')}, the others count. A bad pair costs both its events, and is listed once. Unknown fields are ignored. An unknown kind, outcome or reason is rejected, so upgrade the exporter first.`,
     `While anything is held, send a batch (empty, if need be) at least every ${MIN_HEARTBEAT_MS} ms or ${BEATS_PER_LEASE} times in the shortest lease, whichever is longer. Every 5 s at the latest is better: that a holder still believes in a lock which Redis has lost is only known by its next batches. An answer with ${code('wantsBeat')} waits for the next one: send it within ${MIN_HEARTBEAT_MS} ms.`,
-    `When ${code('epoch')} in the answer is another than before, the exporter was restarted and knows nothing: send the full set of ${code('holds')} with the next batch. Do the same with the first batch, after events were dropped, and when the answer has ${code('wantsHolds')}. A set too large for one batch goes on in the next ones: mark all parts but the last with ${code('holdsMore')}, all but the first with ${code('holdsContinued')}. Events may travel with the parts if each part lists what is held when it is built; if you read the whole set at the beginning, let no event overtake its parts.`,
+    `When ${code('epoch')} in the answer has changed, the exporter was restarted and knows nothing: send the full set of ${code('holds')} with the next batch. Do the same with the first batch, after events were dropped, and when the answer has ${code('wantsHolds')}. A set too large for one batch continues in the next ones: mark all parts but the last with ${code('holdsMore')}, all but the first with ${code('holdsContinued')}. Events may travel with the parts if each part lists what is held when it is built; if you read the whole set at the beginning, let no event overtake its parts.`,
     `Never wait for the exporter in the way of a lock. What cannot be kept is dropped and counted in ${code('dropped')}; the counts only grow.`,
     `When the process ends in order, mark the last batch with ${code('closing')}.`,
   ];
@@ -99,7 +99,7 @@ function protocol(): string {
 function pairSection(batch: JsonSchema): string[] {
   return [
     `An entry of ${code('events')} that is a list stands for ${EVENTS_PER_PAIR} events of one hold: its ${code('acquire')} with the outcome ${code('acquired')}, then its ${code('release')} with the outcome ${code('released')}. It is read, counted and answered for as these two events (${code('accepted')} and ${code('dropped')} count it as ${EVENTS_PER_PAIR}), and takes about a fifth of their bytes.`,
-    `Pairs need never be sent. A producer may send one when the latest answer of this exporter had ${code('pairs')}, and this hold has nothing else to tell: no renewal (${code('renewals')} is 0), no loss (${code('lost')} is false), no ${code('traceId')}, no event between the two, and both ${code('serverUs')} of the envelope’s ${code('serverId')}. After an answer without ${code('pairs')}, send the events apart again; a batch that was built with pairs stays as it is when it is sent again.`,
+    `Pairs need never be sent. A producer may send one when the latest answer of this exporter had ${code('pairs')}, and this hold has nothing else to report: no renewal (${code('renewals')} is 0), no loss (${code('lost')} is false), no ${code('traceId')}, no event between the two, and both ${code('serverUs')} of the envelope’s ${code('serverId')}. After an answer without ${code('pairs')}, send the events apart again; a batch that was built with pairs stays as it is when it is sent again.`,
     `Don’t keep an acquire back for long to make a pair of it: until it is sent, the exporter knows of the hold by ${code('holds')} alone. Exactly ${PAIR_COLUMNS.length} values, in this order:`,
     columnTable(batch),
   ];
@@ -109,11 +109,11 @@ function columnTable(batch: JsonSchema): string {
   const entries = (itemsOf(batch, 'events').anyOf ?? []) as JsonSchema[];
   const pair = entries.find((entry) => Array.isArray(entry.prefixItems));
   const columns = (pair?.prefixItems ?? []) as JsonSchema[];
-  const rows = PAIR_COLUMNS.map((name, place) => {
-    const column = columns[place] ?? {};
-    return [String(place), code(name), typeText(column), String(column.description ?? '')];
+  const rows = PAIR_COLUMNS.map((name, index) => {
+    const column = columns[index] ?? {};
+    return [String(index), code(name), typeText(column), String(column.description ?? '')];
   });
-  return table(['place', 'value', 'type', 'meaning'], rows);
+  return table(['index', 'value', 'type', 'meaning'], rows);
 }
 
 function refusalRows(): string[][] {

@@ -26,11 +26,11 @@ export const FINDINGS_FIELDS: Fields<ReturnType<LockWatch['findings']>> = {
   store: STORE,
   sinceAtMs: SINCE,
   total: ['number', 'Findings since the start, those that are gone from the list included.'],
-  findings: ['list', 'The youngest first.'],
+  findings: ['list', 'Newest first.'],
 };
 
 export const FINDING_FIELDS: Fields<ShownFinding> = {
-  kind: ['word', 'What was found; below.'],
+  kind: ['word', 'Kind of finding; below.'],
   foundAtMs: ['wall time', 'When this exporter found it, by its own clock.'],
   store: STORE,
   resource: RESOURCE,
@@ -38,25 +38,25 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   holder: ['party', 'Whom it is about: of an overlap, whose work was still on.'],
   other: [
     'party or null',
-    'Of an overlap, who was granted the lock first meanwhile, as far as known; of a ghost holder, whose key was found (only `owner` is known), null when the key was gone; of a fence regression, who had the higher fence; of a split brain, whom the other master granted the lock.',
+    'For an overlap, who was granted the lock first meanwhile, as far as known; for a ghost holder, whose key was found (only `owner` is known), null when the key was gone; for a fence regression, who had the higher fence; for a split brain, whom the other master granted the lock.',
   ],
   others: [
     'list of parties',
-    'Of an overlap: everybody who was granted the lock meanwhile, the first first, `other` among them; at most 8. Empty for other kinds.',
+    'For an overlap: everybody who was granted the lock meanwhile, earliest first, `other` among them; at most 8. Empty for other kinds.',
   ],
   moreOthers: ['number', 'Further ones that are known of.'],
   suspectFromUs: [
     'Redis time or null',
-    'From here on others may have written as well: of an overlap, the earliest grant to another that is known here, so it is too late where the first other reports to another exporter, or not at all; of a ghost holder, the look that found the key gone or another’s; of a loss, the end of the lease, or the answer that found the lock gone; of a split brain, the later of the two grants. null: not known.',
+    'From here on others may have written as well: for an overlap, the earliest grant to another that is known here, so it is too late where the first other reports to another exporter, or not at all; for a ghost holder, the sample that found the key gone or another’s; for a loss, the end of the lease, or the answer that found the lock gone; for a split brain, the later of the two grants. null: not known.',
   ],
   suspectUntilUs: [
     'Redis time or null',
-    'When the holder’s work settled, at the earliest; of a split brain, when the first of the two holds ended, or was last confirmed. null: not known, or not over.',
+    'When the holder’s work settled, at the earliest; for a split brain, when the first of the two holds ended, or was last confirmed. null: not known, or not over.',
   ],
   serverId: ['text or null', 'The Redis server (`run_id`) of these times; null where it is not known.'],
   lengthMs: [
     'ms or null',
-    'How long an overlap was: its suspect window; of a split brain, so far; null as long as it is not known, and for other kinds.',
+    'How long an overlap was: its suspect window; for a split brain, so far; null as long as it is not known, and for other kinds.',
   ],
   approximate: [
     'true or false',
@@ -64,21 +64,21 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   certain: [
     'true, false or null',
-    'Of a split brain: true when the order of the two servers’ answers proves it, whatever their clocks show. false: it is only likely; that does not page. Of an abandoned hold: true when its key was still there shortly before its lease ended. false: no sample read the key then, so it may have been given back without a report. null for other kinds.',
+    'For a split brain: true when the order of the two servers’ answers proves it, whatever their clocks show. false: it is only likely; that does not page. For an abandoned hold: true when its key was still there shortly before its lease ended. false: no sample read the key then, so it may have been given back without a report. null for other kinds.',
   ],
   uncertaintyMs: [
     'ms or null',
-    'Of a split brain: the true length differs from `lengthMs` by no more than this, since no more is known of the difference of the two servers’ clocks. null for other kinds.',
+    'For a split brain: the true length differs from `lengthMs` by no more than this, since no more is known of the difference of the two servers’ clocks. null for other kinds.',
   ],
-  cause: ['word or null', 'What probably led to it; below. null where nothing is to be explained.'],
-  provenBy: ['word or null', 'What showed an overlap; below. null for other kinds.'],
+  cause: ['word or null', 'Probable cause; below. null where nothing is to be explained.'],
+  provenBy: ['word or null', 'Evidence of an overlap; below. null for other kinds.'],
   loss: [
     'loss or null',
-    'Of a loss, and of an overlap or a ghost holder whose client told its loss: how it knew, and what it measured. null: no such report.',
+    'For a loss, and of an overlap or a ghost holder whose client reported its loss: how it knew, and what it measured. null: no such report.',
   ],
   takenOver: [
     'true, false or null',
-    'Of an abandoned hold: another was granted the lock since. It may turn from false to true later. Always false where `certain` is false: a hold that may have been given back is not called taken over. null for other kinds.',
+    'For an abandoned hold: another was granted the lock since. It may turn from false to true later. Always false where `certain` is false: a hold that may have been given back is not called taken over. null for other kinds.',
   ],
   timeline: ['path', 'Path of this listener with the history of the lock.'],
 };
@@ -108,7 +108,7 @@ export const FINDING_KINDS: Words<ShownFinding['kind']> = {
     'Another was granted the lock before the work of the holder settled. Mutual exclusion was violated.',
   split_brain:
     'Two masters of the store granted the same lock, and both confirmed their holder: an old master that was not demoted yet still answers some clients. `holder` was granted it first, `other` by the other master; `certain` says whether it is proven. The times are put on the clock of `serverId`.',
-  lost: 'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile: then there is an overlap in its place.',
+  lost: 'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding.',
   ghost_holder:
     'A client believes to hold a lock that Redis has lost: a sample on the master found the key gone or another’s, and a later batch of the client still reports the hold. Found before the client knows.',
   abandoned:
@@ -127,14 +127,14 @@ export const CAUSES: Words<Cause> = {
   server_changed: 'Another server answered than the one that had granted: failover or restart.',
   deleted:
     'The key was gone or replaced before its lease ended: DEL, eviction, FLUSHALL, or a write of another value; the exporter cannot tell which.',
-  unknown: 'The reports do not tell.',
+  unknown: 'The reports do not show the cause.',
 };
 
 export const PROOFS: Words<OverlapProof> = {
-  renew: 'Redis’s answer to a renewal of the holder told a later fence.',
-  check: 'Redis’s answer to a `check()` of the holder told a later fence.',
-  lost: 'The client’s report of the loss told a later fence.',
-  release: 'Redis’s answer to the release of the holder told a later fence.',
+  renew: 'Redis’s answer to a renewal of the holder showed a later fence.',
+  check: 'Redis’s answer to a `check()` of the holder showed a later fence.',
+  lost: 'The client’s report of the loss showed a later fence.',
+  release: 'Redis’s answer to the release of the holder showed a later fence.',
   reports:
     'The reports of two clients, held side by side: the later grant comes before the end of the earlier work.',
 };
@@ -159,35 +159,35 @@ export const ENTRY_FIELDS: Fields<TimelineEntry> = {
     'word',
     'A kind of [event](events.md), or a kind of finding; `overlap_end` or `split_brain_end` when the length of one became known.',
   ],
-  outcome: ['word', 'Of an event: its outcome, or what told the loss (`by`).'],
-  cause: ['word', 'Of a finding: its [cause](#causes).'],
+  outcome: ['word', 'For an event: its outcome, or what detected the loss (`by`).'],
+  cause: ['word', 'For a finding: its [cause](#causes).'],
   reason: [
     'word',
-    'Of an event: its reason. Of an overlap’s end: `approximate` where its length is. Of a split brain: `proven` or `likely`. Of an abandoned hold: `taken_over` when another was granted the lock; `perhaps_released` where `certain` is false.',
+    'For an event: its reason. For an overlap’s end: `approximate` where its length is. For a split brain: `proven` or `likely`. For an abandoned hold: `taken_over` when another was granted the lock; `perhaps_released` where `certain` is false.',
   ],
   serverUs: [
     'Redis time',
-    'When Redis answered; of a finding, the begin of its window. The only time to order by, and only within one `serverId`. A `lost`, `commit`, `fence` or `duplicate` has none.',
+    'When Redis answered; for a finding, the begin of its window. The only time to order by, and only within one `serverId`. A `lost`, `commit`, `fence` or `duplicate` has none.',
   ],
   serverId: ['text', 'The Redis server of `serverUs`.'],
-  atMs: ['wall time', 'By the client’s clock; of a finding, by this exporter’s.'],
+  atMs: ['wall time', 'By the client’s clock; for a finding, by this exporter’s.'],
   owner: ['digest', 'Owner of the hold.'],
   fence: ['number', 'Its fencing number.'],
   latestFence: [
     'number',
-    'The latest fence of the lock that Redis told; above `fence`: another was granted. Of a finding, the fence of the other.',
+    'The latest fence of the lock that Redis returned; above `fence`: another was granted. For a finding, the fence of the other.',
   ],
   latestGrantUs: ['Redis time', 'When that one was granted.'],
-  settledUs: ['Redis time', 'When the work settled; of an overlap, the end of its window.'],
+  settledUs: ['Redis time', 'When the work settled; for an overlap, the end of its window.'],
   leaseMs: ['ms', 'The lease asked for.'],
   spanMs: [
     'ms',
-    'Of an acquire: how long it waited. Of a loss, release or commit: since the grant. Of the end of an overlap or a split brain: its length.',
+    'For an acquire: how long it waited. For a loss, release or commit: since the grant. For the end of an overlap or a split brain: its length.',
   ],
-  attempts: ['number', 'Of an acquire: commands sent.'],
+  attempts: ['number', 'For an acquire: commands sent.'],
   loopDelayMs: [
     'ms',
-    'Of a loss or release: how long the event loop stood still at the worst, during the hold.',
+    'For a loss or release: how long the event loop stood still at the worst, during the hold.',
   ],
   producer: ['text', 'The emitter that reported it.'],
   app: ['text', 'Its application.'],
@@ -244,11 +244,11 @@ export const LOCK_FIELDS: Fields<ShownLock> = {
   type: ['word or null', 'Type of the key as Redis names it; null where it was not asked for.'],
   leftMs: [
     'ms or null',
-    'What is left of the key’s life, counted on from the last look; null: without expiry.',
+    'Remaining TTL of the key, extrapolated from the last sample; null: without expiry.',
   ],
   expired: [
     'true or false',
-    'Its lease has ended since the last look (`leftMs` is 0): Redis may have let it go, or given it to another.',
+    'Its lease has ended since the last sample (`leftMs` is 0): Redis may have expired it, or given it to another.',
   ],
   owner: [
     'digest or null',
@@ -265,7 +265,7 @@ export const LOCK_FIELDS: Fields<ShownLock> = {
   library: ['word or null', 'The library that wrote the key, as `--locks-of` names it; null: not known.'],
   ownerInfo: [
     'object or null',
-    'What the library wrote of the owner: `host`, `process` (a pid or the random id of a client), `thread`, `job`, `name` (chosen by the application), `startedAtMs`. Without `--reveal-keys` the texts are digests, which differ from run to run. null: nothing but a token.',
+    'Owner details that the library stored: `host`, `process` (a pid or the random id of a client), `thread`, `job`, `name` (chosen by the application), `startedAtMs`. Without `--reveal-keys` the texts are digests, which differ from run to run. null: nothing but a token.',
   ],
   holders: [
     'number',
@@ -273,7 +273,7 @@ export const LOCK_FIELDS: Fields<ShownLock> = {
   ],
   waiters: ['number or null', 'Callers that wait for it; null: its library does not say.'],
   firstSeenUs: ['Redis time', 'When the present owner was first seen.'],
-  lastSeenUs: ['Redis time', 'The last look at it.'],
+  lastSeenUs: ['Redis time', 'When it was last sampled.'],
   heldMs: ['ms', 'How long the present hold lasts at least.'],
   renewals: ['number or null', 'Renewals of the present hold since it is watched; else null.'],
   key: ['text', 'The full key. Only with `--reveal-keys`.'],
@@ -291,7 +291,7 @@ export const STATUS_FIELDS: Fields<StatusAnswer> = {
   uptimeS: ['s', 'How long it has been running, by the monotonic clock.'],
   sampler: ['object', 'How sampling is; below.'],
   producers: ['number', 'Producers known now.'],
-  ingest: ['object', 'What was posted; below.'],
+  ingest: ['object', 'Counts of what clients posted; below.'],
   ledger: ['object', 'How full the memory for holds is; below.'],
   listeners: ['object', 'Where it listens; below.'],
 };
@@ -316,39 +316,42 @@ export const LEDGER_FIELDS: Fields<StatusAnswer['ledger']> = {
 };
 
 export const LISTENERS_FIELDS: Fields<StatusAnswer['listeners']> = {
-  metrics: ['URL', 'Of `/metrics`.'],
-  local: ['URL', 'Of this listener; `unix:/path` for a socket.'],
+  metrics: ['URL', 'Address of `/metrics`.'],
+  local: ['URL', 'Address of this listener; `unix:/path` for a socket.'],
 };
 
 export const SAMPLER_FIELDS: Fields<SamplerState & { readonly mode: string }> = {
   mode: ['word', '`--sample-mode`. With `off` it is the only field.'],
-  status: ['word', '`starting`, `ok`, `failed`, `stale` (no look ended when one should have) or `stopped`.'],
+  status: [
+    'word',
+    '`starting`, `ok`, `failed`, `stale` (no sample ended when one should have) or `stopped`.',
+  ],
   reason: [
     'word',
     'Why there is no good sample: a word of the label `reason` of `redis_lock_up`. Absent when there is one.',
   ],
   failedNodes: [
     'list',
-    'With reason `cluster_down`: addresses of the servers that did not answer. Empty with other reasons of a failed look; else absent.',
+    'With reason `cluster_down`: addresses of the servers that did not answer. Empty with other reasons of a failed sample; else absent.',
   ],
   last: ['object', 'The last good sample, also while later ones fail. Absent before the first.'],
   skippedTicks: ['number', 'Ticks of the schedule that were left out.'],
-  failedLooks: ['number', 'Looks that failed.'],
+  failedLooks: ['number', 'Samples that failed.'],
 };
 
 export const SAMPLE_FIELDS: Fields<LastSample> = {
   takenAtMs: ['wall time', 'When it was taken.'],
   durationMs: ['ms', 'How long it took.'],
-  truncated: ['true or false', 'It did not look at every key itself.'],
+  truncated: ['true or false', 'The sample did not read every key itself.'],
   incomplete: ['list', 'Why not: words of the label `reason` of `redis_lock_sample_incomplete`.'],
   failedNodes: ['list', 'Addresses of the servers of a cluster that did not answer.'],
   faults: ['list', 'Words of what failed in a part of it.'],
-  known: ['number', 'Lock keys known, those of earlier looks of the same round included.'],
+  known: ['number', 'Lock keys known, those of earlier samples of the same round included.'],
   keys: ['number', 'Distinct lock keys met.'],
   ignored: ['number', 'Keys under a prefix that are no locks by their type.'],
   vanished: ['number', 'Keys that were gone before they were read.'],
   moved: ['number', 'Keys that another node of the cluster has.'],
   unreadable: ['number', 'Keys that the server refused to say anything of: the user has no right to them.'],
   steps: ['number', 'Steps that it took, each one command or a few.'],
-  costUs: ['µs', 'What it cost the server.'],
+  costUs: ['µs', 'Server time that the sample used.'],
 };

@@ -45,7 +45,7 @@ const REFUSED: readonly RefusalId[] = [
   'shutting_down',
 ];
 
-/** `docs/reference/http-api.md`: what the local listener tells as JSON. */
+/** `docs/reference/http-api.md`: the JSON API of the local listener. */
 export function httpPage(): string {
   return page(
     'JSON pages',
@@ -53,7 +53,7 @@ export function httpPage(): string {
     'A **Redis time** is in microseconds on the clock of a Redis server, comparable within one `serverId` only. A **wall time** is in milliseconds since the epoch; names in `Ms` are otherwise durations in milliseconds. A field of a party, an entry or the sampler that is not known is absent; everywhere else it is `null`. Fields may be added; ignore those that you do not know.',
     'With `--token-file` send `Authorization: Bearer …`. All paths but `/api/v1/releases` take GET and HEAD.',
     table(
-      ['path', 'parameters', 'tells'],
+      ['path', 'parameters', 'returns'],
       [
         ['[`/api/v1/findings`](#findings)', '–', 'what was found lately'],
         ['[`/api/v1/timeline`](#timeline)', '`lock`: a lock id', 'what is remembered of one lock'],
@@ -106,7 +106,7 @@ function timeline(): string[] {
   const { perLock, total } = DEFAULT_TIMELINE_LIMITS;
   return [
     '## timeline',
-    `The last ${perLock} entries of a lock, and ${total.toLocaleString('en')} of all locks: beyond that the lock to which nothing happened for longest goes, as a whole. Once a loss, an overlap, a ghost holder or a fence regression was found, the ${perLock / 2} entries that led to it and the ${perLock / 4} after it stay until the next finding of that lock, and such locks have half of the room to themselves. By key, which is not to stand in an address: POST ${code('{"key": "lock:stock:1"}')}, or ${code('{"keyBase64": …}')} for a key that is no text, as ${code('application/json')}; the key as Redis stores it. ${code('redis-lock-exporter timeline')} prints the same for people.`,
+    `The last ${perLock} entries of a lock, and ${total.toLocaleString('en')} of all locks: beyond that the whole timeline of the least recently active lock is evicted. Once a loss, an overlap, a ghost holder or a fence regression was found, the ${perLock / 2} entries that led to it and the ${perLock / 4} after it stay until the next finding of that lock, and such locks have half of the capacity to themselves. To query by key without putting it in a URL, POST ${code('{"key": "lock:stock:1"}')}, or ${code('{"keyBase64": …}')} for a key that is no text, as ${code('application/json')}; the key as Redis stores it. ${code('redis-lock-exporter timeline')} prints the same for people.`,
     fieldTable(TIMELINE_FIELDS),
     'One of `entries`, as far as it applies:',
     fieldTable(ENTRY_FIELDS),

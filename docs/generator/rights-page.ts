@@ -19,7 +19,7 @@ type Purpose = keyof typeof COMMANDS;
 const MEANINGS: Readonly<Record<Purpose, string>> = {
   keys: 'reads the lock keys. Always needed',
   owners: 'shows who holds a lock that is no string, such as Redisson’s',
-  info: 'lets findings tell one run of the server from another, and a sweep notice FLUSHALL',
+  info: 'lets findings distinguish one run of the server from another, and a sweep notice FLUSHALL',
   name: 'shows the connection as `redis-lock-exporter` in `CLIENT LIST`',
   database: 'selects the database. Has no use in a cluster',
   scan: 'finds the lock keys. Not needed with `--sample-mode held`',
@@ -31,7 +31,7 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
   replica: 'reads from the replicas of a cluster (`--sample-from replica`)',
 };
 
-/** What the lock client needs on one server. */
+/** ACL rules that the lock client needs on one server. */
 export const CLIENT_RIGHTS =
   '~lock:* ~redis-lock-fence:* -@all +evalsha +eval +set +get +del +pexpire +pttl +time +select +client|setname +hello +auth';
 /** Further rights for the script in `lua/forms/`. */
@@ -40,7 +40,7 @@ export const FORM_RIGHTS =
 
 const ALWAYS = ['keys', 'owners', 'info', 'name'] as const;
 
-/** Who needs which commands. */
+/** The groups of commands that each kind of Redis user needs. */
 const USERS: readonly (readonly [title: string, ...Purpose[]])[] = [
   ['Watch and sweep, the default', 'database', 'scan', 'script', 'watch'],
   ['Sweep only (`--sample-mode sweep`)', 'database', 'scan', 'script'],

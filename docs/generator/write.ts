@@ -5,7 +5,7 @@ import { referencePages } from './pages.js';
 
 const target = join(process.cwd(), 'docs', 'reference');
 mkdirSync(target, { recursive: true });
-// The files of the public API stand there too; they come from a test.
+// The folder also has the public API files, which a test writes.
 for (const name of readdirSync(target).filter((file) => file.endsWith('.md') || file === 'schema')) {
   rmSync(join(target, name), { recursive: true });
 }

@@ -1,4 +1,4 @@
-/** What another library would do, as far as Redis sees it. */
+/** The Redis commands needed to imitate another lock library. */
 interface Connection {
   set(key: string, value: string, unit: 'PX', ms: number, when: 'NX'): Promise<unknown>;
   set(key: string, value: string): Promise<unknown>;
@@ -13,7 +13,7 @@ export function keepForeignKeys(redis: Connection): { stop(): Promise<void> } {
   const timer = setInterval(() => {
     round += 1;
     void redis.set(`lock:legacy:${round % 3}`, `another-library-${round}`, 'PX', 7000, 'NX').catch(() => {});
-    // Taken and forgotten without an expiry for half of each minute, then mended.
+    // Taken and forgotten without an expiry for half of each minute, then deleted.
     const stuck = round % 15 < 8;
     void (stuck ? redis.set('lock:legacy:stuck', 'forgotten') : redis.del('lock:legacy:stuck')).catch(
       () => {},

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 import { Mutex } from 'redis-semaphore';
 
-/** What the demo uses of redlock, whose manifest hides its types. */
+/** The part of redlock that the demo uses. Its manifest hides its types. */
 interface Redlock {
   acquire(resources: readonly string[], leaseMs: number): Promise<{ release(): Promise<unknown> }>;
 }
@@ -15,8 +15,8 @@ const PRICE_LEASE_MS = 3000;
 const PAUSE_MS = 400;
 
 /**
- * Takes locks with two other libraries until `stopped` says so. One invoice in six takes longer than its lease, so that its lock
- * expires during the work.
+ * Acquires locks with two other libraries until `stopped` returns true. One invoice in six takes longer than its
+ * lease, so that its lock expires during the work.
  */
 export async function useOtherLibraries(
   redis: Redis,

@@ -7,12 +7,15 @@ import { readSample, summarise } from './summary.js';
 
 const WORKERS = 4;
 const SUMMARY_EVERY_MS = 5000;
-/** Shorter than the default minute, so that first losses show soon; a Prometheus that scrapes each 5 s still sees the 0. */
+/**
+ * Shorter than the default minute, so that first losses show soon; a Prometheus that scrapes every 5 s still sees the
+ * 0.
+ */
 const FIRST_INCREMENT_HOLD_S = 10;
 /** By then every kind of work has come up, and what was held back for its first seconds has been published: rates are true. */
 const FIRST_SAMPLE_S = FIRST_INCREMENT_HOLD_S + 5;
 
-/** What the exporter says when it listens. */
+/** Addresses that the exporter logs once it is listening. */
 interface Listening {
   metrics: string;
   local: string;
@@ -88,7 +91,7 @@ function readAddresses(line: string): Listening | undefined {
   }
 }
 
-/** 0.0.0.0 is where to listen, not where to look. */
+/** Replaces a wildcard address with one that a browser can open. */
 function openable(url: string): string {
   return url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
 }

@@ -18,11 +18,11 @@ async function main(): Promise<void> {
   const client = new LockClient({ redis, store, emitter });
   let stopped = false;
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => (stopped = true));
-  const desk = { client, random: Math.random, worker, store: redis };
+  const context = { client, random: Math.random, worker, store: redis };
   const foreign = worker === '1' ? keepForeignKeys(redis) : undefined;
   const isStopped = () => stopped;
   const others = worker === '2' ? useOtherLibraries(redis, Math.random, isStopped) : undefined;
-  await Promise.all([others, ...Array.from({ length: 3 }, () => work(desk, isStopped))]);
+  await Promise.all([others, ...Array.from({ length: 3 }, () => work(context, isStopped))]);
   await foreign?.stop();
   await client.close({ timeoutMs: LAST_EVENTS_MS });
   redis.disconnect();

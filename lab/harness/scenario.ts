@@ -13,7 +13,7 @@ export interface Scenario {
   /** The fault and its consequence, in a few sentences of Markdown. */
   readonly story: string;
   readonly needs?: readonly Need[];
-  /** Takes about a minute, and is therefore started first. */
+  /** The scenario runs for about a minute, and is therefore started first. */
   readonly isLong?: true;
   run(lab: Lab): Promise<void>;
 }

@@ -194,13 +194,13 @@ function quiet(proof: Proof): object[] {
   return [silent(proof, 'silent: no traffic', proof.lines.map(withoutTraffic))];
 }
 
-const LOOKS = [ONSET - 10, ONSET, ONSET + 5, 90, 100, 110, 118, 125, MINUTES - 1];
+const CHECKED_MINUTES = [ONSET - 10, ONSET, ONSET + 5, 90, 100, 110, 118, 125, MINUTES - 1];
 
 function silent(
   proof: Proof,
   name: string,
   lines: readonly Line[],
-  minutes: readonly number[] = LOOKS,
+  minutes: readonly number[] = CHECKED_MINUTES,
 ): object {
   return {
     name,

@@ -4,7 +4,7 @@ import type { Proof } from './proof.js';
 
 const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
 
-/** Alerts on the watcher. */
+/** Alerts on the exporter itself, so that missing data does not appear healthy. */
 export const EXPORTER_PROOFS: readonly Proof[] = [
   eventsMissing(),
   unsureHolders(),

@@ -97,7 +97,7 @@ interface EventCase extends Pick<Proof, 'alert' | 'labels' | 'says'> {
   counter: string;
   /** How long it keeps firing after the window. Default 15. */
   keepMinutes?: number;
-  /** Labels of its place. Default: a resource's. */
+  /** Labels of the alert's scope. Default: those of a resource. */
   at?: Readonly<Record<string, string>>;
   /** Labels of the counter beyond those. */
   more?: Readonly<Record<string, string>>;

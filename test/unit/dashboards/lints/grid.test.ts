@@ -1,4 +1,4 @@
-import type { ClassicDashboard, Place } from '../../../../dashboards/source/grafana-types.js';
+import type { ClassicDashboard, GridPosition } from '../../../../dashboards/source/grafana-types.js';
 import { anyDashboard, dashboardWith, describeLint, type Lint } from '../lint.js';
 
 /** Panels stay within the 24 columns and do not cover each other; Grafana would move them about. */
@@ -17,11 +17,11 @@ const lint: Lint = ({ uid, panels }) => {
   return [...missing, ...outside, ...covered];
 };
 
-function overlap(a: Place, b: Place): boolean {
+function overlap(a: GridPosition, b: GridPosition): boolean {
   return a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h;
 }
 
-function moved(change: Partial<Place>): ClassicDashboard {
+function moved(change: Partial<GridPosition>): ClassicDashboard {
   const panels = anyDashboard().panels.map((panel, index) =>
     index === 2 && panel.gridPos ? { ...panel, gridPos: { ...panel.gridPos, ...change } } : panel,
   );
