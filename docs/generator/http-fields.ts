@@ -4,8 +4,6 @@ import type { LocksAnswer, ShownLock } from '../../exporter/correlation/locks-an
 import type { Cause, LossFacts, OverlapProof, Party } from '../../exporter/ledger/finding.js';
 import type { HotLock } from '../../exporter/ledger/hot-keys/hot-keys.js';
 import type { TimelineEntry } from '../../exporter/ledger/timeline/timeline-entry.js';
-import type { StatusAnswer } from '../../exporter/main.js';
-import type { LastSample, SamplerState } from '../../exporter/sampler/sampler.js';
 
 /** Form of a field's value, and what it means. */
 export type Field = readonly [form: string, meaning: string];
@@ -16,7 +14,7 @@ export type Fields<Answer> = { readonly [Name in keyof Answer]-?: Field };
 /** A meaning for each word that a field may have. */
 type Words<Word extends string> = { readonly [One in Word]: string };
 
-const STORE: Field = ['text', 'Name of the store that the exporter serves.'];
+export const STORE: Field = ['text', 'Name of the store that the exporter serves.'];
 const LOCK: Field = ['lock id', 'Names the lock: 16 hex digits, made of store and key.'];
 const RESOURCE: Field = ['text', 'Its resource.'];
 
@@ -278,80 +276,4 @@ export const LOCK_FIELDS: Fields<ShownLock> = {
   renewals: ['number or null', 'Renewals of the present hold since it is watched; else null.'],
   key: ['text', 'The full key. Only with `--reveal-keys`.'],
   keyBase64: ['base64', 'The same for a key that is no UTF-8. Only with `--reveal-keys`.'],
-};
-
-export const STATUS_FIELDS: Fields<StatusAnswer> = {
-  store: STORE,
-  epoch: [
-    'text',
-    'Random name of this run: another one means that the exporter was restarted, and has forgotten all.',
-  ],
-  version: ['text', 'Version of this package.'],
-  startedAtMs: ['wall time', 'When it started.'],
-  uptimeS: ['s', 'How long it has been running, by the monotonic clock.'],
-  sampler: ['object', 'How sampling is; below.'],
-  producers: ['number', 'Producers known now.'],
-  ingest: ['object', 'Counts of what clients posted; below.'],
-  ledger: ['object', 'How full the memory for holds is; below.'],
-  listeners: ['object', 'Where it listens; below.'],
-};
-
-export const INGEST_FIELDS: Fields<StatusAnswer['ingest']> = {
-  batches: [
-    'object',
-    'Batches since the start, by result: the words of `redis_lock_exporter_batches_total`, those that occurred.',
-  ],
-  events: [
-    'object',
-    'Events since the start: `received`, `accepted`, `rejected`, `duplicate`. The first is the sum of the others.',
-  ],
-};
-
-export const LEDGER_FIELDS: Fields<StatusAnswer['ledger']> = {
-  holds: ['number', 'Holds that are on, by their clients’ reports.'],
-  ended: ['number', 'Holds that have ended and are kept for late reports.'],
-  locks: ['number', 'Locks of these holds.'],
-  producers: ['number', 'Producers of these holds.'],
-  evicted: ['object', 'Evicted since the start, by table: `holds`, `ended`, `producers`.'],
-};
-
-export const LISTENERS_FIELDS: Fields<StatusAnswer['listeners']> = {
-  metrics: ['URL', 'Address of `/metrics`.'],
-  local: ['URL', 'Address of this listener; `unix:/path` for a socket.'],
-};
-
-export const SAMPLER_FIELDS: Fields<SamplerState & { readonly mode: string }> = {
-  mode: ['word', '`--sample-mode`. With `off` it is the only field.'],
-  status: [
-    'word',
-    '`starting`, `ok`, `failed`, `stale` (no sample ended when one should have) or `stopped`.',
-  ],
-  reason: [
-    'word',
-    'Why there is no good sample: a word of the label `reason` of `redis_lock_up`. Absent when there is one.',
-  ],
-  failedNodes: [
-    'list',
-    'With reason `cluster_down`: addresses of the servers that did not answer. Empty with other reasons of a failed sample; else absent.',
-  ],
-  last: ['object', 'The last good sample, also while later ones fail. Absent before the first.'],
-  skippedTicks: ['number', 'Ticks of the schedule that were left out.'],
-  failedLooks: ['number', 'Samples that failed.'],
-};
-
-export const SAMPLE_FIELDS: Fields<LastSample> = {
-  takenAtMs: ['wall time', 'When it was taken.'],
-  durationMs: ['ms', 'How long it took.'],
-  truncated: ['true or false', 'The sample did not read every key itself.'],
-  incomplete: ['list', 'Why not: words of the label `reason` of `redis_lock_sample_incomplete`.'],
-  failedNodes: ['list', 'Addresses of the servers of a cluster that did not answer.'],
-  faults: ['list', 'Words of what failed in a part of it.'],
-  known: ['number', 'Lock keys known, those of earlier samples of the same round included.'],
-  keys: ['number', 'Distinct lock keys met.'],
-  ignored: ['number', 'Keys under a prefix that are no locks by their type.'],
-  vanished: ['number', 'Keys that were gone before they were read.'],
-  moved: ['number', 'Keys that another node of the cluster has.'],
-  unreadable: ['number', 'Keys that the server refused to say anything of: the user has no right to them.'],
-  steps: ['number', 'Steps that it took, each one command or a few.'],
-  costUs: ['µs', 'Server time that the sample used.'],
 };

@@ -16,19 +16,21 @@ import {
   type Field,
   HOT_FIELDS,
   HOT_LOCK_FIELDS,
-  INGEST_FIELDS,
-  LEDGER_FIELDS,
-  LISTENERS_FIELDS,
   LOCK_FIELDS,
   LOCKS_FIELDS,
   LOSS_FIELDS,
   PARTY_FIELDS,
   PROOFS,
+  TIMELINE_FIELDS,
+} from './http-fields.js';
+import {
+  INGEST_FIELDS,
+  LEDGER_FIELDS,
+  LISTENERS_FIELDS,
   SAMPLE_FIELDS,
   SAMPLER_FIELDS,
   STATUS_FIELDS,
-  TIMELINE_FIELDS,
-} from './http-fields.js';
+} from './http-status-fields.js';
 import { code, page, table } from './markdown.js';
 
 /** Refusals that the pages of this listener can give. */

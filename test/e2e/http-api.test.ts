@@ -8,18 +8,20 @@ import {
   FINDINGS_FIELDS,
   HOT_FIELDS,
   HOT_LOCK_FIELDS,
-  INGEST_FIELDS,
-  LEDGER_FIELDS,
-  LISTENERS_FIELDS,
   LOCK_FIELDS,
   LOCKS_FIELDS,
   LOSS_FIELDS,
   PARTY_FIELDS,
+  TIMELINE_FIELDS,
+} from '../../docs/generator/http-fields.js';
+import {
+  INGEST_FIELDS,
+  LEDGER_FIELDS,
+  LISTENERS_FIELDS,
   SAMPLE_FIELDS,
   SAMPLER_FIELDS,
   STATUS_FIELDS,
-  TIMELINE_FIELDS,
-} from '../../docs/generator/http-fields.js';
+} from '../../docs/generator/http-status-fields.js';
 import { HotKeys } from '../../exporter/ledger/hot-keys/hot-keys.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';

@@ -2,9 +2,9 @@ import { AT_RESOURCE, AT_STORE, counter, fault, gauge, type Line, ONSET, TARGET 
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
-const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
+export const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
 const SECOND = { instance: '10.0.0.2:9722' };
-const IS_GAUGE = { traffic: 'it looks at a state, not at traffic' };
+export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
 
 /** Alerts on what the sampler and the ledger see in Redis itself. */
 export const REDIS_PROOFS: readonly Proof[] = [
@@ -123,39 +123,6 @@ export const REDIS_PROOFS: readonly Proof[] = [
     },
   },
   ...locksExpired(),
-  {
-    alert: 'HotLockSaturated',
-    why: 'One lock is held 81 % of the time.',
-    lines: [busy(fault(0.2, 0.81))],
-    notYet: 98,
-    firesAt: 101,
-    labels: { ...WARNING, subject: 'hot', lock: '0123456789abcdef' },
-    scope: 'resource',
-    says: 'lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%.',
-    silent: {
-      'exactly 0.8': [busy(fault(0.2, 0.8))],
-      'a leader is always held': [busy(() => 1), policyLine({ kind: 'leader' })],
-    },
-    skip: IS_GAUGE,
-  },
-  {
-    alert: 'HotLockSkew',
-    why: 'Five locks, 100 attempts, 61 of them at one.',
-    lines: attempts([61, 10, 10, 10, 9]),
-    notYet: 98,
-    firesAt: 101,
-    labels: { severity: 'info', page: 'false', signal: 'state', subject: 'hot' },
-    scope: 'resource',
-    says: 'one lock draws 61% of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load.',
-    silent: {
-      'exactly 60 of 100': attempts([60, 10, 10, 10, 10]),
-      'four locks': attempts([910, 30, 30, 30]),
-      '99 attempts': attempts([91, 2, 2, 2, 2]),
-      'leader election': [...attempts([910, 1, 1, 1, 1]), policyLine({ kind: 'leader' })],
-      'cron locks': [...attempts([910, 1, 1, 1, 1]), policyLine({ kind: 'cron' })],
-    },
-    skip: IS_GAUGE,
-  },
 ];
 
 function redisDown(): Proof {
@@ -297,14 +264,4 @@ function foreign(ends: number, expired: number, unreported = expired): Line[] {
     counter('redis_lock_observed_expired_total', AT_RESOURCE, fault(0, expired)),
     counter('redis_lock_observed_released_total', AT_RESOURCE, fault(ends, ends - expired)),
   ];
-}
-
-function busy(value: (now: number) => number): Line {
-  return gauge('redis_lock_hot_busy_ratio', { ...AT_RESOURCE, lock: '0123456789abcdef' }, value);
-}
-
-function attempts(counts: readonly number[]): Line[] {
-  return counts.map((count, n) =>
-    gauge('redis_lock_hot_attempts', { ...AT_RESOURCE, lock: `lock${n}` }, fault(0, count)),
-  );
 }

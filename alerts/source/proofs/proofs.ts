@@ -3,6 +3,7 @@ import type { Proof } from './proof.js';
 import { proofFile, proofFileName } from './proof-files.js';
 import { ACQUIRE_PROOFS } from './proofs-acquire.js';
 import { EXPORTER_PROOFS } from './proofs-exporter.js';
+import { HOT_LOCK_PROOFS } from './proofs-hot-locks.js';
 import { LEASE_PROOFS } from './proofs-lease.js';
 import { OWNERSHIP_PROOFS } from './proofs-ownership.js';
 import { REDIS_PROOFS } from './proofs-redis.js';
@@ -15,6 +16,7 @@ export const PROOFS: readonly Proof[] = [
   ...LEASE_PROOFS,
   ...SCHEDULE_PROOFS,
   ...REDIS_PROOFS,
+  ...HOT_LOCK_PROOFS,
   ...EXPORTER_PROOFS,
 ];
 
