@@ -64,7 +64,7 @@ groups:
           signal: event
         annotations:
           summary: "Two Redis masters grant the same lock: an old master still answers clients"
-          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} times within 15m two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).'
+          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. Cases within 15m: about {{ $value | printf "%.0f" }}. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_split_brains_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
@@ -81,7 +81,7 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m lost their lease, or their key, while the work went on. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Losses within 15m: about {{ $value | printf "%.0f" }}. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -100,7 +100,7 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m lost their lease, or their key, while the work went on. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Losses within 15m: about {{ $value | printf "%.0f" }}. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -133,7 +133,7 @@ groups:
           signal: event
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} grants within 15m got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. Such grants within 15m: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_regressions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -152,7 +152,7 @@ groups:
           signal: event
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} grants within 15m got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. Such grants within 15m: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_regressions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -169,7 +169,7 @@ groups:
           signal: event
         annotations:
           summary: A business action under a Redis lock ran twice
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} actions within 15m ran twice and nothing made the second one harmless. Reconcile the data now.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Duplicates within 15m: about {{ $value | printf "%.0f" }}. Reconcile the data now.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_duplicate_executions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -188,7 +188,7 @@ groups:
           signal: event
         annotations:
           summary: A business action under a Redis lock ran twice
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} actions within 15m ran twice and nothing made the second one harmless. Reconcile the data now.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Duplicates within 15m: about {{ $value | printf "%.0f" }}. Reconcile the data now.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_duplicate_executions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -202,7 +202,7 @@ groups:
           signal: event
         annotations:
           summary: "Unlock returned 0: a release found its Redis lock gone"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} releases within 15m found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). Such releases within 15m: about {{ $value | printf "%.0f" }}. The lease is shorter than the work, or the key was deleted.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_release_not_owned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -216,7 +216,7 @@ groups:
           signal: event
         annotations:
           summary: A client believes it holds a Redis lock that Redis no longer gives it
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m were reported as live although Redis holds no such key, or one of another. The client does not know yet: its work goes on unprotected.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about {{ $value | printf "%.0f" }}. The client does not know yet: its work continues unprotected.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_ghost_holders_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -230,7 +230,7 @@ groups:
           signal: event
         annotations:
           summary: A silent holder of a Redis lock was replaced
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holders within 15m fell silent beyond the end of their lease, and another holds their lock. Should one of them still work, then two do: an overlap that nobody can prove yet.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about {{ $value | printf "%.0f" }}. If the silent holder is still working, this is an overlap that nobody can prove yet.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_abandoned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -244,7 +244,7 @@ groups:
           signal: event
         annotations:
           summary: "The storage refused a stale write: the last line of defence was needed"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} writes within 15m were refused because a later fence had been seen. The data is safe; the lock in front of it is not.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a write was refused because a later fence had been seen. Refusals within 15m: about {{ $value | printf "%.0f" }}. The data is safe; the lock in front of it is not.'
           seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_rejections_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
@@ -491,7 +491,7 @@ groups:
           sign: max_hold
         annotations:
           summary: A watchdog keeps a Redis lock alive without end
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} holds within 15m reached maxHoldMs and were ended by their client.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold reached maxHoldMs and was ended by its client. Holds within 15m: about {{ $value | printf "%.0f" }}.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
@@ -611,7 +611,7 @@ groups:
           signal: state
         annotations:
           summary: Samples of Redis do not reach every lock
-          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): for a long time no sample looked at every key itself ({{ range $i, $s := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{job=%q,store=%q}[2m]))" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). What it did not reach is not watched.'
+          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): for a long time no sample read every key itself ({{ range $i, $s := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{job=%q,store=%q}[2m]))" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). What it did not reach is not watched.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockWithoutExpiry
@@ -629,7 +629,7 @@ groups:
           signal: state
         annotations:
           summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} keys have no expiry, and the policy of this resource requires one.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
@@ -649,7 +649,7 @@ groups:
           signal: state
         annotations:
           summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} keys have no expiry, and the policy of this resource requires one.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
@@ -665,7 +665,7 @@ groups:
           signal: state
         annotations:
           summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} keys of reporting clients have no expiry.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key of a reporting client has no expiry. Such keys: {{ $value | printf "%.0f" }}.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOrphanKeys
@@ -678,7 +678,7 @@ groups:
           signal: state
         annotations:
           summary: Redis holds locks of clients that are gone
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} keys belong to clients that have fallen silent. Nobody will release them; each blocks its lock until it expires.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): keys belong to clients that have fallen silent. Such keys: {{ $value | printf "%.0f" }}. Nobody will release them; each blocks its lock until it expires.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOrphanKeys.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockZombieRenewal
@@ -691,7 +691,7 @@ groups:
           signal: state
         annotations:
           summary: A Redis lock is renewed although its holder released it
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on and blocks the lock for ever.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about {{ $value | printf "%.0f" }}. A watchdog is still running and blocks the lock forever.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockForeignExpired
@@ -737,7 +737,7 @@ groups:
           signal: event
         annotations:
           summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} locks within 15m ended at their expiry. Their holders crashed, or still worked while others took the locks: Redis cannot say which.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks: Redis cannot say which.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
@@ -759,7 +759,7 @@ groups:
           signal: event
         annotations:
           summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): about {{ $value | printf "%.0f" }} locks within 15m ended at their expiry. Their holders crashed, or still worked while others took the locks: Redis cannot say which.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks: Redis cannot say which.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHotLockSaturated
@@ -852,7 +852,7 @@ groups:
           signal: state
         annotations:
           summary: Lock clients dropped events they could not deliver
-          description: 'Job {{ $labels.job }}: clients report about {{ $value | printf "%.0f" }} events dropped within 30m (reason {{ $labels.reason }}). Counts of this time are too low, losses among them.'
+          description: 'Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Events within 30m: about {{ $value | printf "%.0f" }}. Counts of this time are too low, losses among them.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockEventsRejected
@@ -865,7 +865,7 @@ groups:
           signal: state
         annotations:
           summary: The exporter refuses events that break the contract
-          description: 'Job {{ $labels.job }}: about {{ $value | printf "%.0f" }} events within 30m were refused (reason {{ $labels.reason }}): an emitter of another version, or one written by hand, has a fault.'
+          description: 'Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). Events within 30m: about {{ $value | printf "%.0f" }}. An emitter of another version, or one written by hand, has a fault.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockSeqGaps
@@ -878,7 +878,7 @@ groups:
           signal: state
         annotations:
           summary: Batches of lock events were lost on the way
-          description: 'Job {{ $labels.job }}: about {{ $value | printf "%.0f" }} batches within 30m never arrived although their client kept sending.'
+          description: 'Job {{ $labels.job }}: batches never arrived although their client kept sending. Batches within 30m: about {{ $value | printf "%.0f" }}.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockLabelOverflow
@@ -891,7 +891,7 @@ groups:
           signal: state
         annotations:
           summary: 'Too many names: lock metrics are folded into "__other__"'
-          description: 'Job {{ $labels.job }}: about {{ $value | printf "%.0f" }} events or sampled resources within 30m were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.'
+          description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Cases within 30m: about {{ $value | printf "%.0f" }}. Resources without series of their own are not alerted on by name.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockExporterDown

@@ -62,7 +62,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_producer_dropped_total{reason!="shutdown"}', `${JOB}, reason`),
       pending: durations.eventsDroppedFor,
       summary: 'Lock clients dropped events they could not deliver',
-      says: `clients report about {{ $value | printf "%.0f" }} events dropped ${within} (reason {{ $labels.reason }}). Counts of this time are too low, losses among them.`,
+      says: `clients dropped events (reason {{ $labels.reason }}). Events ${within}: about {{ $value | printf "%.0f" }}. Counts of this time are too low, losses among them.`,
     },
     {
       ...common,
@@ -70,7 +70,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_events_rejected_total', `${JOB}, reason`),
       pending: durations.eventsRejectedFor,
       summary: 'The exporter refuses events that break the contract',
-      says: `about {{ $value | printf "%.0f" }} events ${within} were refused (reason {{ $labels.reason }}): an emitter of another version, or one written by hand, has a fault.`,
+      says: `events were refused (reason {{ $labels.reason }}). Events ${within}: about {{ $value | printf "%.0f" }}. An emitter of another version, or one written by hand, has a fault.`,
     },
     {
       ...common,
@@ -78,7 +78,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_seq_gaps_total', JOB),
       pending: durations.seqGapsFor,
       summary: 'Batches of lock events were lost on the way',
-      says: `about {{ $value | printf "%.0f" }} batches ${within} never arrived although their client kept sending.`,
+      says: `batches never arrived although their client kept sending. Batches ${within}: about {{ $value | printf "%.0f" }}.`,
     },
     {
       ...common,
@@ -86,7 +86,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_label_overflow_total', `${JOB}, label`),
       pending: durations.labelOverflowFor,
       summary: 'Too many names: lock metrics are folded into "__other__"',
-      says: `about {{ $value | printf "%.0f" }} events or sampled resources ${within} were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.`,
+      says: `events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Cases ${within}: about {{ $value | printf "%.0f" }}. Resources without series of their own are not alerted on by name.`,
     },
   ];
 }

@@ -104,7 +104,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[]
       labels: { sign: 'max_hold' },
       expr: `${increases('lost_total{detected_by="max_hold"}', eventWindow)} > 0\n${noLeader}`,
       keep: eventKeep,
-      says: `about {{ $value | printf "%.0f" }} holds within ${duration(eventWindow)} reached maxHoldMs and were ended by their client.`,
+      says: `a hold reached maxHoldMs and was ended by its client. Holds within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}.`,
     },
     {
       ...common,

@@ -27,7 +27,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       scope: 'store',
       expr: happened('split_brains_total{certain="true"}', STORE),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
-      says: `about {{ $value | printf "%.0f" }} times ${within} two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
+      says: `two masters granted one lock to two holders, and both were confirmed. Cases ${within}: about {{ $value | printf "%.0f" }}. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
       seenBy: 'redis_lock_split_brains_total',
     },
     {
@@ -37,7 +37,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: eventPageKeep,
       expr: happened('lost_total{detected_by!="max_hold"}'),
       summary: 'A Redis lock was lost while its work went on',
-      says: `about {{ $value | printf "%.0f" }} holds ${within} lost their lease, or their key, while the work went on. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.`,
+      says: `a hold lost its lease, or its key, while the work went on. Losses ${within}: about {{ $value | printf "%.0f" }}. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.`,
       seenBy: 'redis_lock_lost_total',
     },
     {
@@ -58,7 +58,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened('fence_regressions_total'),
       summary: 'Fencing numbers of a Redis lock went backwards',
-      says: `about {{ $value | printf "%.0f" }} grants ${within} got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
+      says: `a grant got a fence that is not above an earlier one. Such grants ${within}: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
       seenBy: 'redis_lock_fence_regressions_total',
     },
     {
@@ -69,7 +69,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened('duplicate_executions_total{absorbed="false"}'),
       summary: 'A business action under a Redis lock ran twice',
-      says: `about {{ $value | printf "%.0f" }} actions ${within} ran twice and nothing made the second one harmless. Reconcile the data now.`,
+      says: `an action ran twice and nothing made the second one harmless. Duplicates ${within}: about {{ $value | printf "%.0f" }}. Reconcile the data now.`,
       seenBy: 'redis_lock_duplicate_executions_total',
     },
     {
@@ -78,7 +78,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('release_not_owned_total', `${RESOURCE}, cause`),
       summary: 'Unlock returned 0: a release found its Redis lock gone',
-      says: `about {{ $value | printf "%.0f" }} releases ${within} found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.`,
+      says: `a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). Such releases ${within}: about {{ $value | printf "%.0f" }}. The lease is shorter than the work, or the key was deleted.`,
       seenBy: 'redis_lock_release_not_owned_total',
     },
     {
@@ -87,7 +87,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('ghost_holders_total'),
       summary: 'A client believes it holds a Redis lock that Redis no longer gives it',
-      says: `about {{ $value | printf "%.0f" }} holds ${within} were reported as live although Redis holds no such key, or one of another. The client does not know yet: its work goes on unprotected.`,
+      says: `a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds ${within}: about {{ $value | printf "%.0f" }}. The client does not know yet: its work continues unprotected.`,
       seenBy: 'redis_lock_ghost_holders_total',
     },
     {
@@ -96,7 +96,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('abandoned_total{taken_over="true"}'),
       summary: 'A silent holder of a Redis lock was replaced',
-      says: `about {{ $value | printf "%.0f" }} holders ${within} fell silent beyond the end of their lease, and another holds their lock. Should one of them still work, then two do: an overlap that nobody can prove yet.`,
+      says: `a holder fell silent beyond the end of its lease, and another now holds the lock. Cases ${within}: about {{ $value | printf "%.0f" }}. If the silent holder is still working, this is an overlap that nobody can prove yet.`,
       seenBy: 'redis_lock_abandoned_total',
     },
     {
@@ -106,7 +106,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened('fence_rejections_total'),
       summary: 'The storage refused a stale write: the last line of defence was needed',
-      says: `about {{ $value | printf "%.0f" }} writes ${within} were refused because a later fence had been seen. The data is safe; the lock in front of it is not.`,
+      says: `a write was refused because a later fence had been seen. Refusals ${within}: about {{ $value | printf "%.0f" }}. The data is safe; the lock in front of it is not.`,
       seenBy: 'redis_lock_fence_rejections_total',
     },
   ];

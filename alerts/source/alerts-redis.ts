@@ -71,7 +71,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
       expr: `max by (${STORE}) (${bridged('sample_truncated', bridge)}) > 0`,
       pending: durations.sampleTruncatedFor,
       summary: 'Samples of Redis do not reach every lock',
-      says: `for a long time no sample looked at every key itself ({{ range $i, $s := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{job=%q,store=%q}[${duration(bridge)}]))" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). What it did not reach is not watched.`,
+      says: `for a long time no sample read every key itself ({{ range $i, $s := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{job=%q,store=%q}[${duration(bridge)}]))" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). What it did not reach is not watched.`,
     },
   ];
 }
@@ -91,14 +91,14 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
       ...common,
       severity: 'critical',
       expr: `max by (${RESOURCE}) (${bridged('keys_without_expiry', bridge)}) > 0\nand\n${policy('expiry="required"', policyWindow)}`,
-      says: '{{ $value | printf "%.0f" }} keys have no expiry, and the policy of this resource requires one.',
+      says: 'a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.',
     },
     {
       ...common,
       severity: 'warning',
       // Locks of other libraries may be meant to live forever: for them, the policy has to ask.
       expr: `max by (${RESOURCE}) (${bridged('reporting_keys_without_expiry', bridge)}) > 0\nunless\n${policy('expiry="required"', policyWindow)}`,
-      says: '{{ $value | printf "%.0f" }} keys of reporting clients have no expiry.',
+      says: 'a key of a reporting client has no expiry. Such keys: {{ $value | printf "%.0f" }}.',
     },
   ];
 }
@@ -112,7 +112,7 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
       expr: `sum by (${RESOURCE}) (${bridged('orphan_keys', durations.bridge)}) > 0`,
       pending: durations.orphanKeysFor,
       summary: 'Redis holds locks of clients that are gone',
-      says: '{{ $value | printf "%.0f" }} keys belong to clients that have fallen silent. Nobody will release them; each blocks its lock until it expires.',
+      says: 'keys belong to clients that have fallen silent. Such keys: {{ $value | printf "%.0f" }}. Nobody will release them; each blocks its lock until it expires.',
     },
     {
       ...common,
@@ -121,7 +121,7 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
       expr: `${increases('zombie_renewals_total', durations.zombieWindow)} > 0`,
       pending: durations.zombieRenewalFor,
       summary: 'A Redis lock is renewed although its holder released it',
-      says: 'about {{ $value | printf "%.0f" }} renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on and blocks the lock for ever.',
+      says: 'a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about {{ $value | printf "%.0f" }}. A watchdog is still running and blocks the lock forever.',
     },
   ];
 }
@@ -169,7 +169,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec {
     ].join('\n'),
     keep: eventKeep,
     summary: 'Locks of another library expired instead of being released',
-    says: `about {{ $value | printf "%.0f" }} locks within ${duration(eventWindow)} ended at their expiry. Their holders crashed, or still worked while others took the locks: Redis cannot say which.`,
+    says: `locks ended at their expiry. Expiries within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks: Redis cannot say which.`,
   };
 }
 

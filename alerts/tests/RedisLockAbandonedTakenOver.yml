@@ -31,7 +31,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: A silent holder of a Redis lock was replaced
-              description: "Lock resource stock in store main (job redis-lock): about 1 holders within 15m fell silent beyond the end of their lease, and another holds their lock. Should one of them still work, then two do: an overlap that nobody can prove yet."
+              description: "Lock resource stock in store main (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about 1. If the silent holder is still working, this is an overlap that nobody can prove yet."
               seen_by: 10.0.0.1:9722
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock

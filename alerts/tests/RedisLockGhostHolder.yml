@@ -31,7 +31,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: A client believes it holds a Redis lock that Redis no longer gives it
-              description: "Lock resource stock in store main (job redis-lock): about 1 holds within 15m were reported as live although Redis holds no such key, or one of another. The client does not know yet: its work goes on unprotected."
+              description: "Lock resource stock in store main (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about 1. The client does not know yet: its work continues unprotected."
               seen_by: 10.0.0.1:9722
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock

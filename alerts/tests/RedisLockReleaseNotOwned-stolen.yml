@@ -32,7 +32,7 @@ tests:
               cause: stolen
             exp_annotations:
               summary: "Unlock returned 0: a release found its Redis lock gone"
-              description: "Lock resource stock in store main (job redis-lock): about 1 releases within 15m found the lock in the hands of another (cause stolen). The lease is shorter than the work, or the key was deleted."
+              description: "Lock resource stock in store main (job redis-lock): a release found the lock in the hands of another (cause stolen). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted."
               seen_by: 10.0.0.1:9722
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock

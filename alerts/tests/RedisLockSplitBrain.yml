@@ -30,7 +30,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: "Two Redis masters grant the same lock: an old master still answers clients"
-              description: "Store main (job redis-lock): about 1 times within 15m two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook)."
+              description: "Store main (job redis-lock): two masters granted one lock to two holders, and both were confirmed. Cases within 15m: about 1. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook)."
               seen_by: 10.0.0.1:9722
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
               dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main

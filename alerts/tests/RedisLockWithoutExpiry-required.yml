@@ -35,7 +35,7 @@ tests:
               subject: expiry
             exp_annotations:
               summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-              description: "Lock resource stock in store main (job redis-lock): 1 keys have no expiry, and the policy of this resource requires one."
+              description: "Lock resource stock in store main (job redis-lock): a key has no expiry, and the policy of this resource requires one. Such keys: 1."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
   - name: fires across a failed scrape

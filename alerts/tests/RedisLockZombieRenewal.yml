@@ -31,7 +31,7 @@ tests:
               subject: renewal
             exp_annotations:
               summary: A Redis lock is renewed although its holder released it
-              description: "Lock resource stock in store main (job redis-lock): about 5 renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on and blocks the lock for ever."
+              description: "Lock resource stock in store main (job redis-lock): a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about 5. A watchdog is still running and blocks the lock forever."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
   - name: "fires: a resource with an ordinary policy"

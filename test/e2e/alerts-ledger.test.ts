@@ -220,7 +220,7 @@ describe('the shipped alerts that rest on the ledger, sixty times as fast', () =
       ...{ severity: 'warning', page: 'false', signal: 'state', subject: 'expiry' },
     });
     expect(ticket.annotations.description).toBe(
-      'Lock resource report in store dead (job redis-lock): 1 keys belong to clients that have fallen silent. Nobody will release them; each blocks its lock until it expires.',
+      'Lock resource report in store dead (job redis-lock): keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires.',
     );
     await tells('/ticket resolved RedisLockOrphanKeys dead report');
     expect(await ask('redis_lock_orphan_keys{store="dead",resource!="report"} > 0')).toEqual([]);
@@ -283,7 +283,7 @@ describe('the shipped alerts that rest on the ledger, sixty times as fast', () =
       ...{ severity: 'warning', page: 'false', signal: 'state', subject: 'renewal' },
     });
     expect(ticket.annotations.description).toMatch(
-      /: about [1-9]\d* renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on/,
+      /: a lock was renewed after its holder had released it or said goodbye\. Renewals within the last minutes: about [1-9]\d*\. A watchdog is still running/,
     );
     await tells('/ticket resolved RedisLockZombieRenewal ledger lamp');
     expect(await ask('redis_lock_observed_renewals_total{store="ledger",resource="pulse"} > 3')).toHaveLength(
@@ -315,7 +315,7 @@ describe('the shipped alerts that rest on the ledger, sixty times as fast', () =
     });
     expect(muted.annotations).toMatchObject({
       description:
-        'Lock resource cart in store ledger (job redis-lock): about 1 holds within 15s were reported as live although Redis holds no such key, or one of another. The client does not know yet: its work goes on unprotected.',
+        'Lock resource cart in store ledger (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15s: about 1. The client does not know yet: its work continues unprotected.',
       seen_by: ledger.target,
     });
     const { body } = await httpGet(`${ledger.exporter.localUrl}/api/v1/findings`);
@@ -355,7 +355,7 @@ describe('the shipped alerts that rest on the ledger, sixty times as fast', () =
     });
     expect(ticket.annotations).toMatchObject({
       description:
-        'Lock resource job in store ledger (job redis-lock): about 1 holders within 15s fell silent beyond the end of their lease, and another holds their lock. Should one of them still work, then two do: an overlap that nobody can prove yet.',
+        'Lock resource job in store ledger (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15s: about 1. If the silent holder is still working, this is an overlap that nobody can prove yet.',
       seen_by: ledger.target,
     });
     await counted(ledger, 'abandoned_total', { resource: 'alone', taken_over: 'false' });
@@ -388,7 +388,7 @@ describe('the shipped alerts that rest on the ledger, sixty times as fast', () =
     });
     expect(page.annotations).toMatchObject({
       description:
-        'Lock resource ship in store ledger (job redis-lock): about 1 grants within 15s got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
+        'Lock resource ship in store ledger (job redis-lock): a grant got a fence that is not above an earlier one. Such grants within 15s: about 1. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
       seen_by: site.ledger.target,
     });
     await counted(site.ledger, 'acquire_total', { resource: 'dock' }, 2);

@@ -14,7 +14,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { reason: 'queue_full' },
     notYet: 73,
     firesAt: 76,
-    says: 'clients report about 1 events dropped within 30m (reason queue_full). Counts of this time are too low, losses among them.',
+    says: 'clients dropped events (reason queue_full). Events within 30m: about 1. Counts of this time are too low, losses among them.',
     silent: {
       'clients that ended with a full queue': [
         counter(
@@ -31,14 +31,14 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { reason: 'missing_field' },
     notYet: 73,
     firesAt: 76,
-    says: 'about 1 events within 30m were refused (reason missing_field): an emitter of another version, or one written by hand, has a fault.',
+    says: 'events were refused (reason missing_field). Events within 30m: about 1. An emitter of another version, or one written by hand, has a fault.',
   }),
   incomplete({
     alert: 'SeqGaps',
     counter: 'redis_lock_exporter_seq_gaps_total',
     notYet: 78,
     firesAt: 81,
-    says: 'about 1 batches within 30m never arrived although their client kept sending.',
+    says: 'batches never arrived although their client kept sending. Batches within 30m: about 1.',
   }),
   incomplete({
     alert: 'LabelOverflow',
@@ -46,7 +46,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { label: 'resource' },
     notYet: 83,
     firesAt: 86,
-    says: 'about 1 events or sampled resources within 30m were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.',
+    says: 'events or sampled resources were counted under "__other__" (label resource). Cases within 30m: about 1. Resources without series of their own are not alerted on by name.',
   }),
   exporterDown(),
   exporterAbsent(),

@@ -209,7 +209,7 @@ function watchdogRunaway(): Proof[] {
       stillAt: 97,
       goneAt: 101,
       labels: { ...labels, signal: 'event', sign: 'max_hold' },
-      says: 'about 1 holds within 15m reached maxHoldMs and were ended by their client.',
+      says: 'a hold reached maxHoldMs and was ended by its client. Holds within 15m: about 1.',
       silent: {
         'a leader': [maxHold, leader],
         'a loss that was not its plan': [

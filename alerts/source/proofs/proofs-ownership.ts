@@ -18,7 +18,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_lost_total',
     more: { detected_by: 'deadline' },
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'about 1 holds within 15m lost their lease, or their key, while the work went on. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.',
+    says: 'a hold lost its lease, or its key, while the work went on. Losses within 15m: about 1. No other process is known to have got the lock meanwhile; what was written after the loss is not protected.',
     silent: {
       'a hold given up on purpose at maxHoldMs': [
         counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once()),
@@ -31,14 +31,14 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'FenceRegression',
     counter: 'redis_lock_fence_regressions_total',
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'about 1 grants within 15m got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
+    says: 'a grant got a fence that is not above an earlier one. Such grants within 15m: about 1. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
   }),
   ...pageAndTicket({
     alert: 'DuplicateExecution',
     counter: 'redis_lock_duplicate_executions_total',
     more: { absorbed: 'false' },
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'about 1 actions within 15m ran twice and nothing made the second one harmless. Reconcile the data now.',
+    says: 'an action ran twice and nothing made the second one harmless. Duplicates within 15m: about 1. Reconcile the data now.',
     silent: {
       'a duplicate that was absorbed': [
         counter('redis_lock_duplicate_executions_total', { ...AT_RESOURCE, absorbed: 'true' }, once()),
@@ -51,7 +51,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_release_not_owned_total',
     more: { cause: 'expired' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership', cause: 'expired' },
-    says: 'about 1 releases within 15m found the lock gone (cause expired). The lease is shorter than the work, or the key was deleted.',
+    says: 'a release found the lock gone (cause expired). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted.',
   }),
   event({
     alert: 'ReleaseNotOwned',
@@ -59,20 +59,20 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_release_not_owned_total',
     more: { cause: 'stolen' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership', cause: 'stolen' },
-    says: 'about 1 releases within 15m found the lock in the hands of another (cause stolen). The lease is shorter than the work, or the key was deleted.',
+    says: 'a release found the lock in the hands of another (cause stolen). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted.',
   }),
   event({
     alert: 'GhostHolder',
     counter: 'redis_lock_ghost_holders_total',
     labels: { severity: 'warning', page: 'false', subject: 'ownership' },
-    says: 'about 1 holds within 15m were reported as live although Redis holds no such key, or one of another. The client does not know yet: its work goes on unprotected.',
+    says: 'a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about 1. The client does not know yet: its work continues unprotected.',
   }),
   event({
     alert: 'AbandonedTakenOver',
     counter: 'redis_lock_abandoned_total',
     more: { taken_over: 'true' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership' },
-    says: 'about 1 holders within 15m fell silent beyond the end of their lease, and another holds their lock. Should one of them still work, then two do: an overlap that nobody can prove yet.',
+    says: 'a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about 1. If the silent holder is still working, this is an overlap that nobody can prove yet.',
     silent: {
       'a silent holder that nobody followed: its process has died': [
         counter('redis_lock_abandoned_total', { ...AT_RESOURCE, taken_over: 'false' }, once()),
@@ -83,7 +83,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'FenceRejections',
     counter: 'redis_lock_fence_rejections_total',
     labels: { severity: 'warning', page: 'false', subject: 'fencing' },
-    says: 'about 1 writes within 15m were refused because a later fence had been seen. The data is safe; the lock in front of it is not.',
+    says: 'a write was refused because a later fence had been seen. Refusals within 15m: about 1. The data is safe; the lock in front of it is not.',
   }),
 ];
 
@@ -158,7 +158,7 @@ function splitBrain(): Proof {
     at: AT_STORE,
     more: { certain: 'true' },
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },
-    says: 'about 1 times within 15m two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).',
+    says: 'two masters granted one lock to two holders, and both were confirmed. Cases within 15m: about 1. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).',
     silent: { 'one that is only likely: the clocks of the two servers may explain it': [split(false)] },
   });
   return { ...proof, scope: 'store' };

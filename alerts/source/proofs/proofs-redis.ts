@@ -57,7 +57,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 86,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for a long time no sample looked at every key itself (node_failed). What it did not reach is not watched.',
+    says: 'for a long time no sample read every key itself (node_failed). What it did not reach is not watched.',
     silent: {
       'truncated for ten minutes': [gauge('redis_lock_sample_truncated', AT_STORE, fault(0, 1, 80))],
     },
@@ -72,7 +72,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 81,
     labels: { ...WARNING, subject: 'expiry' },
     scope: 'resource',
-    says: '1 keys belong to clients that have fallen silent. Nobody will release them; each blocks its lock until it expires.',
+    says: 'keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires.',
     silent: {
       'an orphan that expires within six minutes': [
         gauge('redis_lock_orphan_keys', AT_RESOURCE, fault(0, 1, 76)),
@@ -88,7 +88,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 81,
     labels: { ...WARNING, subject: 'renewal' },
     scope: 'resource',
-    says: 'about 5 renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on and blocks the lock for ever.',
+    says: 'a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about 5. A watchdog is still running and blocks the lock forever.',
     silent: {
       'one renewal that crossed the release': [
         counter('redis_lock_zombie_renewals_total', AT_RESOURCE, fault(0, 1, 71)),
@@ -180,7 +180,7 @@ function withoutExpiry(): Proof[] {
     why: 'The policy requires an expiry: one key without from minute 70 on.',
     lines: [endless(fault(0, 1)), reporting(fault(0, 1)), policyLine({ expiry: 'required', page })],
     labels: { severity: 'critical', page, signal: 'state', subject: 'expiry' },
-    says: '1 keys have no expiry, and the policy of this resource requires one.',
+    says: 'a key has no expiry, and the policy of this resource requires one. Such keys: 1.',
     silent: {
       'for three minutes': [endless(fault(0, 1, 73)), policyLine({ expiry: 'required', page })],
       'keys of other libraries without expiry where none is required': [
@@ -195,7 +195,7 @@ function withoutExpiry(): Proof[] {
       why: 'One key of a reporting client without expiry from minute 70 on.',
       lines: [reporting(fault(0, 1))],
       labels: { ...WARNING, subject: 'expiry' },
-      says: '1 keys of reporting clients have no expiry.',
+      says: 'a key of a reporting client has no expiry. Such keys: 1.',
       alsoFires: {
         'a sidecar knows the key, and another exporter does not': [
           reporting(() => 0),
@@ -226,7 +226,7 @@ function locksExpired(): Proof[] {
     stillAt: ONSET + 27,
     goneAt: ONSET + 31,
     scope: 'resource',
-    says: 'about 3 locks within 15m ended at their expiry. Their holders crashed, or still worked while others took the locks: Redis cannot say which.',
+    says: 'locks ended at their expiry. Expiries within 15m: about 3. Their holders crashed, or still worked while others took the locks: Redis cannot say which.',
   } as const;
   const labels = { severity: 'critical', signal: 'event', subject: 'foreign' };
   const silent = (page: 'true' | 'false') => ({
