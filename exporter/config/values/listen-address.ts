@@ -26,7 +26,7 @@ export function readTcpAddress(text: string): ListenAddress & { kind: 'tcp' } {
 
 /** Whether only this machine can reach the address. A host name other than `localhost` counts as reachable. */
 export function isLocalOnly(address: ListenAddress): boolean {
-  return address.kind === 'unix' || /^(127\..*|::1|localhost)$/.test(address.host);
+  return address.kind === 'unix' || /^(127\.[\d.]+|::1|localhost)$/.test(address.host);
 }
 
 /** Whether two listeners need the same port: on one address, or where one of them listens on all addresses. */

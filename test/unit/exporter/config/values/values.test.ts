@@ -67,6 +67,10 @@ describe('listen addresses', () => {
     ],
   ])('%j is refused', (text) => expect(() => readListenAddress(text)).toThrow(InvalidValue));
 
+  it('a host name that begins with 127 is not local', () => {
+    expect(isLocalOnly(readListenAddress('127.nodes.example:1'))).toBe(false);
+  });
+
   it('only loopback and sockets are local', () => {
     const local = (text: string) => isLocalOnly(readListenAddress(text));
     expect(['127.0.0.1:1', '127.9.9.9:1', '[::1]:1', 'localhost:1', 'unix:/x'].map(local)).not.toContain(
