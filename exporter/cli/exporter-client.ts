@@ -1,3 +1,4 @@
+import { withoutSecrets } from '../../contract/hide-secrets.js';
 import { type ListenAddress, writeListenAddress } from '../../contract/listen-address.js';
 import type { Settings } from '../config/settings.js';
 import { readOptionFile } from '../config/sources/option-file.js';
@@ -28,8 +29,15 @@ export class ExporterClient {
     const answer = await this.#tools.ask(request).catch((error: unknown) => {
       throw requestFault(`${this.address} cannot be asked`, error);
     });
-    if (answer.status === 200) return JSON.parse(answer.text);
-    throw new CommandFault(messageOf(answer.text) ?? `the exporter answered with status ${answer.status}`);
+    if (answer.status !== 200)
+      throw new CommandFault(messageOf(answer.text) ?? `the exporter answered with status ${answer.status}`);
+    try {
+      return JSON.parse(answer.text);
+    } catch {
+      throw new CommandFault(
+        withoutSecrets(`${this.address} is not an exporter: it does not answer in JSON`),
+      );
+    }
   }
 
   /** Fetches a page from the metrics listener. @throws CommandFault */

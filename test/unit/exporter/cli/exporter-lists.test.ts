@@ -59,3 +59,10 @@ it('the address is that of the exporter with the same settings', async () => {
     expect(asked).toMatchObject([{ address }]);
   }
 });
+
+it('an answer that is not JSON is reported as a fault', async () => {
+  const { status, error } = await runCli(['findings'], {
+    ask: async () => ({ status: 200, text: '<html>' }),
+  });
+  expect([status, error]).toEqual([1, expect.stringContaining('is not an exporter')]);
+});
