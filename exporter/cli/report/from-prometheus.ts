@@ -1,3 +1,4 @@
+import querystring from 'node:querystring';
 import { CommandFault, type CommandTools, requestFault } from '../command.js';
 import type { CountedSample } from './counted-series.js';
 import { type HotLock, REPORT_FAMILIES, type ReportNumbers } from './report-source.js';
@@ -95,7 +96,8 @@ class Prometheus {
     url.password = '';
     url.pathname = `${url.pathname.replace(/\/$/, '')}/api/v1/query`;
     url.search = new URLSearchParams({ query }).toString();
-    const login = [username, password].map(decodeURIComponent).join(':');
+    // Unlike decodeURIComponent, this does not throw on a bare percent sign.
+    const login = querystring.unescape(`${username}:${password}`);
     const headers = username ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {};
     const text = await this.#fetchText(url.href, headers).catch((error: unknown) => {
       throw requestFault(`${this.address} cannot be asked`, error);

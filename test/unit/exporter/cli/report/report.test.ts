@@ -103,6 +103,17 @@ describe('a report of Prometheus', () => {
     expect(new Set(asked.map(({ login }) => login))).toEqual(new Set([`Basic ${btoa('me:p@ss')}`]));
   });
 
+  it('sends a password with a bare percent sign as it is', async () => {
+    const logins = new Set<string | undefined>();
+    await runCli(['report', '--prometheus', 'http://me:100%@mon.example'], {
+      fetchText: async (_, headers) => {
+        logins.add(headers?.authorization);
+        return answer([]);
+      },
+    });
+    expect([...logins]).toEqual([`Basic ${btoa('me:100%')}`]);
+  });
+
   it.each([
     ['<html>', 'is not Prometheus'],
     [JSON.stringify({ status: 'error', error: 'query timed out' }), 'refuses the query: query timed out'],
