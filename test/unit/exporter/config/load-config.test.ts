@@ -210,7 +210,7 @@ describe('faults', () => {
 
   it.each([
     ['key twice', 'store: a\nstore: b\nbogus: c\n', ['c:2 "store" appears twice', 'c:3 "bogus"']],
-    ['field twice', 'resources:\n  a: {page: true, page: false}\n', ['c:2 "page" stands there a second']],
+    ['field twice', 'resources:\n  a: {page: true, page: false}\n', ['c:2 "page" appears twice']],
     ['open quote', 'log-level: info\nstore: "abc\nredis-url: x\n', ['c:2 has a quote that is never closed']],
     ['open list', 'key-prefix: [a, b\nlog-level: info\n', ['c:1 has a [ or { that is never closed']],
     ['a colon at the end', 'key-prefix: lock:\n', ['c:1 has a second ": "']],
