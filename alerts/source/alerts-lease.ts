@@ -85,7 +85,7 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
 function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow, bridge } = durations;
   const noLeader = `unless\n${policy('kind="leader"', policyWindow)}`;
-  // Only of locks that were seen to be renewed: a fixed lease near its end looks old against the time it has left.
+  // Only locks with an observed renewal, because a fixed lease near its end is old relative to its remaining time.
   const oldest = `max by (${RESOURCE_AT}) (${bridged('oldest_renewed_hold_seconds', bridge)})`;
   const latestExpiry = `max by (${RESOURCE_AT}) (${bridged('latest_expiry_timestamp_seconds', bridge)})`;
   const sampled = `max by (${STORE}, instance) (${bridged('sample_timestamp_seconds', bridge)})`;
@@ -104,7 +104,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[]
       labels: { sign: 'max_hold' },
       expr: `${increases('lost_total{detected_by="max_hold"}', eventWindow)} > 0\n${noLeader}`,
       keep: eventKeep,
-      says: `about {{ $value | printf "%.0f" }} holds within ${duration(eventWindow)} reached maxHoldMs and were ended by their client.`,
+      says: `a hold reached maxHoldMs and was ended by its client. Holds within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}.`,
     },
     {
       ...common,

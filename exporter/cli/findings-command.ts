@@ -1,12 +1,12 @@
 import { plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
-import { readCommandLine } from './command-line.js';
-import { connectExporter } from './exporter-client.js';
+import { readFlagsOnly } from './command-line.js';
+import { ExporterClient } from './exporter-client.js';
 import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', resource: 'text', json: 'switch' } as const;
 
-/** A finding as the exporter shows it, which may be of another version. */
+/** A finding from the API. The exporter may be of another version. */
 interface ShownFinding {
   readonly kind: string;
   readonly foundAtMs: number;
@@ -15,7 +15,6 @@ interface ShownFinding {
   readonly holder?: Party;
   readonly other?: Party | null;
   readonly cause?: string | null;
-  readonly lengthMs?: number | null;
 }
 
 interface Party {
@@ -30,23 +29,22 @@ interface FindingsAnswer {
   readonly findings: readonly ShownFinding[];
 }
 
-/** Lists what an exporter found lately. */
+/** Lists an exporter's recent findings. */
 export const FINDINGS: Command = {
   name: 'findings',
   usage: '[--resource NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists what a running exporter found: overlaps, losses, dead holders',
-  help: `Lists the findings that a running exporter remembers, the youngest first. LOCK is an id:
-\`redis-lock-exporter timeline LOCK\` shows how it came to the finding.
+  help: `Lists the findings that a running exporter remembers, newest first. LOCK is an id:
+\`redis-lock-exporter timeline LOCK\` shows what led to the finding.
 
   --resource NAME    only those of one resource
   --json             the exporter's own answer
   --exporter ADDRESS its --local-listen, such as 127.0.0.1:9723 or unix:/path; by default that of these settings
 `,
   run: async (argv, tools) => {
-    const line = readCommandLine(argv, FLAGS);
-    const faults = [...line.faults, ...line.words.map((_, at) => `word ${at + 1} belongs to no option`)];
-    const settings = readSettings({ ...line, faults }, tools);
-    const exporter = connectExporter(line.flags.exporter, settings, tools);
+    const line = readFlagsOnly(argv, FLAGS);
+    const settings = readSettings(line, tools);
+    const exporter = new ExporterClient(line.flags.exporter, settings, tools);
     const answer = (await exporter.ask('/api/v1/findings')) as FindingsAnswer;
     const { resource, json } = line.flags;
     const findings = answer.findings.filter((one) => resource === undefined || one.resource === resource);

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { type Html, html, Html as Raw } from './html.js';
+import { Html, html } from './html.js';
 import { STYLE } from './style.js';
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
 
-/** Nothing is loaded, no script runs, and no other page may show this one. */
+/** Nothing is loaded, no script runs, and no other page may embed this one. */
 export const SECURITY_POLICY = [
   "default-src 'none'",
   `style-src 'sha256-${STYLE_HASH}'`,
@@ -15,12 +15,12 @@ export const SECURITY_POLICY = [
 
 export interface PageFrame {
   readonly title: string;
-  /** Seconds after which the page loads itself again; left out: never. */
+  /** Reload interval in seconds. By default the page does not reload. */
   readonly refreshS?: number | undefined;
   readonly body: Html;
 }
 
-/** A whole document. */
+/** Wraps the body in a complete HTML document. */
 export function frame({ title, refreshS, body }: PageFrame): string {
   return html`<!doctype html>
 <html lang="en">
@@ -29,7 +29,7 @@ export function frame({ title, refreshS, body }: PageFrame): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 ${refreshS !== undefined && html`<meta http-equiv="refresh" content="${refreshS}">`}
 <title>${title}</title>
-<style>${new Raw(STYLE)}</style>
+<style>${new Html(STYLE)}</style>
 </head>
 <body>
 ${body}

@@ -12,7 +12,7 @@ export interface OverviewData {
   readonly nowMs: number;
   /** Show only locks of this resource. */
   readonly resource: string | undefined;
-  /** The page stands still. */
+  /** Automatic refresh is off. */
   readonly isStill: boolean;
 }
 
@@ -39,7 +39,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 /** The page at `/`: are locks safe now, what was found, and which locks are held. */
 export function overviewPage(data: OverviewData): string {
-  const { status, findings, locks, nowMs, resource, isStill } = data;
+  const { status, findings, nowMs, isStill } = data;
   const { answer, text, blindSpots } = judgeLocks(findings, status, nowMs, data.expiries);
   const body = html`<header>
 <h1>Redis locks of ${status.store}</h1>
@@ -52,7 +52,7 @@ ${isStill ? html`<a href="/">Refresh every ${REFRESH_S} s</a>` : html`<a href="/
 ${blindSpots.length > 0 && html`<ul>${blindSpots.map((spot) => html`<li>${spot}</li>`)}</ul>`}
 </section>
 ${findings.length > 0 && findingsSection(findings, nowMs)}
-${status.sampler.status === 'ok' && locksSection(locks, resource, isStill)}
+${status.sampler.status === 'ok' && locksSection(data)}
 </main>`;
   return frame({
     title: `${answer === 'yes' ? '✓' : '!'} Redis locks`,
@@ -83,7 +83,7 @@ ${findings.length > SHOWN_FINDINGS && html`<p class="dim">The latest ${SHOWN_FIN
 </section>`;
 }
 
-function locksSection({ matching, locks }: PageLocks, resource: string | undefined, isStill: boolean): Html {
+function locksSection({ locks: { matching, locks }, resource, isStill }: OverviewData): Html {
   const count = `${matching.toLocaleString('en')} ${matching === 1 ? 'lock' : 'locks'}`;
   return html`<section>
 <h2>${count} held now${resource !== undefined && ` of ${plainText(resource)}`}</h2>
@@ -93,7 +93,7 @@ ${isStill && html`<input type="hidden" name="still">`}
 <button>Show</button>
 </form>
 ${locks.length > 0 && locksTable(locks)}
-${matching > locks.length && html`<p class="dim">The ${locks.length} that most deserve a look: without expiry first, then the longest held.</p>`}
+${matching > locks.length && html`<p class="dim">The ${locks.length} most notable: without expiry first, then the longest held.</p>`}
 </section>`;
 }
 
@@ -128,7 +128,7 @@ function keyOf({ key, keyBase64, lock }: PageLock): string {
 function holderText({ holder, owner, ownerInfo, key, keyBase64 }: PageLock): string {
   if (holder) return partyText({ ...holder, owner: owner ?? undefined });
   const info = Object.values(ownerInfo ?? {}).filter((value) => typeof value === 'string');
-  // Where keys are not revealed, these texts are digests, which say nothing.
+  // Where keys are not revealed, these texts are digests, which are of no use to a reader.
   const isRevealed = key !== undefined || keyBase64 !== undefined;
   return (isRevealed && plainText(info.join(' '))) || (owner?.slice(0, 8) ?? '');
 }

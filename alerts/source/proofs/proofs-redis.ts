@@ -2,9 +2,9 @@ import { AT_RESOURCE, AT_STORE, counter, fault, gauge, type Line, ONSET, TARGET 
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
-const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
+export const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
 const SECOND = { instance: '10.0.0.2:9722' };
-const IS_GAUGE = { traffic: 'it looks at a state, not at traffic' };
+export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
 
 /** Alerts on what the sampler and the ledger see in Redis itself. */
 export const REDIS_PROOFS: readonly Proof[] = [
@@ -57,7 +57,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 86,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for a long time no sample looked at every key itself (node_failed). What it did not reach is not watched.',
+    says: 'for a long time no sample read every key itself (node_failed). What it did not reach is not watched.',
     silent: {
       'truncated for ten minutes': [gauge('redis_lock_sample_truncated', AT_STORE, fault(0, 1, 80))],
     },
@@ -72,7 +72,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 81,
     labels: { ...WARNING, subject: 'expiry' },
     scope: 'resource',
-    says: '1 keys belong to clients that have fallen silent. Nobody will release them; each blocks its lock until it expires.',
+    says: 'keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires.',
     silent: {
       'an orphan that expires within six minutes': [
         gauge('redis_lock_orphan_keys', AT_RESOURCE, fault(0, 1, 76)),
@@ -88,7 +88,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 81,
     labels: { ...WARNING, subject: 'renewal' },
     scope: 'resource',
-    says: 'about 5 renewals within the last minutes for holders that had released the lock or said goodbye: a watchdog runs on and blocks the lock for ever.',
+    says: 'a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about 5. A watchdog is still running and blocks the lock forever.',
     silent: {
       'one renewal that crossed the release': [
         counter('redis_lock_zombie_renewals_total', AT_RESOURCE, fault(0, 1, 71)),
@@ -123,39 +123,6 @@ export const REDIS_PROOFS: readonly Proof[] = [
     },
   },
   ...locksExpired(),
-  {
-    alert: 'HotLockSaturated',
-    why: 'One lock is held 81 % of the time.',
-    lines: [busy(fault(0.2, 0.81))],
-    notYet: 98,
-    firesAt: 101,
-    labels: { ...WARNING, subject: 'hot', lock: '0123456789abcdef' },
-    scope: 'resource',
-    says: 'lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%.',
-    silent: {
-      'exactly 0.8': [busy(fault(0.2, 0.8))],
-      'a leader is always held': [busy(() => 1), policyLine({ kind: 'leader' })],
-    },
-    skip: IS_GAUGE,
-  },
-  {
-    alert: 'HotLockSkew',
-    why: 'Five locks, 100 attempts, 61 of them at one.',
-    lines: attempts([61, 10, 10, 10, 9]),
-    notYet: 98,
-    firesAt: 101,
-    labels: { severity: 'info', page: 'false', signal: 'state', subject: 'hot' },
-    scope: 'resource',
-    says: 'one lock draws 61% of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load.',
-    silent: {
-      'exactly 60 of 100': attempts([60, 10, 10, 10, 10]),
-      'four locks': attempts([910, 30, 30, 30]),
-      '99 attempts': attempts([91, 2, 2, 2, 2]),
-      'leader election': [...attempts([910, 1, 1, 1, 1]), policyLine({ kind: 'leader' })],
-      'cron locks': [...attempts([910, 1, 1, 1, 1]), policyLine({ kind: 'cron' })],
-    },
-    skip: IS_GAUGE,
-  },
 ];
 
 function redisDown(): Proof {
@@ -213,7 +180,7 @@ function withoutExpiry(): Proof[] {
     why: 'The policy requires an expiry: one key without from minute 70 on.',
     lines: [endless(fault(0, 1)), reporting(fault(0, 1)), policyLine({ expiry: 'required', page })],
     labels: { severity: 'critical', page, signal: 'state', subject: 'expiry' },
-    says: '1 keys have no expiry, and the policy of this resource requires one.',
+    says: 'a key has no expiry, and the policy of this resource requires one. Such keys: 1.',
     silent: {
       'for three minutes': [endless(fault(0, 1, 73)), policyLine({ expiry: 'required', page })],
       'keys of other libraries without expiry where none is required': [
@@ -228,7 +195,7 @@ function withoutExpiry(): Proof[] {
       why: 'One key of a reporting client without expiry from minute 70 on.',
       lines: [reporting(fault(0, 1))],
       labels: { ...WARNING, subject: 'expiry' },
-      says: '1 keys of reporting clients have no expiry.',
+      says: 'a key of a reporting client has no expiry. Such keys: 1.',
       alsoFires: {
         'a sidecar knows the key, and another exporter does not': [
           reporting(() => 0),
@@ -259,7 +226,7 @@ function locksExpired(): Proof[] {
     stillAt: ONSET + 27,
     goneAt: ONSET + 31,
     scope: 'resource',
-    says: 'about 3 locks within 15m ended at their expiry. Their holders crashed, or still worked while others took the locks: Redis cannot say which.',
+    says: 'locks ended at their expiry. Expiries within 15m: about 3. Their holders crashed, or still worked while others took the locks: Redis cannot say which.',
   } as const;
   const labels = { severity: 'critical', signal: 'event', subject: 'foreign' };
   const silent = (page: 'true' | 'false') => ({
@@ -297,14 +264,4 @@ function foreign(ends: number, expired: number, unreported = expired): Line[] {
     counter('redis_lock_observed_expired_total', AT_RESOURCE, fault(0, expired)),
     counter('redis_lock_observed_released_total', AT_RESOURCE, fault(ends, ends - expired)),
   ];
-}
-
-function busy(value: (now: number) => number): Line {
-  return gauge('redis_lock_hot_busy_ratio', { ...AT_RESOURCE, lock: '0123456789abcdef' }, value);
-}
-
-function attempts(counts: readonly number[]): Line[] {
-  return counts.map((count, n) =>
-    gauge('redis_lock_hot_attempts', { ...AT_RESOURCE, lock: `lock${n}` }, fault(0, count)),
-  );
 }

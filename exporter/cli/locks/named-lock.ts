@@ -1,24 +1,21 @@
 import type { Settings } from '../../config/settings.js';
 import type { FoundLock } from '../../inspection/found-lock.js';
 import type { Inspection } from '../../inspection/inspector.js';
-import { plainText } from '../../text/plain-text.js';
+import { keyText } from '../../text/plain-text.js';
 import { CommandFault } from '../command.js';
 import type { CommandLine, OwnFlags } from '../command-line.js';
 
 /** Flags of the commands about one lock. */
 export const KEY_FLAGS = { base64: 'switch', exporter: 'text' } as const;
 
-/** The key that a person named, one character for each byte; undefined with a fault when it is not exactly one. */
-export function readKey({ words, flags }: CommandLine<OwnFlags>, faults: string[]): string | undefined {
-  const [key, ...others] = words;
-  if (key === undefined || key === '' || others.length > 0) {
-    faults.push('needs one key, as `redis-lock-exporter locks` shows it');
-    return undefined;
-  }
+/** Reads the key argument, one character for each byte. Adds a fault unless there is exactly one key. */
+export function readKey({ words, flags, faults }: CommandLine<OwnFlags>): string {
+  const [key = '', ...others] = words;
+  if (key === '' || others.length > 0) faults.push('needs one key, as `redis-lock-exporter locks` shows it');
   return Buffer.from(key, flags.base64 ? 'base64' : 'utf8').toString('latin1');
 }
 
-/** Finds the lock, also by what follows a key prefix. @throws CommandFault */
+/** Finds a lock by its key, with or without a configured key prefix. @throws CommandFault */
 export async function findNamed(
   name: string,
   { inspector, redis, explain }: Inspection,
@@ -31,7 +28,7 @@ export async function findNamed(
     });
     if (lock) return lock;
   }
-  const key = plainText(Buffer.from(name, 'latin1').toString());
+  const key = keyText(name);
   if (/^[0-9a-f]{16}$/.test(name))
     throw new CommandFault(
       `${key} looks like a lock id, but this command needs the key; \`timeline\` takes the id`,

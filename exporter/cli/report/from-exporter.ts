@@ -12,7 +12,7 @@ const LINE = /^redis_lock_(\w+)\{(.*)\} (\S+)$/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\\\': '\\' };
 
-/** What one exporter has counted since its start. @throws CommandFault */
+/** Reads one exporter's counts since its start. @throws CommandFault */
 export async function readFromExporter(exporter: ExporterClient): Promise<ReportNumbers> {
   const { uptimeS, listeners } = (await exporter.ask('/api/v1/status')) as Status;
   const { locks } = (await exporter.ask('/api/v1/hot')) as { locks: readonly HotLock[] };
@@ -20,13 +20,13 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
-    samples: readPage(page),
+    samples: parseMetrics(page),
     hotLocks: locks,
   };
 }
 
-/** The series of a metrics page that a report needs. @throws CommandFault when it is none */
-export function readPage(page: string): CountedSample[] {
+/** The series of a metrics page that a report needs. @throws CommandFault when the page has no lock metrics */
+function parseMetrics(page: string): CountedSample[] {
   if (!page.includes('redis_lock_')) throw new CommandFault('the page of metrics has nothing about locks');
   return page.split('\n').flatMap((line) => {
     const [, name = '', labels = '', value] = LINE.exec(line) ?? [];

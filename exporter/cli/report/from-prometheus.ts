@@ -1,5 +1,5 @@
-import { withoutSecrets } from '../../../contract/hide-secrets.js';
-import { CommandFault, type CommandTools } from '../command.js';
+import querystring from 'node:querystring';
+import { CommandFault, type CommandTools, requestFault } from '../command.js';
 import type { CountedSample } from './counted-series.js';
 import { type HotLock, REPORT_FAMILIES, type ReportNumbers } from './report-source.js';
 
@@ -16,10 +16,10 @@ interface Vector {
 
 const DAY_S = 86_400;
 const HOT_LOCKS = 10;
-/** Points at which a period is searched for its first data. */
+/** Resolution of the search for the first data in a period. */
 const PERIOD_STEPS = 2000;
 
-/** What all exporters counted in some days, by the Prometheus that scrapes them. @throws CommandFault */
+/** Reads the counts of all exporters over the last `days` from Prometheus. @throws CommandFault */
 export async function readFromPrometheus(
   url: string,
   days: number,
@@ -96,11 +96,11 @@ class Prometheus {
     url.password = '';
     url.pathname = `${url.pathname.replace(/\/$/, '')}/api/v1/query`;
     url.search = new URLSearchParams({ query }).toString();
-    const login = [username, password].map(decodeURIComponent).join(':');
+    // Unlike decodeURIComponent, this does not throw on a bare percent sign.
+    const login = querystring.unescape(`${username}:${password}`);
     const headers = username ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {};
     const text = await this.#fetchText(url.href, headers).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : 'no answer';
-      throw new CommandFault(withoutSecrets(`${this.address} cannot be asked: ${reason}`));
+      throw requestFault(`${this.address} cannot be asked`, error);
     });
     return this.#resultOf(text);
   }
@@ -110,7 +110,7 @@ class Prometheus {
     try {
       answer = JSON.parse(text) as Vector;
     } catch {
-      throw new CommandFault(`${this.address} is no Prometheus: it does not answer in JSON`);
+      throw new CommandFault(`${this.address} is not Prometheus: it does not answer in JSON`);
     }
     if (answer.data) return answer.data.result;
     throw new CommandFault(`${this.address} refuses the query: ${answer.error ?? answer.status}`);

@@ -1,4 +1,4 @@
-import { measuredTime, plainText, shortTime } from '../../text/plain-text.js';
+import { measuredTime, percentText, plainText, shortTime } from '../../text/plain-text.js';
 import { type Column, tableLines } from '../text/table.js';
 import type { HotLock, ReportNumbers } from './report-source.js';
 import { isOnlyObserved } from './resource-numbers.js';
@@ -9,7 +9,7 @@ const NAME: Column<ResourceReport> = {
   text: ({ resource }) => plainText(resource),
   leastWidth: 12,
 };
-/** Resources whose review is printed unless one was asked for. */
+/** Maximum number of resources whose review is printed. */
 const REVIEWED = 3;
 const HOT_LOCKS = 10;
 
@@ -42,7 +42,7 @@ const HOT: readonly Column<HotLock>[] = [
   { title: 'HEADROOM', text: ({ busyRatio }) => percentText(Math.max(0, 1 - busyRatio)), align: 'right' },
 ];
 
-/** The report for people. @param width columns of the terminal */
+/** Formats the report as text. @param width columns of the terminal */
 export function reportText(
   reports: readonly ResourceReport[],
   { source, periodMs, hotLocks }: ReportNumbers,
@@ -84,7 +84,7 @@ function number(title: string, read: (report: ResourceReport) => number): Column
   return { title, text: (report) => read(report).toLocaleString('en'), align: 'right' };
 }
 
-/** A count that only lock clients report: without them it is unknown, not 0. */
+/** A count that only lock clients report. Without a client it is unknown, not 0. */
 function reported(title: string, read: (report: ResourceReport) => number): Column<ResourceReport> {
   const column = number(title, read);
   return { ...column, text: (report) => (isOnlyObserved(report) ? '' : column.text(report)) };
@@ -101,9 +101,4 @@ function time(title: string, read: (report: ResourceReport) => number | null): C
     return Number.isFinite(ms) ? measuredTime(ms) : '>30m';
   };
   return { title, text, align: 'right' };
-}
-
-function percentText(ratio: number | null): string {
-  if (ratio === null) return '';
-  return Number.isFinite(ratio) ? `${Number((ratio * 100).toPrecision(2))}%` : '>1000%';
 }

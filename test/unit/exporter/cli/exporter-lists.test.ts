@@ -29,7 +29,7 @@ const FINDINGS = {
   findings: [FINDING, { ...FINDING, resource: 'order' }],
 };
 
-it('findings are a table, the youngest first', async () => {
+it('findings are a table, newest first', async () => {
   const { out, asked } = await runWith(['findings', '--exporter', 'unix:/run/x'], FINDINGS);
   expect(asked).toMatchObject([{ address: 'unix:/run/x', path: '/api/v1/findings' }]);
   expect(out).toMatch(/^2 findings since the exporter's start 1h ago$/m);
@@ -58,4 +58,11 @@ it('the address is that of the exporter with the same settings', async () => {
     const { asked } = await runWith(['findings', '--local-listen', address], FINDINGS);
     expect(asked).toMatchObject([{ address }]);
   }
+});
+
+it('an answer that is not JSON is reported as a fault', async () => {
+  const { status, error } = await runCli(['findings'], {
+    ask: async () => ({ status: 200, text: '<html>' }),
+  });
+  expect([status, error]).toEqual([1, expect.stringContaining('is not an exporter')]);
 });
