@@ -11,7 +11,7 @@ import type { Roster, RosterMember } from './roster.js';
 import type { LoopDelay } from './scheduling/loop-delay.js';
 import type { Warnings } from './warnings.js';
 
-/** An acquire call under way. */
+/** A pending acquire call. */
 export interface OpenCall extends RosterMember {
   /** Ends the call because the client closes. */
   close(): void;
@@ -23,19 +23,17 @@ export interface ClientContext extends CommandContext {
   readonly random: Random;
   readonly events: EventSink;
   readonly holds: HoldRegistry;
-  /** Acquire calls under way. */
   readonly calls: Roster<OpenCall>;
-  /** Who waits for a lock. */
   readonly lines: WaitingLines;
   readonly loopDelay: LoopDelay;
   readonly cleanUp: CleanUp;
   readonly warnings: Warnings;
-  /** Undefined: off. */
+  /** Undefined when load shedding is off. */
   readonly shedding: LoadShedding | undefined;
   readonly commandTimeoutMs: number;
   readonly fenceTtlMs: number;
   readonly traceId: () => string | undefined;
   readonly queue: Required<QueueOptions>;
-  /** The client stops following its connections, and no longer sets the pace at which they are tried again. */
+  /** Detaches the client from its connections, so that its leases no longer affect their reconnect delay. */
   readonly detach: () => void;
 }

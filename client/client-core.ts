@@ -45,10 +45,10 @@ import { Warnings, warnThroughNode } from './warnings.js';
 
 /** Counters of one lock client. */
 export interface LockClientStats {
-  /** Locks held now, those included whose release waits for its answer. */
+  /** Locks held now, including those whose release is in flight. */
   readonly held: number;
   readonly acquiring: number;
-  /** Clean-ups under way, and those not begun since there were too many. */
+  /** Pending clean-ups, and clean-ups dropped because there were too many. */
   readonly cleanUps: number;
   readonly cleanUpsDropped: number;
 }
@@ -113,7 +113,7 @@ export class ClientCore {
 
   close(options: CloseOptions): Promise<void> {
     const limits = checkCloseOptions(options);
-    // First of all: a listener that closing calls may try to take a lock.
+    // Set first, because a listener called during closing may try to acquire a lock.
     this.#isClosed = true;
     this.#closing ??= closeClient(this.context, limits);
     return this.#closing;
@@ -145,7 +145,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   events.open(
     emitter.open({
       store,
-      // Whole in the contract.
+      // The contract requires an integer.
       commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
       server: () => redisRuns.current,
       holds: () =>

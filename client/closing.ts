@@ -2,42 +2,42 @@ import type { ClientContext } from './client-context.js';
 import type { HeldLock } from './hold/held-lock.js';
 import type { CloseOptions } from './options/options.js';
 import { leaveConnection } from './redis/shared-connection.js';
-import { inTurn } from './scheduling/in-turn.js';
+import { forEachLimited } from './scheduling/for-each-limited.js';
 import { withinTime } from './scheduling/within-time.js';
 
-/** So many releases at a time: all at once would use up each other's time limit, and hold up the event loop. */
+/** Limits concurrent releases, because sending all at once would cause timeouts and block the event loop. */
 const RELEASES_AT_ONCE = 500;
-/** Any time: what is to keep the process alive only has to be there. */
+/** Interval of the timer that keeps the process alive. The value does not matter. */
 const ALIVE_MS = 60_000;
 
-/** An emitter has so long beyond its time limit before it is no longer waited for. */
+/** Extra time that an emitter gets beyond its time limit. */
 const EMITTER_GRACE_MS = 100;
 
 /**
- * Ends a lock client whose acquires are refused already. Gives back what is left when the time for it is over, but never the
- * lock of work that is on. As long as there is such work, the client goes on: such work needs renewals, a release, and its events.
+ * Closes a lock client that already refuses acquires. After `workMs` it releases the remaining locks, except those of
+ * running work. The client stays active until that work ends, because the work needs renewals, a release and events.
  */
 export async function closeClient(context: ClientContext, limits: Required<CloseOptions>): Promise<void> {
   const { calls, holds, cleanUp, clock, events } = context;
   const { workMs, timeoutMs } = limits;
   // A listener that is called from here may close the client as well.
   await Promise.resolve();
-  // Nothing else does: the timers of a client never keep a process alive.
+  // Keeps the process alive, which the client's other timers never do.
   const alive = setInterval(() => {}, ALIVE_MS);
   try {
-    cleanUp.takeAll();
+    cleanUp.removeLimit();
     for (const call of calls.list()) call.close();
-    const givenBack = holds.whenEmpty().then(() => cleanUp.whenDone());
-    if (workMs > 0) await withinTime(givenBack, workMs, clock);
+    const allReleased = holds.whenEmpty().then(() => cleanUp.whenDone());
+    if (workMs > 0) await withinTime(allReleased, workMs, clock);
     const left = holds.list();
     const idle = left.filter(({ grant, isSettled }) => isSettled || !grant.plan.isScoped);
-    for (const hold of idle) hold.tellClosing();
+    for (const hold of idle) hold.notifyClosing();
     await withinTime(releaseAll(idle), timeoutMs, clock);
     if (idle.length === left.length) {
       await endClient(context, timeoutMs);
       return;
     }
-    warnOfWork(context, left.length - idle.length);
+    warnOfRunningWork(context, left.length - idle.length);
     await withinTime(events.flush(timeoutMs), timeoutMs + EMITTER_GRACE_MS, clock);
     void endAfterWork(context, timeoutMs);
   } finally {
@@ -47,7 +47,7 @@ export async function closeClient(context: ClientContext, limits: Required<Close
 
 async function endAfterWork(context: ClientContext, timeoutMs: number): Promise<void> {
   await context.holds.whenEmpty();
-  // The last release may have failed for a moment.
+  // The last release may have failed with a transient error.
   await withinTime(context.cleanUp.whenDone(), timeoutMs, context.clock);
   await endClient(context, timeoutMs);
 }
@@ -59,11 +59,11 @@ async function endClient(context: ClientContext, timeoutMs: number): Promise<voi
   deadlines.retire();
   loopDelay.stop();
   detach();
-  // A release that waits for its answer has to know whether its connection broke.
+  // A release in flight has to know whether its connection broke.
   void holds.whenEmpty().then(() => leaveConnection(redis));
 }
 
-function warnOfWork({ warnings }: ClientContext, count: number): void {
+function warnOfRunningWork({ warnings }: ClientContext, count: number): void {
   const message =
     `The lock client was closed while the work of ${count} locks was on. It keeps its locks: to give them to others would ` +
     'let two work at once. Let close() wait longer, by workMs';
@@ -71,5 +71,5 @@ function warnOfWork({ warnings }: ClientContext, count: number): void {
 }
 
 function releaseAll(holds: readonly HeldLock[]): Promise<void> {
-  return inTurn(holds, RELEASES_AT_ONCE, (hold) => hold.release());
+  return forEachLimited(holds, RELEASES_AT_ONCE, (hold) => hold.release());
 }

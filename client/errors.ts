@@ -9,7 +9,7 @@ import type {
 } from '../contract/outcomes.js';
 import type { AcquireFailure, FailureFacts, ReleaseResult } from './results.js';
 
-/** How a lock is named in an error: its class and its digest, never its key. */
+/** How a lock is named in an error: its resource and its lock id, never its key. */
 export interface LockLabel {
   readonly resource: string;
   /** Lock id, 16 hex digits. */
@@ -21,7 +21,7 @@ export class AcquireError extends RedisLockError {
   override readonly name: string = 'AcquireError';
   readonly outcome: Exclude<AcquireOutcome, 'acquired'>;
   readonly reason: string | undefined;
-  /** First word of Redis's error reply, where that is to blame and says more than `ERR`: `MISCONF`, `OOM` … */
+  /** First word of Redis's error reply, such as `MISCONF` or `OOM`. Undefined without such a reply, and for `ERR`. */
   readonly redisCode: string | undefined;
   readonly resource: string;
   readonly lock: string;
@@ -36,10 +36,10 @@ export class AcquireError extends RedisLockError {
   }
 }
 
-/** Another holds the lock and there was no time to wait. */
+/** Another owner holds the lock and there was no time to wait. */
 export class LockContendedError extends AcquireError {
   override readonly name = 'LockContendedError';
-  /** What was left of the other's lease; null when its key has no expiry. */
+  /** The holder's remaining lease; null when its key has no expiry. */
   readonly leftMs: number | null;
 
   constructor(label: LockLabel, failure: AcquireFailure & { outcome: 'contended' }) {
@@ -52,13 +52,13 @@ export class LockContendedError extends AcquireError {
   }
 }
 
-/** The lock did not come in time. */
+/** The lock was not granted in time. */
 export class AcquireTimeoutError extends AcquireError {
   override readonly name = 'AcquireTimeoutError';
   declare readonly reason: TimeoutReason;
   /**
-   * What was left of the other's lease at the last attempt; null when its key has no expiry, and waiting is in vain until
-   * somebody deletes it. Undefined when no other was seen.
+   * The holder's remaining lease at the last attempt. Null when its key has no expiry, so that waiting cannot succeed until
+   * somebody deletes the key. Undefined when no holder was seen.
    */
   readonly leftMs: number | null | undefined;
 
@@ -69,7 +69,7 @@ export class AcquireTimeoutError extends AcquireError {
   }
 }
 
-/** The acquire was given up from this side. */
+/** The acquire was aborted on the client's side. */
 export class AcquireAbortedError extends AcquireError {
   override readonly name = 'AcquireAbortedError';
   declare readonly reason: AbortReason;
@@ -90,7 +90,7 @@ export class AcquireFailedError extends AcquireError {
   }
 }
 
-/** It is not known whether the lock was granted; it is being given back, should it have been. */
+/** It is not known whether the lock was granted; if it was, a clean-up releases it. */
 export class AcquireUnknownError extends AcquireError {
   override readonly name = 'AcquireUnknownError';
   declare readonly reason: RedisReason;
@@ -114,12 +114,12 @@ export interface LostWork<Result = unknown> {
   readonly release: Promise<ReleaseResult>;
 }
 
-/** Kept beside the errors: these end up in logs, where a result does not belong. */
+/** Stored outside the errors, because errors get logged and results must not be. */
 const LOST_WORK = new WeakMap<LeaseLostError, LostWork>();
 
 /**
- * The lease ended, or the lock became another's, while the work went on.
- * @typeParam Result what the work of `withLock` resolves with
+ * The lease ended, or another owner got the lock, while the work was running.
+ * @typeParam Result result of the work of `withLock`
  */
 export class LeaseLostError<Result = unknown> extends RedisLockError {
   override readonly name = 'LeaseLostError';
@@ -144,19 +144,19 @@ export class LeaseLostError<Result = unknown> extends RedisLockError {
   }
 
   /**
-   * What the work resolved with, for whoever has to undo it. Undefined when it did not resolve, and for a lease that was not
-   * taken by `withLock`. Not shown when the error is logged.
+   * The result of the work, so that the caller can undo it. Undefined when the work did not resolve, and for a lease that
+   * was not acquired by `withLock`. Not shown when the error is logged.
    */
   get result(): Result | undefined {
     return LOST_WORK.get(this)?.result as Result | undefined;
   }
 
-  /** The result of the release, which `withLock` does not wait for after a loss. Never rejects. Set where `result` may be. */
+  /** The result of the release, which `withLock` does not wait for after a loss. Never rejects. Set together with `result`. */
   get release(): Promise<ReleaseResult> | undefined {
     return LOST_WORK.get(this)?.release;
   }
 
-  /** True: somebody was granted the lock before this was found. False: that is not known. */
+  /** True if another owner was granted the lock before the loss was detected. False means unknown. */
   get overlapped(): boolean {
     return this.fence !== undefined && this.latestFence !== undefined && this.latestFence > this.fence;
   }
@@ -174,13 +174,13 @@ acceptOtherCopies(AcquireError, Object.keys(CLASS_OF));
 for (const [id, errorClass] of Object.entries(CLASS_OF)) acceptOtherCopies(errorClass, [id]);
 acceptOtherCopies(LeaseLostError, ['lease_lost']);
 
-/** Adds to a loss what the work under it came to. */
+/** Attaches the work's result and release to a loss. */
 export function withWork(loss: LeaseLostError, work: LostWork): LeaseLostError {
   LOST_WORK.set(loss, work);
   return loss;
 }
 
-/** Turns a failed acquire into what `acquire` and `withLock` throw. */
+/** Turns a failed acquire into the error that `acquire` and `withLock` throw. */
 export function acquireError(label: LockLabel, failure: AcquireFailure): AcquireError {
   switch (failure.outcome) {
     case 'contended':
@@ -198,7 +198,7 @@ export function acquireError(label: LockLabel, failure: AcquireFailure): Acquire
   }
 }
 
-/** `other` says nothing to a reader. */
+/** Prefers Redis's error code to the uninformative reason `other`. */
 function wordOf({ reason, redisCode }: FailureFacts): string {
   return reason === 'other' && redisCode !== undefined ? redisCode : reason;
 }

@@ -7,8 +7,8 @@ import type { Lease } from './hold/lease.js';
 import type { CloseOptions, LockClientOptions, LockKey } from './options/options.js';
 
 /**
- * Takes locks on one Redis and reports what becomes of them. Sends nothing before the first lock but, on a ready
- * connection, one INFO. Makes no timer that keeps the process alive, and never closes the connection it was given.
+ * Acquires locks on one Redis and reports their events. Before the first lock it sends only one INFO, once the connection
+ * is ready. Its timers do not keep the process alive, and it never closes the connection it was given.
  */
 export class LockClient extends Locks implements AsyncDisposable {
   readonly #core: ClientCore;
@@ -33,12 +33,12 @@ export class LockClient extends Locks implements AsyncDisposable {
     return this.#forms.reentrant;
   }
 
-  /** Several locks, all or none. Takes an array of 1 to 100 keys, and gives a `MultiLease`. `waitMs` is the limit for all together. */
+  /** Several locks, all or none. Accepts an array of 1 to 100 keys, and returns a `MultiLease`. `waitMs` is the limit for all together. */
   get multi(): Locks<readonly LockKey[], MultiLease> {
     return this.#forms.multi;
   }
 
-  /** Locks that are granted in the order of asking, across processes. */
+  /** Locks that are granted in request order, across processes. */
   get fair(): Locks {
     return this.#forms.fair;
   }
@@ -48,7 +48,7 @@ export class LockClient extends Locks implements AsyncDisposable {
     return this.#forms.read;
   }
 
-  /** Locks that exclude readers and other writers, granted in the order of asking. */
+  /** Locks that exclude readers and other writers, granted in request order. */
   get write(): Locks {
     return this.#forms.write;
   }
@@ -59,10 +59,10 @@ export class LockClient extends Locks implements AsyncDisposable {
   }
 
   /**
-   * For the end of the process: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits for `workMs` until
-   * all locks are given back, and flushes the events. Work of `withLock` that is still on then keeps its lock, and goes on
-   * being reported; other leases are given back, and their signals abort. Repeated calls share one promise, which never
-   * rejects. The connection stays open.
+   * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until all
+   * locks are released, and flushes the events. Work of `withLock` that is still running then keeps its lock and is still
+   * reported; other leases are released, and their signals abort. Repeated calls share one promise, which never rejects.
+   * The connection stays open.
    * @throws RedisLockError `invalid_option`
    */
   close(options: CloseOptions = {}): Promise<void> {

@@ -30,7 +30,7 @@ export function notOwned(reply: NotOwned): NotOwnedResult {
     : { outcome: reply.word, latestFence: reply.latestFence };
 }
 
-/** A failure as the caller gets it: `error` when Redis surely did nothing. */
+/** A failure as the caller gets it: `error` when Redis certainly did nothing. */
 export function failedResult(failure: RedisFailure): FailedResult {
   return { outcome: failure.notDone ? 'error' : 'unknown', ...failureFacts(failure) };
 }

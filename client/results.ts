@@ -1,33 +1,33 @@
 import type { AbortReason, NotOwnedOutcome, RedisReason, TimeoutReason } from '../contract/outcomes.js';
 
-/** Why Redis, or the way to it, failed. */
+/** Why Redis or the connection failed. */
 export interface FailureFacts {
   readonly reason: RedisReason;
-  /** First word of Redis's error reply, where it says more than `ERR`: `MISCONF` when it cannot write to its disk. */
+  /** First word of Redis's error reply, unless it is `ERR`. For example `MISCONF` when it cannot write to its disk. */
   readonly redisCode?: string;
   readonly cause?: unknown;
 }
 
 /** How `tryAcquire` can end without the lock. None of these means that the work may start. */
 export type AcquireFailure =
-  /** Another holds it; `leftMs` of its lease are left, null when its key has no expiry. `isQueueFull`: too many wait already. */
+  /** The lock is held. `leftMs`: the holder's remaining lease, null without expiry. `isQueueFull`: too many callers wait. */
   | { readonly outcome: 'contended'; readonly leftMs: number | null; readonly isQueueFull?: true }
-  /** `leftMs` as for `contended`, when another was seen to hold it at the last attempt. */
+  /** `leftMs` as for `contended`, if the lock was held at the last attempt. */
   | { readonly outcome: 'timeout'; readonly reason: TimeoutReason; readonly leftMs?: number | null }
   | { readonly outcome: 'aborted'; readonly reason: AbortReason; readonly cause?: unknown }
-  /** Redis did not grant it, for certain. */
+  /** Redis certainly did not grant the lock. */
   | ({ readonly outcome: 'error' } & FailureFacts)
-  /** It may have been granted; a clean-up by the own token was started. */
+  /** The lock may have been granted; a clean-up for this call's token was started. */
   | ({ readonly outcome: 'unknown' } & FailureFacts);
 
-/** "You do not own this lock": gone (`expired`), or another's (`stolen`). */
+/** "You do not own this lock": it is gone (`expired`), or has another owner (`stolen`). */
 export interface NotOwnedResult {
   readonly outcome: NotOwnedOutcome;
-  /** Fence of the latest grant, where Redis knew it. Above the own one: somebody was granted the lock meanwhile. */
+  /** Fence of the latest grant, if Redis knew it. A value above this lease's fence means another grant in the meantime. */
   readonly latestFence?: number;
 }
 
-/** Redis, or the way to it, failed. `unknown`: it may have been carried out. */
+/** Redis or the connection failed. `unknown`: the command may have been executed. */
 export interface FailedResult extends FailureFacts {
   readonly outcome: 'error' | 'unknown';
 }
@@ -45,7 +45,7 @@ export type RenewResult =
   | FailedResult
   | EndedResult;
 
-/** `held`: Redis confirms the own token, with `leftMs` to live there; null without expiry. */
+/** `held`: Redis confirms this lease's token. `leftMs` is the key's time to live; null without expiry. */
 export type CheckResult =
   | { readonly outcome: 'held'; readonly leftMs: number | null }
   | NotOwnedResult

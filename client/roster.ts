@@ -1,15 +1,15 @@
-/** A member of a {@link Roster}. It knows its place, so that coming and going allocates nothing. */
+/** A member of a {@link Roster}. It stores its own index, so that adding and deleting allocate nothing. */
 export interface RosterMember {
-  /** Kept by the roster; `NOT_LISTED` to begin with. */
-  place: number;
+  /** Maintained by the roster; initially `NOT_LISTED`. */
+  rosterIndex: number;
 }
 
-/** Value of {@link RosterMember.place} outside a roster. */
+/** Value of {@link RosterMember.rosterIndex} outside a roster. */
 export const NOT_LISTED = -1;
 
 /**
- * Who is there now, in no order. A Set does the same, but each lock comes and goes: a Set is built anew every few times, and V8 links
- * it to its former tables, so that removed members stay in memory until a full garbage collection.
+ * Unordered list with O(1) add and delete. A Set that changes with every lock keeps rehashing, and V8 links it to its
+ * former tables, so that deleted members stay in memory until a full garbage collection.
  */
 export class Roster<Member extends RosterMember> {
   readonly #members: Member[] = [];
@@ -20,26 +20,26 @@ export class Roster<Member extends RosterMember> {
 
   /** To be called once for each member. */
   add(member: Member): void {
-    member.place = this.#members.push(member) - 1;
+    member.rosterIndex = this.#members.push(member) - 1;
   }
 
-  /** Safe for one that is not there. */
+  /** Safe for a member that is not listed. */
   delete(member: Member): void {
-    const { place } = member;
-    if (place === NOT_LISTED) return;
-    member.place = NOT_LISTED;
+    const { rosterIndex } = member;
+    if (rosterIndex === NOT_LISTED) return;
+    member.rosterIndex = NOT_LISTED;
     const last = this.#members.pop();
     if (last === undefined || last === member) return;
-    last.place = place;
-    this.#members[place] = last;
+    last.rosterIndex = rosterIndex;
+    this.#members[rosterIndex] = last;
   }
 
-  /** A copy: members may go while it is read. */
+  /** Returns a copy, so members may be deleted during iteration. */
   list(): Member[] {
     return [...this.#members];
   }
 
-  /** For one synchronous turn, in which nobody comes or goes. */
+  /** Only for synchronous iteration during which no member is added or deleted. */
   [Symbol.iterator](): Iterator<Member> {
     return this.#members.values();
   }

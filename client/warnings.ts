@@ -1,20 +1,20 @@
 import type { Clock } from '../contract/clock.js';
 
-/** Something that works today and breaks a lock one day. */
+/** A warning about a setting or usage that works now but can break a lock later. */
 export interface LockWarning {
   /** One word, the same for the same kind of fault. */
   readonly code: string;
-  /** What is wrong, why it matters and what to set. Holds no key and no secret. */
+  /** The problem, its effect and the fix. Contains no key and no secret. */
   readonly message: string;
 }
 
-/** Gets each warning once. What it throws is dropped. */
+/** Receives each warning once. Its exceptions are ignored. */
 export type OnWarning = (warning: LockWarning) => void;
 
-/** Subjects remembered at once: beyond it there is no warning of a new one, so that memory stays bounded. */
+/** Maximum remembered subjects, to bound memory. Beyond it, warnings about new subjects are dropped. */
 const MAX_SUBJECTS = 500;
 
-/** Passes warnings on: of each subject one, and the next after `repeatMs` at the earliest. Never throws. */
+/** Passes on at most one warning per subject every `repeatMs`. Never throws. */
 export class Warnings<Warning = LockWarning> {
   readonly #onWarning: (warning: Warning) => void;
   readonly #clock: Clock;

@@ -5,21 +5,21 @@ import { plainTextPattern } from './text.js';
 
 /** Version of the contract. It grows only when an old exporter could misread a new batch. */
 export const CONTRACT_VERSION = 1;
-/** A producer that holds something sends a batch at least this often, or `BEATS_PER_LEASE` times in its shortest lease, whichever is longer. */
+/** A producer that holds a lock sends a batch at least this often, or `BEATS_PER_LEASE` times in its shortest lease, whichever is longer. */
 export const MIN_HEARTBEAT_MS = 1000;
-/** So that one lost heartbeat does not look like a dead holder. */
+/** Several, so that one lost heartbeat does not look like a dead holder. */
 export const BEATS_PER_LEASE = 5;
-/** How long a producer waits for the answer to one command of Redis when its batches do not say, in ms. */
+/** A producer's time limit for one Redis command, in ms, unless its batches state another. */
 export const DEFAULT_COMMAND_TIMEOUT_MS = 1000;
-/** Longest such wait, in ms. */
+/** Largest time limit for one Redis command, in ms. */
 export const MAX_COMMAND_TIMEOUT_MS = 600_000;
 /** Where batches are posted. */
 export const EVENTS_PATH = '/v1/events';
-/** Most drops that a producer may report: more than any run can have, and sums of many stay exact. */
+/** Maximum drops that a producer may report. No run reaches it, and sums over many producers stay exact. */
 const MAX_DROPPED = 1_000_000_000_000;
-/** Most entries of `events` in one batch. A pair is one entry. */
+/** Maximum entries of `events` in one batch. A pair is one entry. */
 export const MAX_BATCH_EVENTS = 1000;
-/** Most holds in one batch; a larger set goes on in the next one (`holdsMore`). */
+/** Maximum holds in one batch. A larger set continues in the next batch (`holdsMore`). */
 export const MAX_BATCH_HOLDS = 2000;
 /** Largest body, after inflation, in bytes. */
 export const MAX_BODY_BYTES = 1_048_576;
@@ -28,7 +28,7 @@ export const DEFAULT_STORE = 'default';
 /** Where the exporter listens for events when nothing else is configured, and where the client posts. */
 export const DEFAULT_INGEST_ADDRESS = '127.0.0.1:9723';
 
-/** One lock that the producer believes to hold at `sentAtMs`. */
+/** One lock that the producer believes it holds at `sentAtMs`. */
 export const holdSchema = z.object({
   lock: field.digest.describe('Lock id'),
   owner: field.digest.describe('Digest of the owner token'),
@@ -50,7 +50,7 @@ export type Hold = z.infer<typeof holdSchema>;
 
 const name = z.string().min(1).max(64).regex(plainTextPattern(), 'must hold no control characters');
 
-/** Name of a store: part of every lock's identity, so it is plain ASCII. */
+/** Name of a store. Plain ASCII, because it is part of every lock id. */
 export const storeSchema = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, 'must be 1 to 64 of A-Z a-z 0-9 _ . -');
 
 const envelope = {
@@ -107,7 +107,7 @@ const envelope = {
     .describe('The producer ends in order: when its last batch carries this it said goodbye and did not die'),
 } as const;
 
-/** A batch as a whole. The exporter checks `events` one by one (`envelopeSchema`): a bad event costs only itself. */
+/** A whole batch. The exporter uses `envelopeSchema` and checks events one by one, so that it rejects only the bad ones. */
 export const batchSchema = z.object({
   ...envelope,
   events: z
@@ -119,7 +119,7 @@ export const batchSchema = z.object({
 });
 export type Batch = z.infer<typeof batchSchema>;
 
-/** A batch with its events unread. */
+/** A batch whose events are not validated yet. */
 export const envelopeSchema = z.object({ ...envelope, events: z.array(z.unknown()).max(MAX_BATCH_EVENTS) });
 export type Envelope = z.infer<typeof envelopeSchema>;
 
@@ -162,7 +162,7 @@ export const answerSchema = z.object({
     .describe('This exporter reads pairs. Absent: it does not, and would reject them'),
 });
 export type Answer = z.infer<typeof answerSchema>;
-/** What an exporter asks of a producer in its answer. */
+/** Requests to the producer in an exporter's answer. */
 export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat'>;
 
 /** The answer to a batch that was refused as a whole; `REFUSALS` has the status of each id. */

@@ -1,11 +1,11 @@
 /** A pending call made by {@link Clock.setTimer}. */
 export interface Timer {
-  /** Forgets the call. Safe to repeat, and safe after the call was made. */
+  /** Cancels the call. Safe to repeat, and safe after the call was made. */
   cancel(): void;
 }
 
 /**
- * Time as a parameter. Whatever measures or waits takes a `Clock`, so that tests can move the wall clock and
+ * Time as a parameter. Code that measures or waits takes a `Clock`, so that tests can move the wall clock and
  * the monotonic clock apart.
  */
 export interface Clock {
@@ -20,15 +20,15 @@ export interface Clock {
   setTimer(callback: () => void, delayMs: number): Timer;
 }
 
-/** Source of chance: a number in [0, 1). */
+/** Source of random numbers in [0, 1). */
 export type Random = () => number;
 
-/** The longest delay `setTimeout` takes: above it Node fires after 1 ms and warns. */
+/** Longest delay that `setTimeout` accepts. Above it, Node fires after 1 ms and warns. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** The clock of this machine. Each call makes a fresh one, without state shared between them. */
 export function systemClock(): Clock {
-  // Held here: as a global, Node looks it up by a function at each use.
+  // Cached, because Node calls a getter on every use of the global.
   const { performance } = globalThis;
   const monoMs = () => performance.now();
   return {
@@ -38,14 +38,14 @@ export function systemClock(): Clock {
   };
 }
 
-/** Sleeps in steps that `setTimeout` can take, measured on the monotonic clock. */
+/** Sleeps in steps that `setTimeout` accepts, measured on the monotonic clock. */
 function chainTimer(callback: () => void, delayMs: number, monoMs: () => number): Timer {
   const dueMs = monoMs() + Math.max(0, delayMs || 0);
   let pending: NodeJS.Timeout;
   const arm = () => {
     const leftMs = Math.max(0, dueMs - monoMs());
     const lastStep = leftMs <= LONGEST_TIMEOUT_MS;
-    // Rounded up: setTimeout truncates, and a timer must never fire before its time.
+    // Rounded up, because setTimeout truncates, and a timer must never fire before its time.
     pending = setTimeout(lastStep ? callback : arm, lastStep ? Math.ceil(leftMs) : LONGEST_TIMEOUT_MS);
     pending.unref();
   };

@@ -1,7 +1,7 @@
 import { acceptOtherCopies, OWN_ERROR } from './other-copies.js';
 
 /**
- * Every error that this project throws, by id. An id never changes: it doubles as a label value and as the anchor
+ * Every error that this project throws, by id. An id never changes, because it doubles as a label value and as the anchor
  * in the reference. `remedy` says what to do, and names the option where there is one.
  */
 export const ERRORS = {
@@ -67,7 +67,7 @@ export class RedisLockError extends Error {
   override readonly name: string = 'RedisLockError';
   readonly id: ErrorId;
 
-  /** @param detail what happened, in one sentence without a full stop; never holds a token or a secret */
+  /** @param detail what happened, in one sentence without a full stop; never contains a token or a secret */
   constructor(id: ErrorId, detail: string, options?: { cause?: unknown }) {
     super(`${detail}. ${ERRORS[id].remedy}`, options);
     this.id = id;

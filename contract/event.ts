@@ -23,7 +23,7 @@ export const MAX_KEY_BASE64_LENGTH = 1024;
 const MIN_WALL_MS = 1_000_000_000_000;
 const MAX_WALL_MS = 9_999_999_999_999;
 
-/** Enough for anything that one hold or one call can count; sums of many stay exact. */
+/** Large enough for any count of one hold or call, and small enough that sums stay exact. */
 const count = z.int().min(0).max(1_000_000_000);
 const durationMs = z.number().min(0).max(MAX_DURATION_MS);
 
@@ -62,7 +62,7 @@ export const field = {
   count,
 } as const;
 
-/** What every event carries. */
+/** Fields of every event. */
 const common = {
   atMs: field.wallMs.describe(
     'Wall time at which it happened, for people; never used for a duration, an order or a rate',
@@ -82,14 +82,14 @@ const common = {
     ),
 } as const;
 
-/** Of events about one hold: which one. */
-const ofHold = {
+/** Fields that identify the hold an event is about. */
+const holdCommon = {
   ...common,
   owner: field.digest.describe('First 16 hex digits of SHA-1 of the owner token'),
   fence: field.fence.optional().describe('Fencing number of the hold’s grant'),
 } as const;
 
-/** What a not-owned answer says about the latest grant of the lock. */
+/** The latest grant of the lock, from a not-owned answer. */
 const latestGrant = {
   latestFence: field.fence
     .optional()
@@ -97,7 +97,7 @@ const latestGrant = {
   latestGrantUs: field.redisUs.optional().describe('Redis’s clock at the latest grant'),
 } as const;
 
-/** Of outcomes for which Redis, or the way to it, is to blame. */
+/** Fields of outcomes caused by a failure of Redis or the connection. */
 const failure = {
   reason: z.enum(REDIS_REASONS).describe('Why'),
   redisCode: z
@@ -109,7 +109,7 @@ const failure = {
     ),
 } as const;
 
-/** The word that tells the shapes of one kind apart. */
+/** Discriminator between the shapes of one kind of event. */
 function outcome<const Word extends string>(word: Word) {
   return z.literal(word).describe('How it ended');
 }
@@ -129,8 +129,8 @@ const acquireEvent = z.discriminatedUnion('outcome', [
   z.object({
     ...acquireCommon,
     outcome: outcome('acquired'),
-    owner: ofHold.owner,
-    fence: ofHold.fence,
+    owner: holdCommon.owner,
+    fence: holdCommon.fence,
     keyBase64: field.keyBase64
       .optional()
       .describe(
@@ -156,7 +156,7 @@ const acquireEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const renewCommon = {
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('renew').describe('Kind of event'),
   leaseMs: field.leaseMs,
   leftMs: durationMs.describe('Lease left when the renewal was sent, or given up unsent'),
@@ -173,7 +173,7 @@ const renewEvent = z.discriminatedUnion('outcome', [
   z.object({ ...renewCommon, outcome: outcome('unknown'), ...failure }),
 ]);
 
-const checkCommon = { ...ofHold, kind: z.literal('check').describe('Kind of event') } as const;
+const checkCommon = { ...holdCommon, kind: z.literal('check').describe('Kind of event') } as const;
 
 const checkEvent = z.discriminatedUnion('outcome', [
   z.object({ ...checkCommon, outcome: outcome('held') }),
@@ -183,7 +183,7 @@ const checkEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const lostEvent = z.object({
-  ...ofHold,
+  ...holdCommon,
   ...latestGrant,
   kind: z.literal('lost').describe('Kind of event'),
   by: z.enum(LOST_BY).describe('How the client detected it'),
@@ -193,7 +193,7 @@ const lostEvent = z.object({
 });
 
 const releaseCommon = {
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('release').describe('Kind of event'),
   holdMs: durationMs.describe('From the send of the granting command until the work settled'),
   leaseMs: field.leaseMs.describe('The lease last asked for'),
@@ -223,7 +223,7 @@ const releaseEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const commitEvent = z.object({
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('commit').describe('Kind of event'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the mark'),
 });

@@ -8,16 +8,16 @@ export function withoutSecrets(text: string): string {
 }
 
 /**
- * Takes secrets out of an error and of all errors inside it, in place, so that everybody who holds the error may log
- * it. ioredis puts the refused command with all its arguments on the error: the password of AUTH or HELLO, or the
- * token of a lock. The name of the command stays. Never throws.
+ * Removes secrets from an error and all nested errors, in place, so that the error is safe to log. ioredis attaches the
+ * refused command with all its arguments, such as the password of AUTH or HELLO or a lock's token. The command's name is
+ * kept. Never throws.
  */
 export function hideSecrets(error: unknown): void {
   hideIn(error, new Set());
 }
 
 function hideIn(value: unknown, seen: Set<unknown>): void {
-  // Not by `instanceof`: test runners such as Jest have an Error of their own beside Node's.
+  // No `instanceof`, because test runners such as Jest have their own Error class.
   if (typeof value !== 'object' || value === null || seen.has(value)) return;
   seen.add(value);
   if (Array.isArray(value)) {

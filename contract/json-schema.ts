@@ -24,7 +24,7 @@ export function eventJsonSchema(kind: EventKind): JsonSchema {
   };
 }
 
-/** The JSON Schema of what a schema reads. */
+/** The JSON Schema of a schema's input. */
 export function toJsonSchema(schema: z.ZodType): JsonSchema {
   return z.toJSONSchema(schema, { io: 'input' }) as JsonSchema;
 }

@@ -7,7 +7,7 @@ export const DIGEST_DIGITS = 16;
  * The name of a lock outside this process: the first 16 hex digits of SHA-256 over the store's name, a zero
  * byte and the bytes of the key as Redis stores it (an ioredis `keyPrefix` included).
  *
- * A string key is taken as UTF-8. The zero byte keeps ("a", "bc") and ("ab", "c") apart: a store's name has none.
+ * A string key is encoded as UTF-8. The zero byte, which no store name contains, separates ("a", "bc") from ("ab", "c").
  */
 export function lockId(store: string, key: string | Uint8Array): string {
   return createHash('sha256').update(store).update('\0').update(key).digest('hex').slice(0, DIGEST_DIGITS);
@@ -22,7 +22,7 @@ export function ownerDigest(token: string | Uint8Array): string {
   return sha1(token).slice(0, DIGEST_DIGITS);
 }
 
-/** `hash` takes a third of the time, which shows since every lock needs one; Node has it from 20.12 on. */
+/** Prefers the faster `crypto.hash` (Node 20.12 and later), because every lock needs a digest. */
 function sha1(token: string | Uint8Array): string {
   if (crypto.hash === undefined) return createHash('sha1').update(token).digest('hex');
   return crypto.hash('sha1', token, 'hex');

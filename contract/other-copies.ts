@@ -1,21 +1,21 @@
 type ErrorClass = abstract new (...args: never[]) => Error;
 
-/** On the prototype of every error of ours, in every copy of this package. */
+/** Marks the prototype of this package's errors, in every copy of the package. */
 export const OWN_ERROR = Symbol.for('redis-lock-exporter.error');
 
 const isOrdinaryInstance = Function.prototype[Symbol.hasInstance];
 
 /**
- * Lets `instanceof` accept errors of other copies of this package too. A process has several when one part of it calls
- * `import` and another `require`, or when it is made of several bundles. The error's id says of which class it is.
+ * Lets `instanceof` accept errors from other copies of this package. A process has several copies when it mixes `import`
+ * and `require`, or consists of several bundles. The error's id determines its class.
  *
- * @param ids undefined: of any id
+ * @param ids the ids of this class; undefined accepts any id
  */
 export function acceptOtherCopies(errorClass: ErrorClass, ids?: readonly string[]): void {
   Object.defineProperty(errorClass, Symbol.hasInstance, {
     value(this: unknown, value: unknown): boolean {
       if (isOrdinaryInstance.call(this as ErrorClass, value)) return true;
-      // Classes that users derive inherit this function, and have none of our errors.
+      // Users' subclasses inherit this function, and must not match the package's own errors.
       return this === errorClass && isOwnError(value) && (ids === undefined || ids.includes(value.id));
     },
   });

@@ -1,17 +1,17 @@
 /**
  * Every kind, outcome and reason that an event may carry. These words are label values in the metrics and names
- * in the alert rules: a word, once published, never changes its meaning.
+ * in the alert rules, so a published word never changes its meaning.
  */
 
 /** The largest lease: 24 hours. A lock meant to live longer is a record, not a lock. */
 export const MAX_LEASE_MS = 86_400_000;
 /**
- * A key that goes this much before its lease ends was not ended by it, in µs of Redis's clock. Not 0: Redis counts expiries in whole
- * milliseconds, from a time that it may have read a little before the grant's.
+ * A key that disappears this long before the end of its lease did not expire, in µs of Redis's clock. Not 0, because Redis
+ * counts expiries in whole milliseconds, from a time that it may have read shortly before the grant.
  */
 export const EARLY_END_US = 5000;
 
-/** Why Redis, or the way to it, failed. Shared by all kinds whose outcome can be `error` or `unknown`. */
+/** Why Redis or the connection failed. Shared by all kinds whose outcome can be `error` or `unknown`. */
 export const REDIS_REASONS = [
   'connection',
   'command_timeout',
@@ -38,7 +38,7 @@ export type RedisReason = (typeof REDIS_REASONS)[number];
 export const TIMEOUT_REASONS = ['wait_limit', 'deadline', 'slow_reply'] as const;
 export type TimeoutReason = (typeof TIMEOUT_REASONS)[number];
 
-/** Why an acquire was given up by the caller's side: its signal, load shedding, or a closed client. */
+/** Why an acquire was aborted on the caller's side: its signal, load shedding, or a closed client. */
 export const ABORT_REASONS = ['signal', 'shed', 'closed'] as const;
 export type AbortReason = (typeof ABORT_REASONS)[number];
 
@@ -70,7 +70,7 @@ export type LostBy = (typeof LOST_BY)[number];
 export const RELEASE_OUTCOMES = ['released', 'expired', 'stolen', 'error', 'unknown'] as const;
 export type ReleaseOutcome = (typeof RELEASE_OUTCOMES)[number];
 
-/** The two answers that say "you do not own this lock": the key is gone, or it holds another's token. */
+/** The two answers that say "you do not own this lock": the key is gone, or it holds another owner's token. */
 export const NOT_OWNED_OUTCOMES = ['expired', 'stolen'] as const;
 export type NotOwnedOutcome = (typeof NOT_OWNED_OUTCOMES)[number];
 
@@ -81,9 +81,9 @@ export const DUPLICATE_OUTCOMES = ['absorbed', 'unabsorbed'] as const;
 export type DuplicateOutcome = (typeof DUPLICATE_OUTCOMES)[number];
 
 /**
- * Why a producer dropped events it had emitted: its queue was full since the exporter was slow or away, or since the process
- * emitted faster than it could post; the exporter refused the batch for good, the process ended before a flush was done, one
- * event alone was larger than an event may be, or it could not be built.
+ * Why a producer dropped events. In order: the queue was full because the exporter was slow or unreachable; the process
+ * emitted faster than it could post; the exporter refused the batch permanently; the process ended before a flush finished;
+ * an event exceeded the size limit; an event could not be built.
  */
 export const DROP_REASONS = [
   'queue_full',

@@ -2,12 +2,12 @@ import { z } from 'zod';
 import { field, MAX_DURATION_MS } from './event.js';
 import { ACQUIRE_MODES } from './outcomes.js';
 
-/** Grants before 2004 or after 2223 by Redis's clock travel in no pair: so every time in a pair is within its bounds. */
+/** Grants before 2004 or after 2223 by Redis's clock are not sent as pairs, so every time in a pair stays in range. */
 const MIN_GRANT_US = 1_100_000_000_000_000;
 const MAX_GRANT_US = 8_000_000_000_000_000;
-/** Furthest that another time of the pair, or its fence, may be from the grant: about 11 days. */
+/** Largest offset of a pair's other times, or its fence, from the grant: about 11 days. */
 const MAX_OFFSET_US = 1_000_000_000_000;
-/** Furthest that the client's clock may be from Redis's: about 115 days. */
+/** Largest offset of the client's clock from Redis's: about 115 days. */
 const MAX_OFFSET_MS = 10_000_000_000;
 
 const offsetUs = z.int().min(-MAX_OFFSET_US).max(MAX_OFFSET_US);
@@ -17,7 +17,7 @@ const thousandths = z
   .min(0)
   .max(MAX_DURATION_MS * 1000);
 
-/** What a pair has, in this order. */
+/** The values of a pair, in order. */
 const columns = {
   resource: field.resource.describe('Bounded class of locks'),
   lock: field.digest.describe('Lock id'),
@@ -49,12 +49,12 @@ export const PAIR_COLUMNS = Object.keys(columns) as readonly (keyof typeof colum
 
 /**
  * A pair: one entry of a batch that stands for two events of one hold, its `acquire` with the outcome `acquired` and its
- * `release` with the outcome `released`. A list of values without names, a fifth of the two events' bytes: all times but one
- * are offsets, and no value has a fraction. An engine reads a number of up to nine digits several times as fast as one of 16.
+ * `release` with the outcome `released`. It is a list of unnamed values, a fifth of the size of the two events. All times
+ * but one are offsets, and all are integers, because numbers of up to nine digits parse much faster than longer ones.
  *
- * Only for what nearly all holds are: granted and given back within a moment, with no other event in between. So it has no
- * renewals, no loss, no trace, no form, no key to sample, and both answers are of the envelope's server. A producer sends pairs only to an exporter
- * whose answer said that it reads them (`pairs`).
+ * It covers only the usual hold, which is granted and soon released with no other event in between. So it has no renewals,
+ * loss, trace, form or key to sample, and both answers come from the envelope's server. A producer sends pairs only after
+ * the exporter has answered with `pairs`.
  */
 export const pairSchema = z.tuple([
   columns.resource,
@@ -80,7 +80,7 @@ export type Pair = z.infer<typeof pairSchema>;
 /** Events that a pair stands for. */
 export const EVENTS_PER_PAIR = 2;
 
-/** Whether a time or fence can be written as its offset from the grant: whole, and within the contract's bounds. */
+/** Whether a time or fence can be written as its offset from the grant: an integer within the contract's bounds. */
 export function fitsPair(offset: unknown, unit: 'us' | 'ms'): boolean {
   const most = unit === 'us' ? MAX_OFFSET_US : MAX_OFFSET_MS;
   return isWhole(offset, -most, most);

@@ -26,17 +26,17 @@ const BY_TEXT: readonly (readonly [RegExp, RedisReason])[] = [
   [/operation not permitted|invalid password|without any password/i, 'no_auth'],
   // Inside a script Redis 7 words an ACL refusal in its own way, and does not begin it with NOPERM.
   [/can't run this command|no permissions|can't access at least one of the keys/i, 'no_permission'],
-  // What a command inside a script meets in a cluster that is down.
+  // The error of a command inside a script while the cluster is down.
   [/cluster is down/i, 'cluster_down'],
   [/script|lua/i, 'script'],
 ];
 
-/** `ERR` says nothing: then the text has to. */
+/** The generic code. Such replies are classified by their text. */
 const NO_CODE = 'ERR';
 
 /**
- * The word that an error reply of Redis begins with, such as `MISCONF`; undefined for `ERR` and for other texts. Of an error that
- * a command met inside a script it is that command's.
+ * The first word of a Redis error reply, such as `MISCONF`; undefined for `ERR` and for other texts. If a command failed
+ * inside a script, returns the code of that command's error.
  */
 export function codeOfReply(message: string): string | undefined {
   // Redis 6 wraps it: "ERR Error running script ... @user_script: 3: -MISCONF Redis is ...".
@@ -45,12 +45,12 @@ export function codeOfReply(message: string): string | undefined {
 }
 
 /**
- * Sorts an error reply of Redis, by its text, into the reasons that clients and exporter share. Errors of the
- * connection are not replies: each side sorts them before it asks.
+ * Maps the text of a Redis error reply to one of the reasons that client and exporter share. Connection errors are not
+ * replies, so the caller classifies them first.
  */
 export function reasonOfReply(message: string): RedisReason {
   const code = codeOfReply(message);
-  // A refusal for a reason of its own is no fault of the script in which it came.
+  // An error with its own code is not a script error, even if it occurred inside a script.
   if (code !== undefined) return BY_CODE.get(code) ?? 'other';
   return BY_TEXT.find(([pattern]) => pattern.test(message))?.[1] ?? 'other';
 }

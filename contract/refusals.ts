@@ -1,4 +1,4 @@
-/** What a sender does with a refused batch: try the same bytes again later, or give the batch up. */
+/** A sender's reaction to a refusal: resend the same bytes later, or drop the batch. */
 export type AfterRefusal = 'retry' | 'final';
 
 /** One reason for which a request is refused as a whole. */
@@ -10,7 +10,7 @@ interface RefusalSpec {
 
 /**
  * Every refusal by its id: the status, what a sender does, and what it means. A `retry` with 429 or 503 may carry
- * Retry-After. A token that is changed, or a path that is fixed, heals: so 401, 403 and 404 are tried again, slowly.
+ * Retry-After. 401, 403 and 404 are retried slowly, because somebody may correct the token or the path.
  */
 export const REFUSALS = {
   bad_json: { status: 400, after: 'final', meaning: 'The body is not JSON, or not UTF-8.' },
@@ -62,7 +62,7 @@ export const REFUSALS = {
 
 export type RefusalId = keyof typeof REFUSALS;
 
-/** What became of a batch: the label `result` of `redis_lock_exporter_batches_total`. All but the first two and `aborted` are refusals. */
+/** Result of a batch: the label `result` of `redis_lock_exporter_batches_total`. All but the first two and `aborted` are refusals. */
 export const BATCH_RESULTS = [
   'accepted',
   'duplicate',

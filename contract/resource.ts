@@ -4,11 +4,11 @@ import { CONTROL_CHARACTERS } from './text.js';
 
 /** Name of the resource when no rule and no segment gives one. */
 export const DEFAULT_RESOURCE = 'default';
-/** Where resources beyond the cap are counted together. */
+/** The resource under which all resources beyond the cap are counted. */
 export const OTHER_RESOURCE = '__other__';
 /** Default number of resources with series of their own. */
 export const DEFAULT_RESOURCE_CAP = 200;
-/** Longest resource name in UTF-16 units; a longer one is cut and told apart by a hash. */
+/** Longest resource name in UTF-16 units; a longer one is truncated and gets a hash suffix. */
 export const MAX_RESOURCE_LENGTH = 64;
 /** Default prefix of lock keys. */
 export const DEFAULT_KEY_PREFIX = 'lock:';
@@ -17,7 +17,7 @@ const MAX_STARS = 2;
 const MAX_MATCHED_LENGTH = 1024;
 const CUT_HASH_DIGITS = 8;
 const EVERY_CONTROL_CHARACTER = new RegExp(`[${CONTROL_CHARACTERS}]`, 'g');
-/** A hash or a UUID: a resource for each would be one for each lock. */
+/** A hash or a UUID. As a resource name it would create one resource per lock. */
 const RANDOM_NAME = /^(?:[0-9a-f]{32,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i;
 
 /** One rule: keys that match `pattern` belong to the resource `name`. */
@@ -36,7 +36,7 @@ export interface ResourceRule {
 export type ResourceClassifier = (key: string | Uint8Array) => string;
 
 /**
- * Reads `PATTERN=NAME`. The last `=` divides, so a pattern may hold one.
+ * Parses `PATTERN=NAME`. Splits at the last `=`, so the pattern may contain one.
  * @throws RedisLockError `invalid_resource_rule`
  */
 export function parseResourceRule(text: string): ResourceRule {
@@ -74,8 +74,8 @@ export function createResourceClassifier(
 }
 
 /**
- * Makes any text fit to be a resource: control characters and broken surrogates replaced, never empty, at most
- * 64 characters, a longer one cut with a hash of the whole so that two long names stay distinct.
+ * Turns any text into a valid resource name: never empty, with control characters and broken surrogates replaced. A name
+ * above 64 characters is truncated and gets a hash of the full text, so that long names stay distinct.
  */
 export function cleanResourceName(text: string): string {
   const clean = text.toWellFormed().replace(EVERY_CONTROL_CHARACTER, '_');
@@ -117,7 +117,7 @@ export class ResourceCap {
   }
 }
 
-/** By the first rule that matches; undefined when none does. */
+/** The name from the first matching rule; undefined when none matches. */
 function nameByRule(rules: readonly CompiledRule[], text: string): string | undefined {
   for (const { beginning, regex, render } of rules) {
     const match = text.startsWith(beginning) ? regex.exec(text) : null;

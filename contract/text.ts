@@ -1,4 +1,4 @@
-/** Characters that no name may hold, as the inside of a regular expression's class: they break lines, logs and terminals. */
+/** Characters forbidden in names because they break lines, logs and terminals. For use in a regex character class. */
 export const CONTROL_CHARACTERS = '\\u0000-\\u001f\\u007f-\\u009f\\u2028\\u2029';
 
 /** Matches text of at least one character without any of {@link CONTROL_CHARACTERS}. */

@@ -31,13 +31,13 @@ type OnResult = (result: AcquireResult, name: LockName) => void;
 type OkAnswer = Answer<AcquireReply> & { ok: true };
 
 /**
- * One call to acquire a lock: all attempts under one token, from the first send to the one outcome. Whatever may have
- * been granted without becoming a lease is taken back by a clean-up.
+ * One call to acquire a lock: all attempts under one token, from the first send to the outcome. A clean-up releases any
+ * possible grant that did not become a lease.
  */
 export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandListener<AcquireReply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
-  place = NOT_LISTED;
+  rosterIndex = NOT_LISTED;
   readonly #context: ClientContext;
   readonly #name: LockName;
   readonly #plan: AcquirePlan;
@@ -50,10 +50,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
   #attempts = 0;
   #command: Command<AcquireReply> | undefined;
   /** The first attempt that may have been granted though no answer said so. */
-  #unsettled: SendTime | undefined;
-  #unsettledFailure: RedisFailure | undefined;
+  #unconfirmed: SendTime | undefined;
+  #unconfirmedFailure: RedisFailure | undefined;
   #mustCleanUp = false;
-  /** The lock was given back while an attempt was on its way, which may have come too early. */
+  /** The lock was released while an attempt was in flight, so that attempt may have arrived too early. */
   #mustAskAgain = false;
 
   constructor(context: ClientContext, name: LockName, plan: AcquirePlan, resolve: OnResult) {
@@ -73,7 +73,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
       this.#finish(refusal);
       return;
     }
-    if (this.#mustRest(this.#times.startMs)) this.#pause(this.#times.startMs);
+    if (this.#mustCoolDown(this.#times.startMs)) this.#pause(this.#times.startMs);
     else this.#ask(this.#times.startMs);
     this.#context.calls.add(this);
     if (this.#plan.signal) onAbort(this.#plan.signal, this.#onAbort);
@@ -87,7 +87,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
   onDue(nowMs: number): void {
     if (this.#state !== 'pausing') return;
     if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
-    else if (this.#mustRest(nowMs)) this.#pause(nowMs);
+    else if (this.#mustCoolDown(nowMs)) this.#pause(nowMs);
     else this.#ask(nowMs);
   }
 
@@ -114,8 +114,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
         this.#granted(answer, reply, answer);
         return;
       case 'own':
-        // An earlier send under this token was granted, so the lease counts from the first that may have been.
-        this.#granted(answer, reply, this.#unsettled ?? answer);
+        // An earlier attempt with this token was granted, so the lease counts from the first unconfirmed attempt.
+        this.#granted(answer, reply, this.#unconfirmed ?? answer);
         return;
       case 'held':
         this.#contended(reply, answer);
@@ -128,9 +128,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     }
   }
 
-  /** The call is over, and now an answer says that the lock was granted: nobody will use it. */
+  /** Releases a grant that arrives after the call has ended, because nobody will use it. */
   onLate(answer: Answer<AcquireReply>): void {
-    // A further attempt may still make a lease of this grant, which a clean-up would delete under it.
+    // A later attempt may still turn this grant into a lease, and a clean-up would then delete a lock in use.
     if (this.#state !== 'over') return;
     const isGrant = answer.ok && (answer.reply.word === 'granted' || answer.reply.word === 'own');
     if (isGrant && this.#mustCleanUp) this.#context.cleanUp.start(this.#args);
@@ -199,7 +199,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
   #contended(reply: Held, { receivedMs, redisRun }: OkAnswer): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
-    // A position in the queue is given back like a grant, and so are the grants of a minority of masters.
+    // A position in the queue is released like a grant, and so are the grants of a minority of masters.
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (position)
       this.#retryCapMs = Math.min(this.#plan.retryCapMs, queuedPauseCapMs(position, this.#context.queue));
@@ -216,8 +216,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     const nowMs = answer.receivedMs;
     if (!failure.notDone || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (!failure.notDone) {
-      this.#unsettled ??= answer;
-      this.#unsettledFailure ??= failure;
+      this.#unconfirmed ??= answer;
+      this.#unconfirmedFailure ??= failure;
     }
     if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
     else if (this.#plan.waitMs === 0 || !isTransient(failure.reason) || nowMs >= this.#times.waitEndMs)
@@ -227,8 +227,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
 
   /** `unknown` as long as any attempt may have been granted. */
   #failure(last: RedisFailure): AcquireFailure {
-    if (this.#unsettledFailure !== undefined)
-      return { outcome: 'unknown', ...failureFacts(this.#unsettledFailure) };
+    if (this.#unconfirmedFailure !== undefined)
+      return { outcome: 'unknown', ...failureFacts(this.#unconfirmedFailure) };
     return { outcome: 'error', ...failureFacts(last) };
   }
 
@@ -255,10 +255,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#context.deadlines.set(this, Math.min(dueMs, this.#times.waitEndMs, this.#times.latestGrantMs));
   }
 
-  /** The last attempt is made all the same. A queue in Redis is fair without a rest. */
-  #mustRest(nowMs: number): boolean {
+  /** The last attempt ignores the cooldown. A queue in Redis is fair without one. */
+  #mustCoolDown(nowMs: number): boolean {
     if (isQueued(this.#plan.form)) return false;
-    return nowMs < this.#times.waitEndMs && this.#context.lines.isResting(this.#name.lock, nowMs);
+    return nowMs < this.#times.waitEndMs && this.#context.lines.isCoolingDown(this.#name.lock, nowMs);
   }
 
   readonly #onAbort = (): void => {

@@ -2,7 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { Granted, Own } from '../../lua/replies.js';
 import type { AcquirePlan } from '../options/options.js';
 
-/** Redis's clock at the grant. An answer to a resend says when that was, or what is left of its lease. */
+/** Redis's clock at the grant. The reply to a resend has either that time or the remaining lease. */
 export function grantUs(reply: Granted | Own, leaseMs: number): number {
   if (reply.word === 'granted') return reply.serverUs;
   if (reply.grantUs !== null) return reply.grantUs;
@@ -31,7 +31,7 @@ export class CallTimes {
     return nowMs >= this.latestGrantMs;
   }
 
-  /** How long the answer of an attempt is waited for. */
+  /** Time limit for the answer to an attempt. */
   answerLimitMs(nowMs: number, commandTimeoutMs: number): number {
     const limitMs = Math.min(commandTimeoutMs, Math.max(0, this.latestGrantMs - nowMs));
     if (this.waitEndMs === this.startMs) return limitMs;

@@ -14,7 +14,7 @@ export interface SheddingOptions {
   resources?: readonly string[];
 }
 
-/** Resources watched at once; further ones are never refused. */
+/** Maximum number of tracked resources. Further resources are never refused. */
 const MAX_WATCHED = 500;
 /** Weight of the latest hold in the average: about the last ten holds count. */
 const WEIGHT = 0.2;
@@ -53,7 +53,7 @@ export class LoadShedding {
     this.#resources = options.resources && new Set(options.resources);
   }
 
-  /** False: refuse. While refusing, the answer is true once in a while, to let one acquire probe. */
+  /** Whether an acquire may start. While shedding, one acquire per `probeEveryMs` is admitted as a probe. */
   admits(resource: string, nowMs: number): boolean {
     const load = this.#loads.get(resource);
     if (!load?.refuses) return true;

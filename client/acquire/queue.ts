@@ -12,7 +12,7 @@ export interface QueueOptions {
 }
 
 const DEFAULT_MAX_WAITERS = 1000;
-const MOST_WAITERS = 10_000;
+const MAX_WAITERS_LIMIT = 10_000;
 const DEFAULT_WAITER_TIMEOUT_MS = 3000;
 const PAUSE_PER_POSITION_MS = 50;
 const ATTEMPTS_PER_TIMEOUT = 3;
@@ -22,14 +22,14 @@ export function checkQueueOptions(options: QueueOptions = {}): Required<QueueOpt
   if (typeof options !== 'object' || options === null)
     throw invalidOption(`queue must be an object such as { maxWaiters: 100 }, not ${show(options)}`);
   const { maxWaiters = DEFAULT_MAX_WAITERS, waiterTimeoutMs = DEFAULT_WAITER_TIMEOUT_MS } = options;
-  if (!Number.isInteger(maxWaiters) || maxWaiters < 1 || maxWaiters > MOST_WAITERS)
+  if (!Number.isInteger(maxWaiters) || maxWaiters < 1 || maxWaiters > MAX_WAITERS_LIMIT)
     throw invalidOption(
-      `queue.maxWaiters must be an integer from 1 to ${MOST_WAITERS}, not ${show(maxWaiters)}`,
+      `queue.maxWaiters must be an integer from 1 to ${MAX_WAITERS_LIMIT}, not ${show(maxWaiters)}`,
     );
   return { maxWaiters, waiterTimeoutMs: checkMs('queue.waiterTimeoutMs', waiterTimeoutMs, 100, 600_000) };
 }
 
-/** Longest pause of a waiter. Those in front ask more often, because a free lock stays unused until the first one asks. */
+/** Longest pause of a waiter. Waiters in front ask more often, because a free lock stays unused until the first one asks. */
 export function queuedPauseCapMs(position: number, { waiterTimeoutMs }: Required<QueueOptions>): number {
   return Math.min(position * PAUSE_PER_POSITION_MS, waiterTimeoutMs / ATTEMPTS_PER_TIMEOUT);
 }

@@ -14,18 +14,18 @@ export const DEFAULT_RETRY_CAP_MS = 500;
 /** Beyond this exponent every pause is at its cap; it keeps 2 ** n finite. */
 const MAX_EXPONENT = 30;
 
-/** Between 0 and 1, whatever a source of the application's gives: a pause of NaN ms would never end. */
-export function shareOf(random: Random): number {
+/** A number from 0 to 1, even if the application's `random` is faulty, because a pause of NaN ms would never end. */
+export function safeRandom(random: Random): number {
   const share = random();
   return share >= 0 && share <= 1 ? share : Math.random();
 }
 
 /**
  * The pause before the next attempt: uniform between 0 and min(cap, base × 2^(attempt - 1)) ("full jitter"), so
- * that waiters who failed together do not come back together.
+ * that waiters who failed together do not retry together.
  * @param attempt number of attempts made so far, from 1
  */
 export function fullJitterMs(attempt: number, baseMs: number, capMs: number, random: Random): number {
   const exponent = Math.min(Math.max(attempt - 1, 0), MAX_EXPONENT);
-  return shareOf(random) * Math.min(capMs, baseMs * 2 ** exponent);
+  return safeRandom(random) * Math.min(capMs, baseMs * 2 ** exponent);
 }

@@ -2,10 +2,10 @@ import { randomFillSync } from 'node:crypto';
 
 /** Random bytes in one token: 144 bits, a multiple of 3 so that base64 needs no padding. */
 const TOKEN_BYTES = 18;
-/** Tokens cut from one draw of the system's generator: a draw costs about as much for 1 as for 100. */
+/** Tokens per call of the system's generator, whose cost barely depends on the number of bytes. */
 const TOKENS_PER_DRAW = 128;
 
-/** Fills the whole of `bytes` with randomness fit for secrets. */
+/** Fills `bytes` with cryptographically secure random data. */
 export type FillRandom = (bytes: Buffer) => void;
 
 /** Makes owner tokens: a mark, and 24 characters of base64url with 144 random bits, none given out twice. */

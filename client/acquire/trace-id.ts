@@ -1,7 +1,7 @@
 /** The contract's form of a trace id. */
 const TRACE_ID = /^[\x21-\x7e]{1,64}$/;
 
-/** Makes a hook safe: what it throws, and what is no trace id, becomes undefined. */
+/** Wraps the application's hook, so that an exception or an invalid trace id becomes undefined. */
 export function traceIdHook(hook: (() => string | undefined) | undefined): () => string | undefined {
   if (hook === undefined) return () => undefined;
   return () => {

@@ -1,47 +1,47 @@
-/** A lock goes from one waiter of a client to the next for so long, in ms. */
+/** How long a client may keep handing a lock from one of its waiters to the next, in ms. */
 export const MOST_IN_A_ROW_MS = 500;
-/** Then the client leaves it alone for so long, in ms: other processes can only get the lock while it is free. */
-export const REST_MS = 50;
+/** How long the client then leaves the lock free, so that other processes can get it, in ms. */
+export const COOLDOWN_MS = 50;
 
 export interface Waiter {
-  /** It is this one's turn to ask for the lock. */
+  /** Makes the next attempt now. */
   askNow(nowMs: number): void;
-  /** It will be, at `atMs`. */
+  /** Schedules the next attempt. */
   askAt(atMs: number): void;
 }
 
 interface Line {
   /** In the order in which they began to wait. */
   readonly waiters: Set<Waiter>;
-  /** When the lock was first handed on since the last rest. */
+  /** First handover since the last cooldown. */
   sinceMs: number | undefined;
-  restEndMs: number;
+  cooldownEndMs: number;
 }
 
-/** Who waits for which lock, of one client. Without it each waiter would find a free lock by chance, after its pause. */
+/** One client's waiters for each lock. Without this, a waiter would notice a free lock only after its random backoff. */
 export class WaitingLines {
   readonly #byLock = new Map<string, Line>();
 
-  /** Safe to repeat: the place in the line stays. @param lock its id */
+  /** Safe to repeat; the waiter keeps its position. @param lock the lock id */
   join(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
     if (line) line.waiters.add(waiter);
-    else this.#byLock.set(lock, { waiters: new Set([waiter]), sinceMs: undefined, restEndMs: 0 });
+    else this.#byLock.set(lock, { waiters: new Set([waiter]), sinceMs: undefined, cooldownEndMs: 0 });
   }
 
-  /** Safe for one that never joined. */
+  /** Safe for a waiter that never joined. */
   leave(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
     if (line?.waiters.delete(waiter) && line.waiters.size === 0) this.#byLock.delete(lock);
   }
 
-  /** The lock is left to other processes just now. */
-  isResting(lock: string, nowMs: number): boolean {
+  /** Whether the lock is currently left to other processes. */
+  isCoolingDown(lock: string, nowMs: number): boolean {
     if (this.#byLock.size === 0) return false;
-    return nowMs < (this.#byLock.get(lock)?.restEndMs ?? 0);
+    return nowMs < (this.#byLock.get(lock)?.cooldownEndMs ?? 0);
   }
 
-  /** This client has just sent the release of the lock: what the next in line sends now comes right behind it. */
+  /** Call right after sending a release, so that the next waiter's attempt reaches Redis directly behind it. */
   released(lock: string, nowMs: number): void {
     const line = this.#byLock.get(lock);
     if (line === undefined) return;
@@ -52,7 +52,7 @@ export class WaitingLines {
       return;
     }
     line.sinceMs = undefined;
-    line.restEndMs = nowMs + REST_MS;
-    next?.askAt(line.restEndMs);
+    line.cooldownEndMs = nowMs + COOLDOWN_MS;
+    next?.askAt(line.cooldownEndMs);
   }
 }

@@ -6,11 +6,11 @@ import type { EventQueue } from './event-queue.js';
 import type { EventTally } from './event-tally.js';
 import type { HoldsPart } from './holds-report.js';
 
-/** Kept free for the envelope; its fields are bounded well below. */
+/** Reserved for the envelope, whose bounded fields need much less. */
 const ENVELOPE_BYTES = 16_384;
 const NO_EVENTS = encodeEvents([], false);
 
-/** A batch as it goes over the wire, however often. */
+/** A serialized batch. Every attempt sends the same bytes. */
 export interface EncodedBatch {
   readonly body: Buffer;
   /** Number of events in it. */
@@ -18,13 +18,13 @@ export interface EncodedBatch {
   /** Number of events in each entry: a pair is two. */
   readonly sizes: readonly number[];
   readonly holds: HoldsPart | undefined;
-  /** It says goodbye. */
+  /** It is the producer's last batch. */
   readonly closing: boolean;
   /** Drops that it reports, in total. */
   readonly dropTotal: number;
 }
 
-/** Who sends. All of it ends up in the envelope of each batch. */
+/** The sender, as named in the envelope of each batch. */
 export interface ProducerIdentity {
   readonly producer: string;
   readonly startedAtMs: number;
@@ -32,19 +32,19 @@ export interface ProducerIdentity {
   readonly instance: string;
 }
 
-/** What a batch says of the lock client beside its holds. */
+/** Settings of the lock client that each batch reports. */
 type ProducerSettings = Pick<EmitterSource, 'store' | 'commandTimeoutMs'>;
 
 /** Content of the next batch. */
 export interface BatchContent {
-  /** The server that events and holds mean which name none. */
+  /** The default server of the batch's events and holds. */
   readonly server: EventServer | undefined;
-  /** `later`: the holds must not travel with events. */
+  /** `later`: the holds must be sent without events. */
   readonly events: 'now' | 'later';
   readonly holds?: HoldsPart | undefined;
 }
 
-/** Builds batches that keep to the contract's limits. Each takes the next number. */
+/** Builds consecutively numbered batches within the contract's limits. */
 export class BatchEncoder {
   readonly #identity: ProducerIdentity;
   readonly #settings: ProducerSettings;
@@ -75,12 +75,12 @@ export class BatchEncoder {
     return this.#seq > 0;
   }
 
-  /** From now on the batch after which nothing is left says goodbye. */
-  sayGoodbye(): void {
+  /** From now on, a batch that leaves nothing to send is marked as `closing`. */
+  markClosing(): void {
     this.#closing = true;
   }
 
-  /** Takes as many events of the server from the queue as fit. */
+  /** Builds the next batch, and moves as many of the server's events from the queue into it as fit. */
   encode({ server, events: when, holds }: BatchContent): EncodedBatch {
     const freeBytes = MAX_BODY_BYTES - ENVELOPE_BYTES - (holds?.bytes ?? 0);
     const events = when === 'now' ? this.#takeEvents(server, freeBytes) : NO_EVENTS;
@@ -98,7 +98,7 @@ export class BatchEncoder {
     };
   }
 
-  /** Takes half as many again and again until they fit: only keys of hundreds of bytes, or many holds, make it necessary. */
+  /** Halves the number of events until they fit. Only very long keys or many holds make this necessary. */
   #takeEvents(server: EventServer | undefined, freeBytes: number): EncodedEvents {
     let pending = this.#queue.peek(server, MAX_BATCH_EVENTS);
     let encoded = encodeEvents(pending, this.readsPairs);
@@ -131,7 +131,7 @@ export class BatchEncoder {
   }
 }
 
-/** The members of a batch that are about its holds. */
+/** The JSON members of a batch that describe its holds. */
 function holdsMembers({ json, first, last }: HoldsPart): string {
   return `,"holds":${json}${first ? '' : ',"holdsContinued":true'}${last ? '' : ',"holdsMore":true'}`;
 }

@@ -2,39 +2,39 @@ import type { Clock, Random } from '../../contract/clock.js';
 import { fullJitterMs } from '../acquire/retry.js';
 import type { Verdict } from './verdict.js';
 
-/** The wire. */
+/** The transport to the exporter. */
 export interface PostPort {
   /** One attempt, limited in time and in the size of the answer. Never rejects. */
   post(body: Buffer): Promise<Verdict>;
-  /** Ends the attempt under way, and closes the connection. */
+  /** Aborts the attempt in flight, and closes the connection. */
   close(): void;
 }
 
 /** How the pauses between attempts grow. */
 export interface BackoffCurve {
-  /** No pause is shorter. */
+  /** Shortest pause. */
   readonly floorMs: number;
-  /** Upper end of the first pause; it doubles with each attempt. */
+  /** Upper bound of the first pause; it doubles with each attempt. */
   readonly baseMs: number;
-  /** The upper end does not grow beyond. */
+  /** Maximum of the upper bound. */
   readonly capMs: number;
 }
 
-/** For what heals by itself: a restart, overload, a lost packet. The floor keeps even an unlucky draw from spinning. */
+/** For transient failures such as a restart, overload or packet loss. The floor prevents a busy loop. */
 export const TRANSIENT_BACKOFF: BackoffCurve = { floorMs: 20, baseMs: 200, capMs: 10_000 };
-/** For what a person has to fix (a wrong token, a wrong address): slow enough to bother nobody, and it heals unattended. */
+/** For a wrong token or address, which a person has to fix. Slow retries cause little load and still recover unattended. */
 export const CONFIGURATION_BACKOFF: BackoffCurve = { floorMs: 5000, baseMs: 10_000, capMs: 60_000 };
 
-/** A server's wish to be left alone is followed up to here. */
+/** Longest Retry-After that is honoured. */
 export const MAX_RETRY_AFTER_MS = 60_000;
 
-/** The pause after failure number `failures` (from 1), drawn by chance. A Retry-After comes on top. */
+/** The random pause after failure number `failures` (from 1), plus any Retry-After. */
 export function backoffMs(failures: number, curve: BackoffCurve, random: Random, retryAfterMs = 0): number {
   const pauseMs = fullJitterMs(failures, curve.baseMs, curve.capMs, random);
   return Math.min(MAX_RETRY_AFTER_MS, retryAfterMs) + Math.max(curve.floorMs, pauseMs);
 }
 
-/** Brings one batch at a time to the exporter. */
+/** Delivers one batch at a time to the exporter. */
 export class BatchSender {
   readonly #port: PostPort;
   readonly #clock: Clock;
@@ -49,10 +49,10 @@ export class BatchSender {
   }
 
   /**
-   * Posts a batch until the exporter takes or refuses it. Each attempt posts the same bytes, so that the exporter can tell a
-   * resend by its number and counts it once.
+   * Posts a batch until the exporter accepts or refuses it. Each attempt posts the same bytes, so that the exporter
+   * recognises a resend by its number and counts the batch once.
    * @param onFailed an attempt failed; another follows. Not called for a stale connection, which is replaced at once
-   * @returns undefined when the sender was closed: whether the exporter has the batch is not known
+   * @returns undefined when the sender was closed; the exporter may or may not have the batch
    */
   async send(
     body: Buffer,
@@ -63,7 +63,7 @@ export class BatchSender {
       const verdict = await this.#port.post(body);
       if (this.#isClosed) break;
       if (verdict.kind !== 'retry') return verdict;
-      // The next attempt opens a new connection, which cannot be stale: this is no way to spin.
+      // No busy loop is possible, because the next attempt opens a new connection, which cannot be stale.
       if (verdict.cause === 'stale_socket') continue;
       failures += 1;
       const curve = verdict.cause === 'configuration' ? CONFIGURATION_BACKOFF : TRANSIENT_BACKOFF;
@@ -79,7 +79,7 @@ export class BatchSender {
     this.#endPause();
   }
 
-  /** Gives up what is under way. */
+  /** Aborts the batch in flight. */
   close(): void {
     this.#isClosed = true;
     this.#endPause();

@@ -4,7 +4,7 @@ import { EVENTS_PER_PAIR } from '../../contract/pair.js';
 import type { PendingEvent } from './emitter.js';
 import { joinPairs } from './join-pairs.js';
 
-/** Longest entry in characters (UTF-16). The contract's bounds on single fields keep every valid one below half of it. */
+/** Longest entry in characters (UTF-16). The contract's bounds on single fields keep every valid entry below half of it. */
 export const MAX_EVENT_LENGTH = 5000;
 
 /** The events of one batch as text. */
@@ -18,7 +18,7 @@ export interface EncodedEvents {
   readonly dropped: readonly DropReason[];
 }
 
-/** Builds events and writes them as JSON. Never throws: an event that cannot be sent costs only itself. */
+/** Builds events and serializes them as JSON. Never throws; an event that fails is dropped without affecting the others. */
 export function encodeEvents(pending: readonly PendingEvent[], asPairs: boolean): EncodedEvents {
   const dropped: DropReason[] = [];
   const events: LockEvent[] = [];

@@ -3,20 +3,20 @@ import type { EventServer, PendingEvent } from './emitter.js';
 /** Default bound of a queue: a minute of outage at 80 locks a second. */
 export const DEFAULT_QUEUE_LIMIT = 10_000;
 /**
- * A burst of events of all holds, such as their renewals or releases, may come within one turn of the event loop, and nothing can be
- * sent before that turn is over. Two, since the next burst may come before the last one is sent.
+ * All holds may emit an event, such as a renewal or release, in one turn of the event loop, before anything can be sent.
+ * Two per hold, because the next burst may arrive before the previous one is sent.
  */
 const EVENTS_PER_HOLD = 2;
-/** Empty slots that the list may have, beside as many as there are events, before it is packed. */
+/** The list is compacted when it has this many more empty slots than events. */
 const SPARE_SLOTS = 1000;
 
 /**
- * An event that waits for a batch. A class, because V8 may put literals that often live for long into old space, and there each
- * keeps its event in memory until the next full garbage collection.
+ * An event that waits for a batch. A class, because V8 may allocate long-lived object literals in old space, where they
+ * keep their events in memory until the next full garbage collection.
  */
 export class QueuedEvent {
   readonly event: PendingEvent;
-  /** The server that was current when it was emitted: an event that names no server means this one. */
+  /** The server at the time of `emit`. It applies unless the event names another. */
   readonly server: EventServer | undefined;
 
   constructor(event: PendingEvent, server: EventServer | undefined) {
@@ -27,25 +27,25 @@ export class QueuedEvent {
 
 /**
  * Events waiting for a batch, in the order they were emitted. When the queue is full, the oldest event that is not urgent is
- * evicted: a lost lock must not be crowded out by ordinary traffic. Every operation takes constant time on average.
+ * evicted, so that ordinary traffic cannot push out a loss. Every operation takes constant time on average.
  */
 export class EventQueue {
   readonly #limit: number;
   readonly #holdCount: () => number;
-  /** Most events kept now. */
+  /** Current maximum number of events. */
   #capacity: number;
   /** A slot is empty once its event was taken or evicted. */
   #slots: (QueuedEvent | undefined)[] = [];
   /** No event is before this slot. */
   #oldest = 0;
-  /** No event that is not urgent is before this slot. */
+  /** Only urgent events are before this slot. */
   #oldestOrdinary = 0;
   #length = 0;
   #urgentCount = 0;
 
   /**
-   * @param limit most events kept, at least 1
-   * @param holdCount when given, some events of each hold are kept at least
+   * @param limit maximum number of events, at least 1
+   * @param holdCount when given, the capacity grows to `EVENTS_PER_HOLD` for each hold
    */
   constructor(limit: number = DEFAULT_QUEUE_LIMIT, holdCount: () => number = () => 0) {
     this.#limit = limit;
@@ -68,7 +68,7 @@ export class EventQueue {
     return this.#slots[this.#oldest];
   }
 
-  /** The oldest events, left in the queue: `most` at most, and none after the first that was emitted with another server. */
+  /** Up to `most` of the oldest events, without removing them. Stops at the first event of another server. */
   peek(server: EventServer | undefined, most: number): PendingEvent[] {
     const events: PendingEvent[] = [];
     for (let slot = this.#oldest; slot < this.#slots.length && events.length < most; slot += 1) {
@@ -80,25 +80,24 @@ export class EventQueue {
     return events;
   }
 
-  /** Adds an event. @returns false when that cost one event: the oldest ordinary one, this one, or the oldest of all */
+  /** Adds an event. @returns false if an event was dropped: the oldest ordinary one, this one, or the oldest of all */
   push(event: PendingEvent, server?: EventServer): boolean {
     const isFull = this.#isFull();
     if (isFull && !this.#evict(event.urgent)) return false;
-    if (this.#slots.length >= 2 * this.#length + SPARE_SLOTS) this.#pack();
+    if (this.#slots.length >= 2 * this.#length + SPARE_SLOTS) this.#compact();
     this.#slots.push(new QueuedEvent(event, server));
     this.#length += 1;
     if (event.urgent) this.#urgentCount += 1;
     return !isFull;
   }
 
-  /** Takes out the oldest event. */
+  /** Removes and returns the oldest event. */
   shift(): QueuedEvent | undefined {
     const { first } = this;
     if (first !== undefined) this.#remove(this.#oldest, first);
     return first;
   }
 
-  /** Drops all. */
   clear(): void {
     this.#slots = [];
     this.#length = 0;
@@ -108,7 +107,7 @@ export class EventQueue {
     this.#capacity = this.#limit;
   }
 
-  /** Holds that have ended since the queue was empty count too: it has their releases. */
+  /** The capacity shrinks only when the queue is empty, because the releases of ended holds are still queued. */
   #isFull(): boolean {
     this.#capacity = Math.max(this.#capacity, EVENTS_PER_HOLD * this.#holdCount());
     return this.#length >= this.#capacity;
@@ -133,7 +132,7 @@ export class EventQueue {
     if (this.#length === 0) this.clear();
   }
 
-  #pack(): void {
+  #compact(): void {
     this.#slots = this.#slots.filter((slot) => slot !== undefined);
     this.#oldest = 0;
     this.#oldestOrdinary = 0;

@@ -1,13 +1,13 @@
 import type { DropReason } from '../../contract/outcomes.js';
 
 /**
- * What became of the events of one channel since it was opened. At every moment
+ * Event counts of one channel since it was opened. At every moment
  * `emitted = accepted + rejected + sum(dropped) + queued`.
  */
 export interface ChannelStats {
   /** Calls of `emit`. */
   readonly emitted: number;
-  /** Taken by the exporter. */
+  /** Accepted by the exporter. */
   readonly accepted: number;
   /** Delivered, but found invalid by the exporter, one by one. */
   readonly rejected: number;
@@ -17,7 +17,7 @@ export interface ChannelStats {
   readonly queued: number;
 }
 
-/** Counts what became of events. Counts only grow. */
+/** Counts events by their delivery result. Counts only grow. */
 export class EventTally {
   emitted = 0;
   accepted = 0;
@@ -30,7 +30,7 @@ export class EventTally {
     return this.#dropTotal;
   }
 
-  /** Events that nothing has become of yet. */
+  /** Events not yet accepted, rejected or dropped. */
   get queued(): number {
     return this.emitted - this.accepted - this.rejected - this.#dropTotal;
   }

@@ -4,8 +4,8 @@ interface ExitChannel {
 }
 
 /**
- * Open channels of all emitters, each with the time by which it may put off the end. They share one listener: Node
- * warns of a leak from the eleventh on.
+ * Open channels of all emitters, each with the time by which it may delay the exit. They share one listener, because Node
+ * warns of a leak above ten.
  */
 const OPEN = new Map<ExitChannel, number>();
 
@@ -20,7 +20,7 @@ export function flushAtExit(channel: ExitChannel, timeoutMs: number): void {
   OPEN.set(channel, timeoutMs);
 }
 
-/** Forgets a closed channel. The last one takes the listener along. */
+/** Unregisters a closed channel, and removes the listener after the last one. */
 export function forgetAtExit(channel: ExitChannel): void {
   if (OPEN.delete(channel) && OPEN.size === 0) process.off('beforeExit', flushAll);
 }

@@ -3,8 +3,8 @@ import type { Clock, Timer } from '../../contract/clock.js';
 import type { EmitterSource } from './emitter.js';
 
 /**
- * Longest time between two heartbeats. The contract would let long leases be quiet for longer, but that a holder still
- * believes in a lock which Redis has lost is only known by its next heartbeat: no later than the next sample of held keys.
+ * Longest time between two heartbeats. The contract allows more for long leases, but only a heartbeat reveals a ghost
+ * holder, so one should arrive no later than the next sample of held keys.
  */
 export const MAX_HEARTBEAT_MS = 5000;
 
@@ -15,8 +15,8 @@ export function heartbeatMs(shortestLeaseMs: number | undefined): number {
 }
 
 /**
- * Calls `beat` when locks are held and no batch was sent for a heartbeat's time. Not called while nothing is
- * held: the timer runs out once more and is not set again.
+ * Calls `beat` when locks are held and no batch was sent for one heartbeat interval. When nothing is held, the timer fires
+ * once more without a beat and then stops.
  */
 export class Heartbeat {
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class Heartbeat {
     this.#beat = beat;
   }
 
-  /** Cheap, since a lone caller's every grant calls it: a running timer at the shortest time stays. */
+  /** Must be cheap, because every grant of a single caller calls it. A timer at the shortest interval is kept. */
   holdsChanged(): void {
     if (this.#timer !== undefined && this.#intervalMs <= MIN_HEARTBEAT_MS) return;
     if (this.#source.holdCount() === 0) return;
@@ -42,7 +42,7 @@ export class Heartbeat {
     this.#arm(intervalMs, intervalMs);
   }
 
-  /** The exporter waits for the next batch: it comes after the shortest time that there is between two. */
+  /** Schedules the next heartbeat after the shortest interval, because the exporter is waiting for it. */
   hurry(): void {
     if (this.#source.holdCount() === 0) return;
     this.#isHurried = true;
@@ -63,10 +63,10 @@ export class Heartbeat {
   #arm(intervalMs: number, delayMs: number): void {
     this.#timer?.cancel();
     this.#intervalMs = intervalMs;
-    this.#timer = this.#clock.setTimer(() => this.#ring(), delayMs);
+    this.#timer = this.#clock.setTimer(() => this.#onTimer(), delayMs);
   }
 
-  #ring(): void {
+  #onTimer(): void {
     this.#timer = undefined;
     if (this.#source.holdCount() === 0) return;
     const intervalMs = this.#isHurried ? MIN_HEARTBEAT_MS : heartbeatMs(this.#source.shortestLeaseMs());

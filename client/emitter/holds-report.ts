@@ -2,22 +2,19 @@ import { type Answer, type Hold, MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../c
 import type { Clock } from '../../contract/clock.js';
 import type { EmitterSource } from './emitter.js';
 
-/**
- * Most bytes of holds in one batch: half a body. Even when each hold carries the longest key, the other half
- * is left to events.
- */
+/** Maximum bytes of holds in one batch. Half of the body is left for events, even if all keys are long. */
 export const MAX_HOLDS_BYTES = MAX_BODY_BYTES / 2;
 
 /**
- * Time between two sets that take several batches. Each part leaves less of its batch to events; if every drop brought
- * a big set at once, sets would cause the next drop.
+ * Pause between two sets that span several batches. Holds leave less space for events, so sending a big set right after
+ * every drop would cause the next drop.
  */
 const BIG_SET_PAUSE_MS = 1000;
 
-/** Kept free in a part for the next hold, which is read only when it is taken. More than one with the longest key needs. */
-const HOLD_ROOM_BYTES = 4096;
+/** Reserved for the next hold, whose size is not known in advance. Enough for a hold with the longest key. */
+const HOLD_RESERVE_BYTES = 4096;
 
-/** A piece of the full set of holds, ready to stand in a batch. */
+/** A serialized part of the full set of holds, for one batch. */
 export interface HoldsPart {
   /** A JSON array. */
   readonly json: string;
@@ -29,10 +26,10 @@ export interface HoldsPart {
 }
 
 /**
- * Knows when the exporter needs the full set of holds: in the first batch, after a drop, when an answer comes from
- * another run of the exporter than the one that has the set, and when an answer asks for it.
+ * Decides when to send the full set of holds: in the first batch, after a drop, when the exporter's epoch changes, and when
+ * an answer asks for the set.
  *
- * A set that was begun is always sent to its end, so that each set closes with a part without `holdsMore`.
+ * A started set is always completed, so that each set ends with a part without `holdsMore`.
  */
 export class HoldsReport {
   readonly #source: EmitterSource;
@@ -49,31 +46,31 @@ export class HoldsReport {
     this.#clock = clock;
   }
 
-  /** A set was begun and is not sent to its end yet. */
+  /** A set is partly sent. */
   get unfinished(): boolean {
     return this.#set !== undefined;
   }
 
-  /** A batch with holds was refused: until one passes, holds travel without events, so that they cost none. */
+  /** A batch with holds was refused. Until one is accepted, holds are sent without events, so that no events are lost. */
   get alone(): boolean {
     return this.#alone;
   }
 
-  /** What the exporter knows may be wrong; the next batch carries the full set. */
+  /** Makes the next batch carry the full set, because the exporter's copy may be wrong. */
   invalidate(): void {
     this.#stale = true;
   }
 
   /**
    * The part that the next batch is to carry, if any.
-   * @param dropTotal events dropped so far: more than at the last set means that the exporter missed something
+   * @param dropTotal events dropped so far; an increase since the last set means that the exporter missed events
    */
   take(dropTotal: number): HoldsPart | undefined {
     const first = this.#set === undefined;
     if (first && !this.#isDue(dropTotal)) return undefined;
     const set = this.#set ?? this.#source.holds()[Symbol.iterator]();
     const isStale = !first && this.#stale;
-    // Should the source throw, this set has ended, and the next batch begins another.
+    // If the source throws, this set has ended, and the next batch begins another.
     this.#set = undefined;
     this.#stale = true;
     const part = readPart(set, first);
@@ -98,7 +95,7 @@ export class HoldsReport {
     if (wantsHolds) this.invalidate();
     if (epoch === this.#epoch) return false;
     this.#epoch = epoch;
-    // The new run has this set from its beginning on, or it has nothing.
+    // The new run gets a complete set only if it received the first part.
     if (part?.first) return false;
     this.invalidate();
     return true;
@@ -114,7 +111,7 @@ function readPart(holds: Iterator<Hold>, first: boolean): HoldsPart {
   const json: string[] = [];
   let bytes = 2;
   let last = false;
-  while (json.length < MAX_BATCH_HOLDS && bytes + HOLD_ROOM_BYTES <= MAX_HOLDS_BYTES) {
+  while (json.length < MAX_BATCH_HOLDS && bytes + HOLD_RESERVE_BYTES <= MAX_HOLDS_BYTES) {
     const next = holds.next();
     if (next.done) {
       last = true;

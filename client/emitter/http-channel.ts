@@ -12,51 +12,50 @@ import { HoldsReport } from './holds-report.js';
 import { Overflow } from './overflow.js';
 import { quote } from './verdict.js';
 
-/** Longest time that an event which is not urgent waits for company. */
+/** Longest time that an ordinary event waits to be batched with others. */
 export const GATHER_MS = 250;
 /** Default time that `close` may take. */
 export const DEFAULT_CLOSE_MS = 1000;
 /** No flush keeps a process alive for longer, whatever time it was given. */
 const MAX_ALIVE_MS = 600_000;
 
-/** A channel that also reports what became of its events. */
+/** A channel that also reports its event counts. */
 export interface HttpEventChannel extends EventChannel {
   stats(): ChannelStats;
 }
 
-/** The parts of a channel. */
 export interface HttpChannelParts {
   readonly identity: ProducerIdentity;
   readonly source: EmitterSource;
   readonly port: PostPort;
-  /** Most events in the queue; undefined: the default, or some for each hold. */
+  /** Maximum queued events. Undefined: the default, which grows with the number of holds. */
   readonly queueLimit: number | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly warnings: Warnings<string>;
-  /** Where it posts, for warnings. */
+  /** The exporter's address, for warnings. */
   readonly address: string;
   /** Called once, when the channel is closed. */
   onClosed(): void;
 }
 
 /**
- * The way of one lock client's events to the exporter: `emit` puts them into the queue, `#send` takes a batch out, posts it
- * until it has an answer, and counts what became of the events.
+ * Delivers one lock client's events to the exporter. `emit` queues them; `#send` builds a batch, posts it until it is
+ * answered, and counts the results.
  *
- * - *idle*: nothing is due. Ordinary events wait for company, for `GATHER_MS` at most.
+ * - *idle*: nothing is due. Ordinary events wait to be batched, for `GATHER_MS` at most.
  * - *due*: an urgent event came, ordinary ones waited long enough or fill a batch or half of the queue, the holds need a heartbeat,
  *   or the exporter must be notified. The batch is built in the next turn of the event loop.
- * - *sending*: one batch is on its way. What is due meanwhile goes into the next one, which is built when this one is
- *   settled: so each has the newest state, and nothing piles up but the bounded queue.
- * - *closed*: for good. What is left is counted as dropped.
+ * - *sending*: one batch is in flight. The next batch is built only after this one has settled, so each batch has the
+ *   newest state, and only the bounded queue grows.
+ * - *closed*: final. Unsent events are counted as dropped.
  */
 export class HttpChannel implements HttpEventChannel {
   readonly #parts: HttpChannelParts;
   readonly #tally = new EventTally();
   readonly #overflow: Overflow;
   readonly #queue: EventQueue;
-  /** Events that make a batch due: those that fill it, or half of a smaller queue. */
+  /** Queue length at which a batch is due: a full batch, or half of a smaller queue. */
   readonly #dueCount: number;
   readonly #holds: HoldsReport;
   readonly #encoder: BatchEncoder;
@@ -66,11 +65,11 @@ export class HttpChannel implements HttpEventChannel {
   #isDue = false;
   #gathering: Timer | undefined;
   #scheduled: NodeJS.Immediate | undefined;
-  /** The batch on its way. */
+  /** The batch in flight. */
   #batch: EncodedBatch | undefined;
   #dropsReported = 0;
   #flushedAtExit = 0;
-  #goodbyeOwed = false;
+  #needsClosingBatch = false;
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
@@ -93,13 +92,13 @@ export class HttpChannel implements HttpEventChannel {
       this.#tally.drop('shutdown');
       return;
     }
-    const server = this.#ask(() => this.#parts.source.server());
+    const server = this.#readSource(() => this.#parts.source.server());
     if (!this.#queue.push(event, server)) this.#overflow.drop(1, this.#queue.length);
     if (event.urgent || this.#queue.length >= this.#dueCount) this.#wantBatch();
     else this.#gather();
   }
 
-  /** Lets ordinary events wait for company; one timer for all of them. */
+  /** Starts the batching timer, which all ordinary events share. */
   #gather(): void {
     if (this.#isDue || this.#gathering) return;
     this.#gathering = this.#parts.clock.setTimer(() => this.#wantBatch(), GATHER_MS);
@@ -110,7 +109,7 @@ export class HttpChannel implements HttpEventChannel {
     this.#gathering = undefined;
   }
 
-  /** The batch is built in a turn of its own: the lock operation goes on first, and events of one turn travel together. */
+  /** Builds the batch in a later turn, so that the lock operation is not delayed and events of one turn share a batch. */
   #wantBatch(): void {
     this.#isDue = true;
     if (this.#batch || this.#scheduled || this.#isClosed) return;
@@ -131,8 +130,8 @@ export class HttpChannel implements HttpEventChannel {
       if (verdict === undefined) return;
       this.#batch = undefined;
       this.#overflow.settled(batch.events, this.#queue.length);
-      if (batch.closing) this.#goodbyeOwed = false;
-      if (verdict.kind === 'done') this.#onTaken(batch, verdict.answer);
+      if (batch.closing) this.#needsClosingBatch = false;
+      if (verdict.kind === 'done') this.#onAccepted(batch, verdict.answer);
       else this.#onRefused(batch, verdict.text);
       if (this.#flushes.size === 0) continue;
       if (this.#isSettled) for (const flush of this.#flushes) flush.end();
@@ -145,7 +144,7 @@ export class HttpChannel implements HttpEventChannel {
     this.#isDue = false;
     this.#stopGathering();
     const batch = this.#encodeBatch();
-    // What did not fit is due as well when it fills a batch or cannot wait; else it waits for company like any other.
+    // The remaining events are due at once if they fill a batch or one is urgent. Otherwise they wait as usual.
     const { length, hasUrgent } = this.#queue;
     if (this.#holds.unfinished || hasUrgent || length >= this.#dueCount) this.#isDue = true;
     else if (length > 0) this.#gather();
@@ -153,25 +152,25 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   #encodeBatch(): EncodedBatch {
-    const server = this.#ask(() => this.#parts.source.server());
-    // What was emitted before the connection changed goes first and alone: a batch names one server for all that names
-    // none. Other reports follow. A set of holds that was begun is sent to its end before.
+    const server = this.#readSource(() => this.#parts.source.server());
+    // Events from before a reconnect are sent first, in their own batch, because a batch has only one default server. Only
+    // a partly sent set of holds is completed before them.
     const { first } = this.#queue;
     const isOlder = first !== undefined && first.server !== server;
     if (isOlder && !this.#holds.unfinished) {
       this.#isDue = true;
       return this.#encoder.encode({ server: first.server, events: 'now' });
     }
-    const holds = this.#ask(() => this.#holds.take(this.#tally.dropTotal));
+    const holds = this.#readSource(() => this.#holds.take(this.#tally.dropTotal));
     // An event of an older server waits until the set of holds is sent.
-    const eventsMayTravel = !holds || !(isOlder || this.#holds.alone);
-    return this.#encoder.encode({ server, events: eventsMayTravel ? 'now' : 'later', holds });
+    const includesEvents = !holds || !(isOlder || this.#holds.alone);
+    return this.#encoder.encode({ server, events: includesEvents ? 'now' : 'later', holds });
   }
 
-  /** The lock client promises not to throw when it is asked. Should it do so, events go on, and the lock never learns. */
-  #ask<T>(question: () => T | undefined): T | undefined {
+  /** The source must not throw. If it does, events are still sent and locks are not affected. */
+  #readSource<T>(read: () => T | undefined): T | undefined {
     try {
-      return question();
+      return read();
     } catch (error) {
       this.#warn(
         `source: ${String(error)}`,
@@ -181,8 +180,8 @@ export class HttpChannel implements HttpEventChannel {
     }
   }
 
-  #onTaken(batch: EncodedBatch, answer: Answer): void {
-    // Counted from the batch: an answer of wrong counts must not unbalance the books.
+  #onAccepted(batch: EncodedBatch, answer: Answer): void {
+    // Counted from the batch, so that wrong counts in an answer cannot corrupt the totals.
     const indexes = new Set(answer.rejected.map(({ index }) => index));
     const rejected = [...indexes].reduce((sum, index) => sum + (batch.sizes[index] ?? 0), 0);
     this.#tally.rejected += rejected;
@@ -190,7 +189,7 @@ export class HttpChannel implements HttpEventChannel {
     this.#dropsReported = batch.dropTotal;
     this.#encoder.readsPairs = answer.pairs === true;
     if (answer.wantsBeat) this.#heartbeat.hurry();
-    // A new run of the exporter is unsure about this producer until it has the set, also when the set is empty.
+    // A restarted exporter needs this producer's set of holds, even if the set is empty.
     if (this.#holds.answered(batch.holds, answer)) this.#isDue = true;
     for (const { path, message } of answer.rejected) {
       const fault = `rejected an event (${quote(`${path}: ${message}`)})`;
@@ -201,7 +200,7 @@ export class HttpChannel implements HttpEventChannel {
   #onRefused(batch: EncodedBatch, text: string): void {
     this.#holds.refused(batch.holds);
     this.#tally.drop('refused', batch.events);
-    // The drop is reported without waiting for another event; one that was refused on its own is not reported again.
+    // Report the drop at once, but do not repeat a report that was itself refused in a batch without events.
     if (batch.events > 0) this.#isDue = true;
     else this.#dropsReported = batch.dropTotal;
     this.#warn(
@@ -241,12 +240,12 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   close(timeoutMs: number = DEFAULT_CLOSE_MS): Promise<void> {
-    this.#closing ??= this.#sayGoodbye(timeoutMs).then(() => this.#shut());
+    this.#closing ??= this.#sendClosingBatch(timeoutMs).then(() => this.#shut());
     return this.#closing;
   }
 
   /**
-   * For the end of the process: sends what is left, for at most `timeoutMs`, and gives up at the first failure.
+   * Sends the remaining events before the process exits, for at most `timeoutMs`, and gives up at the first failure.
    * Does nothing when nothing was emitted since the last call, so that the process does end.
    */
   flushAtExit(timeoutMs: number): void {
@@ -257,22 +256,22 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   /**
-   * The last batch reports that the producer ends in order, so that it does not look dead. When that is all there is
-   * to report, one failure is enough to give it up: an exporter that is down must not delay the end of a process.
+   * The last batch reports a clean shutdown, so that the producer does not look dead. If there is nothing else to report,
+   * one failure ends the flush, because an exporter that is down must not delay the exit.
    */
-  #sayGoodbye(timeoutMs: number): Promise<void> {
-    const onlyGoodbye = this.#isSettled;
-    if (!this.#encoder.started && onlyGoodbye) return Promise.resolve();
-    this.#goodbyeOwed = true;
-    this.#encoder.sayGoodbye();
-    return this.flush(timeoutMs, { endsAtFailure: onlyGoodbye });
+  #sendClosingBatch(timeoutMs: number): Promise<void> {
+    const wasSettled = this.#isSettled;
+    if (!this.#encoder.started && wasSettled) return Promise.resolve();
+    this.#needsClosingBatch = true;
+    this.#encoder.markClosing();
+    return this.flush(timeoutMs, { endsAtFailure: wasSettled });
   }
 
   /** Nothing is left to report. */
   get #isSettled(): boolean {
     const isIdle = this.#batch === undefined && this.#queue.length === 0;
-    const isTold = !this.#holds.unfinished && this.#dropsReported === this.#tally.dropTotal;
-    return isIdle && isTold && !this.#goodbyeOwed;
+    const isReported = !this.#holds.unfinished && this.#dropsReported === this.#tally.dropTotal;
+    return isIdle && isReported && !this.#needsClosingBatch;
   }
 
   #shut(): void {

@@ -11,19 +11,19 @@ import { HttpTransport, type Token } from './http-transport.js';
 import { parseIngestAddress } from './ingest-address.js';
 
 /**
- * Time for one attempt. An exporter answers within milliseconds; five seconds tell a busy one from a dead one,
- * and bound what a half-open connection costs.
+ * Time limit of one attempt. An exporter usually answers within milliseconds, so this distinguishes a busy exporter from a
+ * dead one, and limits the wait on a half-open connection.
  */
 const DEFAULT_REQUEST_TIMEOUT_MS = 5000;
-/** Time that the end of a process may be put off. People wait for a process to exit; half a second is not noticed. */
+/** Longest delay of the process's exit, short enough that people do not notice it. */
 const DEFAULT_EXIT_FLUSH_MS = 500;
 const MAX_QUEUE_LIMIT = 1_000_000;
 const MAX_TIME_MS = 600_000;
 const MAX_NAME_LENGTH = 64;
-/** Leaves room for a process id within a name's length. */
+/** Leaves space for a process id within `MAX_NAME_LENGTH`. */
 const MAX_HOST_LENGTH = 50;
 
-/** Where events go, under which name, and how much of them is kept. */
+/** The exporter's address, the sender's name, and the limits of the emitter. */
 export interface HttpEmitterOptions {
   /**
    * The exporter: `http://host:port`, `https://host:port`, `host:port` or `unix:/path`; a path is put before
@@ -36,17 +36,17 @@ export interface HttpEmitterOptions {
   readonly app: string;
   /** Name of this process, 1 to 64 characters. Default: host name and process id. */
   readonly instance?: string;
-  /** The secret of the exporter's `--token-file`. A function is asked before each attempt. Never shown anywhere. */
+  /** The secret of the exporter's `--token-file`. A function is called before each attempt. Never shown anywhere. */
   readonly token?: Token;
   /**
-   * Most events kept while the exporter cannot take them, 1 to 1,000,000, about 300 bytes each. Default 10,000. Without
+   * Maximum events kept while the exporter is unavailable, 1 to 1,000,000, about 300 bytes each. Default 10,000. Without
    * this option, two for each held lock are kept if that is more. Beyond it, ordinary events are dropped first, and counted.
    */
   readonly queueLimit?: number;
   /** Time for one attempt to deliver, 1 to 600,000 ms. Default 5,000. */
   readonly requestTimeoutMs?: number;
   /**
-   * When the process has nothing left to do, its end is put off by up to this time to deliver what is left, 0
+   * When the process has nothing left to do, its exit is delayed by up to this time to deliver the last events, 0
    * (off) to 600,000 ms. Default 500. `process.exit()` and signals skip it: close the client first.
    */
   readonly exitFlushMs?: number;
@@ -54,19 +54,19 @@ export interface HttpEmitterOptions {
   readonly clock?: Clock;
   /** For tests: spreads attempts in time. Default `Math.random`. */
   readonly random?: Random;
-  /** Called at most once in ten minutes for each kind of trouble. Default: a process warning of type `RedisLockWarning`. */
+  /** Called at most once in ten minutes for each kind of problem. Default: a process warning of type `RedisLockWarning`. */
   readonly onWarning?: (message: string) => void;
 }
 
-/** An emitter whose channels report what became of their events. */
+/** An emitter whose channels report their event counts. */
 export interface HttpEmitter extends Emitter {
   open(source: EmitterSource): HttpEventChannel;
 }
 
 /**
- * Sends the events of lock clients to an exporter. Nothing it does can hurt the lock: it never throws once it
- * is made, nobody waits for it, its memory is bounded, what it drops is counted and reported to the exporter, and
- * it does not keep the process alive. Nothing is connected before the first event.
+ * Sends the events of lock clients to an exporter. The emitter cannot affect a lock: it never throws after creation, is
+ * never awaited, uses bounded memory, and does not keep the process alive. Dropped events are counted and reported to the
+ * exporter. It does not connect before the first event.
  *
  * Each channel is a producer of its own, with a connection of its own.
  *

@@ -6,10 +6,10 @@ import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
 import { judgeAnswer, retry, type Verdict } from './verdict.js';
 
-/** Longest answer read. The answer to a batch whose every event was rejected stays below. */
+/** Maximum size of an answer. Enough even if every event of the batch was rejected. */
 const MAX_ANSWER_BYTES = MAX_BODY_BYTES;
 
-/** The secret of the exporter's `--token-file`; a function is asked before each attempt, so that it may be rotated. */
+/** The secret of the exporter's `--token-file`; a function is called before each attempt, so that it may be rotated. */
 export type Token = string | (() => string);
 
 /** How batches are posted. */
@@ -22,9 +22,8 @@ export interface HttpTransportOptions {
 }
 
 /**
- * Posts batches over one kept-alive connection. The connection never keeps the process alive, neither idle nor
- * waiting for an answer; what Node cannot let go of (resolving a name, connecting, a full send buffer) ends
- * with the time limit.
+ * Posts batches over one keep-alive connection, which does not keep the process alive, whether idle or waiting for an
+ * answer. Operations that Node cannot unref (DNS lookup, connecting, a full send buffer) end at the time limit.
  */
 export class HttpTransport implements PostPort {
   readonly #options: HttpTransportOptions;
@@ -33,7 +32,7 @@ export class HttpTransport implements PostPort {
 
   constructor(options: HttpTransportOptions) {
     this.#options = options;
-    // Tried in turn, whatever Node's default: `localhost` may resolve to ::1 first and be served on 127.0.0.1 only.
+    // Try both address families, because `localhost` may resolve to ::1 first and be served on 127.0.0.1 only.
     const settings = { keepAlive: true, maxSockets: 1, maxFreeSockets: 1, autoSelectFamily: true };
     this.#agent = options.address.secure ? new https.Agent(settings) : new http.Agent(settings);
   }
@@ -68,7 +67,7 @@ export class HttpTransport implements PostPort {
     };
     const limit = clock.setTimer(() => giveUp(`no answer within ${requestTimeoutMs} ms`), requestTimeoutMs);
     request.once('socket', (socket) => socket.unref());
-    // It stays to the end: an error may follow one that was dealt with, and without a listener it ends the process.
+    // Not `once`, because a second error may follow, and an error without a listener ends the process.
     request.on('error', (error) =>
       finish(retry(describeError(error), isStale(error, request) ? 'stale_socket' : 'transient')),
     );
@@ -98,11 +97,11 @@ export class HttpTransport implements PostPort {
     };
   }
 
-  /** The token, '' without one. The error of the caller's function may hold anything, so it is not passed on. */
+  /** The token, '' without one. The error of the caller's function may contain secrets, so it is not passed on. */
   #readToken(): string {
     const { token = '' } = this.#options;
     try {
-      // A file's last line break is no part of the token, and no header may hold one.
+      // A file's trailing line break is not part of the token, and is not allowed in a header.
       return (typeof token === 'string' ? token : token()).trim();
     } catch {
       throw new Error('the token could not be read: token() failed');
@@ -110,7 +109,7 @@ export class HttpTransport implements PostPort {
   }
 }
 
-/** Reads an answer to its end, and breaks off when it is longer than an answer can be. */
+/** Reads the whole answer, or gives up above `MAX_ANSWER_BYTES`. */
 function collect(
   response: http.IncomingMessage,
   giveUp: (text: string) => void,
@@ -127,8 +126,8 @@ function collect(
 }
 
 /**
- * What an error of the network says. When a name has several addresses, Node tries each and throws one error
- * without a message of its own; then it is the message of each, so that every address tried is named.
+ * The message of a network error. When a host has several addresses, Node tries each and throws an AggregateError without a
+ * message. Its inner messages are joined, so that every address is named.
  */
 export function describeError(error: unknown): string {
   if (error instanceof AggregateError && error.errors.length > 0) {
@@ -138,13 +137,13 @@ export function describeError(error: unknown): string {
   return error.message || (error as NodeJS.ErrnoException).code || error.name;
 }
 
-/** The server closed the idle connection while the request was on its way (the keep-alive race). */
+/** The server closed the idle connection while the request was in flight (the keep-alive race). */
 function isStale(error: Error, request: http.ClientRequest): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return request.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE');
 }
 
-/** Some servers show in their answer what they were sent. */
+/** Some servers echo the request in their answer. */
 function withoutToken(text: string, token: string): string {
   return token === '' ? text : text.replaceAll(token, '[token]');
 }

@@ -13,15 +13,15 @@ import {
 import { DEFAULT_QUEUE_LIMIT, EventQueue } from './event-queue.js';
 import { type ChannelStats, EventTally } from './event-tally.js';
 
-/** Most events in one call of the sink: they are encoded in one turn of the event loop, in a millisecond or so. */
+/** Maximum events per call of the sink, because they are encoded in one turn of the event loop. */
 const CALL_EVENTS = 500;
 
-/** Takes events in the order they were emitted. While a promise that it gave is pending, it is not called again. */
+/** Receives events in the order they were emitted. It is not called again while its returned promise is pending. */
 export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 
-/** How much is kept for a slow sink, and who is notified of its failures. */
+/** The queue limit for a slow sink, and the handler for its failures. */
 export interface InProcessEmitterOptions {
-  /** Most events kept while the sink is busy. Default 10,000. Without this option, two for each held lock if that is more. */
+  /** Maximum events kept while the sink is busy. Default 10,000. Without this option, two for each held lock if that is more. */
   readonly queueLimit?: number;
   /** For tests. */
   readonly clock?: Clock;
@@ -29,13 +29,13 @@ export interface InProcessEmitterOptions {
   readonly onWarning?: (message: string) => void;
 }
 
-/** An emitter whose channels report what became of their events; `accepted` means that the sink did not fail. */
+/** An emitter whose channels report their event counts; `accepted` means that the sink did not fail. */
 export interface InProcessEmitter extends Emitter {
   open(source: EmitterSource): EventChannel & { stats(): ChannelStats };
 }
 
 /**
- * Hands events to a function of this process: for tests, logs, or a way out of one's own. The sink runs in a
+ * Hands events to a function of this process: for tests, logs, or a custom transport. The sink runs in a
  * turn of the event loop of its own, so it may be slow or fail without the lock noticing; the events of a call
  * that failed count as `refused`. Not called for heartbeats and holds.
  */
@@ -119,7 +119,7 @@ class InProcessChannel implements EventChannel {
     while (this.#queue.length > 0) {
       const events = this.#take();
       const taken = events.length === 0 || (await this.#call(events));
-      // After close the events in the sink are counted already.
+      // `close` has already counted these events as dropped.
       if (this.#closed) return;
       if (taken) this.#tally.accepted += events.length;
       else this.#tally.drop('refused', events.length);

@@ -5,7 +5,7 @@ const UNIX_PREFIX = 'unix:';
 
 /** Where batches are posted, in the terms of `node:http`. */
 export interface IngestAddress {
-  /** For people. Never holds a secret. */
+  /** For people. Never contains a secret. */
   readonly text: string;
   readonly secure: boolean;
   readonly path: string;
@@ -15,10 +15,10 @@ export interface IngestAddress {
 }
 
 /**
- * Reads the address of the exporter: `http://host:port`, `https://…`, `host:port`, `unix:/path`, or a socket
- * path apart. A path in the URL goes before the contract's. Default: `127.0.0.1:9723`, the exporter's default.
+ * Parses the address of the exporter: `http://host:port`, `https://…`, `host:port`, `unix:/path`, or a separate socket
+ * path. A path in the URL is put before `EVENTS_PATH`. Default: `127.0.0.1:9723`, the exporter's default.
  *
- * @throws RedisLockError `invalid_option`; the message does not repeat the value, which may hold a password
+ * @throws RedisLockError `invalid_option`; the message does not repeat the value, which may contain a password
  */
 export function parseIngestAddress(url: string | undefined, socketPath: string | undefined): IngestAddress {
   if (url !== undefined && socketPath !== undefined) throw badUrl('url and socketPath exclude each other');
@@ -49,7 +49,7 @@ function httpAddress(text: string): IngestAddress {
     text: `${url.origin}${base}`,
     secure: url.protocol === 'https:',
     path: `${base}${EVENTS_PATH}`,
-    // The brackets of an IPv6 literal belong to URLs; the resolver takes them for part of a name.
+    // Remove the brackets of an IPv6 literal, because the resolver would treat them as part of a name.
     target: {
       hostname: url.hostname.replace(/^\[(.*)\]$/, '$1'),
       port: url.port === '' ? undefined : Number(url.port),

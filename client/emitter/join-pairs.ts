@@ -4,8 +4,8 @@ import { fitsPair, isPairGrantUs, type Pair } from '../../contract/pair.js';
 type Grant = Extract<AcquireEvent, { outcome: 'acquired' }>;
 
 /**
- * Writes the grant and the release of a hold as one pair, in the place of the grant. Both stay apart when something else was
- * reported about the hold in between, or when a pair lacks a field that they need.
+ * Replaces the grant and the release of a hold with one pair, at the grant's position. They stay separate if the hold has
+ * another event in between, or if they need a field that a pair lacks.
  */
 export function joinPairs(events: readonly LockEvent[]): (LockEvent | Pair)[] {
   const entries: (LockEvent | Pair)[] = [];
@@ -28,7 +28,7 @@ export function joinPairs(events: readonly LockEvent[]): (LockEvent | Pair)[] {
   return entries;
 }
 
-/** The key is left out: the exporter looks only at keys of locks that are held. */
+/** The key is omitted, because the exporter needs keys only to sample locks that are still held. */
 function pairOf(grant: Grant, release: LockEvent): Pair | undefined {
   if (release.kind !== 'release' || release.outcome !== 'released') return undefined;
   if (release.lost || release.renewals > 0) return undefined;

@@ -3,21 +3,21 @@ import type { Warnings } from '../warnings.js';
 import type { EventTally } from './event-tally.js';
 
 /**
- * How long an answer may take: some short timers, one after another. Each takes a turn of the event loop, in which the answer could
- * have been read. So a process that blocks its own event loop does not take the exporter for slow.
+ * The exporter counts as slow after this chain of short timers. Each timer needs a turn of the event loop in which the
+ * answer could have been read, so a process that blocks its own event loop does not blame the exporter.
  */
-const PATIENCE = { timers: 10, eachMs: 10 };
+const SLOW_AFTER = { timers: 10, eachMs: 10 };
 
-/** Counts events that do not fit into the queue, and says why: the exporter is slow or away, or this process is too busy. */
+/** Counts events dropped from a full queue by cause: the exporter is slow or unreachable, or this process is too busy. */
 export class Overflow {
   readonly #tally: EventTally;
   readonly #clock: Clock;
   readonly #warnings: Warnings<string>;
   readonly #address: string;
-  #patience: Timer | undefined;
-  /** The exporter is slow or away. */
+  #slowTimer: Timer | undefined;
+  /** The exporter is slow or unreachable. */
   #isBehind = false;
-  /** Events that had gathered until it was back, and are not sent yet. */
+  /** Unsent events that were queued while the exporter was behind. */
   #backlog = 0;
 
   /** @param parts `address`: where events are posted, for warnings */
@@ -28,14 +28,14 @@ export class Overflow {
     this.#address = parts.address;
   }
 
-  /** A batch is on its way. */
+  /** A batch is in flight. */
   posted(): void {
-    this.#wait(PATIENCE.timers);
+    this.#wait(SLOW_AFTER.timers);
   }
 
-  /** An attempt to post it failed. */
+  /** An attempt to post the batch failed. */
   failed(): void {
-    this.#patience?.cancel();
+    this.#slowTimer?.cancel();
     this.#isBehind = true;
   }
 
@@ -45,7 +45,7 @@ export class Overflow {
    * @param kept number of events in the queue
    */
   settled(sent: number, kept: number): void {
-    this.#patience?.cancel();
+    this.#slowTimer?.cancel();
     this.#backlog = this.#isBehind ? kept : Math.max(0, this.#backlog - sent);
     this.#isBehind = false;
   }
@@ -67,9 +67,9 @@ export class Overflow {
   }
 
   #wait(timers: number): void {
-    this.#patience = this.#clock.setTimer(() => {
+    this.#slowTimer = this.#clock.setTimer(() => {
       if (timers > 1) this.#wait(timers - 1);
       else this.#isBehind = true;
-    }, PATIENCE.eachMs);
+    }, SLOW_AFTER.eachMs);
   }
 }

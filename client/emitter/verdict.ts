@@ -1,27 +1,27 @@
 import { type Answer, answerSchema, refusalSchema } from '../../contract/batch.js';
 import { CONTROL_CHARACTERS } from '../../contract/text.js';
 
-/** What came of one attempt to post a batch. */
+/** Result of one attempt to post a batch. */
 export type Verdict =
   | { readonly kind: 'done'; readonly answer: Answer }
-  /** Final: sending the same again would be refused again. */
+  /** Final, because a resend would be refused again. */
   | { readonly kind: 'refused'; readonly text: string }
   | {
       readonly kind: 'retry';
-      /** For people; never holds a token. */
+      /** For people; never contains a token. */
       readonly text: string;
       /** `stale_socket`: a kept-alive connection turned out to be closed, so the batch or its answer got lost. */
       readonly cause: 'transient' | 'configuration' | 'stale_socket';
       readonly retryAfterMs: number;
     };
 
-/** Faults of the set-up that heal without a new batch: the token is rotated, the address gets its exporter. */
+/** Configuration errors. The same batch can succeed once the token is rotated or an exporter listens at the address. */
 const CONFIGURATION_STATUSES = new Set([401, 403, 404]);
 const TRANSIENT_4XX = new Set([408, 429]);
-/** Longest text taken over from a server. */
+/** Longest text quoted from a server. */
 const MAX_QUOTE_LENGTH = 200;
 
-/** Reads what a server answered. */
+/** Classifies a server's response. */
 export function judgeAnswer(status: number, body: string, retryAfter?: string): Verdict {
   if (status === 200) {
     const answer = answerSchema.safeParse(parseJson(body));
@@ -34,7 +34,7 @@ export function judgeAnswer(status: number, body: string, retryAfter?: string): 
   return retry(text, 'transient', parseRetryAfter(retryAfter));
 }
 
-/** The same batch may pass at another time. */
+/** The verdict for a batch that may succeed later. */
 export function retry(
   text: string,
   cause: 'transient' | 'configuration' | 'stale_socket',
@@ -43,7 +43,7 @@ export function retry(
   return { kind: 'retry', text, cause, retryAfterMs };
 }
 
-/** Makes text from outside fit for one line of a log. */
+/** Makes untrusted text safe for one log line. */
 export function quote(text: string): string {
   return text.replace(new RegExp(`[${CONTROL_CHARACTERS}]+`, 'g'), ' ').slice(0, MAX_QUOTE_LENGTH);
 }
@@ -53,7 +53,7 @@ function quoteRefusal(text: string): string {
   return refusal.success ? ` (${quote(`${refusal.data.error.id}: ${refusal.data.error.message}`)})` : '';
 }
 
-/** Seconds only: a date would need the two machines' clocks to agree. */
+/** Seconds only, because a date would need the two machines' clocks to agree. */
 function parseRetryAfter(header: string | undefined): number {
   return header !== undefined && /^\d{1,6}$/.test(header) ? Number(header) * 1000 : 0;
 }

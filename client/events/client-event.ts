@@ -40,8 +40,8 @@ export type EventFields<Event = LockEvent> = Event extends LockEvent ? Omit<Even
 const URGENT_OUTCOMES: ReadonlySet<string> = new Set(['expired', 'stolen', 'rejected', 'unabsorbed']);
 
 /**
- * One event of a lock client. Digests are made, and the server is named, when its batch is built: the lock operation goes on
- * first, and the run id of a new connection is known a little later.
+ * One event of a lock client. Digests and the server id are added when the batch is built, so that the lock operation is
+ * not delayed, and because the run id of a new connection is known only a little later.
  */
 export class ClientEvent implements PendingEvent {
   readonly urgent: boolean;
@@ -49,7 +49,7 @@ export class ClientEvent implements PendingEvent {
   readonly #event: Record<string, unknown>;
   readonly #atMs: number;
   readonly #server: ServerStamp | undefined;
-  /** The connection when it happened: the event's batch names its server. */
+  /** The Redis run at the time of the event. The event's batch names this server. */
   readonly #current: RedisRun;
 
   constructor(
@@ -67,7 +67,7 @@ export class ClientEvent implements PendingEvent {
     this.#current = current;
   }
 
-  /** Gives the same object each time. */
+  /** Returns the same object each time. */
   encode(): LockEvent {
     const { name, owner, fence, form } = this.#subject;
     const event = this.#event;
@@ -83,8 +83,8 @@ export class ClientEvent implements PendingEvent {
   }
 
   /**
-   * Adds Redis's clock, with the server's id where the batch names another one. Nothing when the server is not known but
-   * surely not the batch's: the time would be compared with times of another clock.
+   * Adds Redis's clock, and the server's id if the batch names another server. Adds nothing for an unidentified server of
+   * another run, because its time would be compared with times of another clock.
    */
   #addServer(event: Record<string, unknown>, { serverUs, settledUs, redisRun }: ServerStamp): void {
     const isOther = redisRun !== this.#current;
@@ -95,14 +95,14 @@ export class ClientEvent implements PendingEvent {
   }
 }
 
-/** Why an outcome came about, where it has a reason. */
+/** The reason fields of a result, if it has any. */
 export function reasonOf(result: object): { reason?: string; redisCode?: string } {
   const { reason, redisCode } = result as { reason?: string; redisCode?: string };
   if (reason === undefined) return {};
   return redisCode === undefined ? { reason } : { reason, redisCode };
 }
 
-/** Within the contract's range, to the µs: more digits are noise and cost bytes. */
+/** Clamps to the contract's range and rounds to µs, because more digits are noise and cost bytes. */
 export function duration(ms: number): number {
   const bounded = Math.min(Math.max(ms, 0), MAX_DURATION_MS);
   return Math.round(bounded * 1000) / 1000;

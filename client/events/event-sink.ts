@@ -8,13 +8,13 @@ import { ClientEvent, type EventFields, type EventSubject, type ServerStamp } fr
 /** Name of the `node:diagnostics_channel` on which every event is published while somebody subscribes. */
 export const DIAGNOSTICS_CHANNEL = 'redis-lock:event';
 
-/** What subscribers of the channel get: the event of the contract, without the key. */
+/** Message to subscribers of the channel: the event of the contract, without the key. */
 export interface DiagnosticsMessage {
   readonly store: string;
   readonly event: LockEvent;
 }
 
-/** Where a lock client puts its events: the emitter's channel, and subscribers within the process. */
+/** Passes a lock client's events to the emitter's channel and to diagnostics subscribers. */
 export class EventSink {
   readonly #store: string;
   readonly #clock: Clock;
@@ -33,8 +33,8 @@ export class EventSink {
   }
 
   /**
-   * Something happened just now. Never throws, whatever an emitter of somebody else's does.
-   * @param server where an answer of Redis named it
+   * Emits an event with the current time. Never throws, even if a custom emitter does.
+   * @param server set if the event comes from an answer of Redis
    */
   emit(subject: EventSubject, fields: EventFields, server?: ServerStamp): void {
     try {
@@ -43,7 +43,7 @@ export class EventSink {
       this.#channel?.emit(event);
       if (this.#diagnostics.hasSubscribers) this.#publish(event.encode());
     } catch {
-      // A channel must not throw; should it, then the lock goes on all the same.
+      // A faulty channel must not affect the lock.
     }
   }
 
@@ -55,7 +55,7 @@ export class EventSink {
     }
   }
 
-  /** Sends what there is, and goes on. */
+  /** Sends pending events without closing the channel. */
   async flush(timeoutMs: number): Promise<void> {
     try {
       await this.#channel?.flush?.(timeoutMs);
@@ -72,7 +72,7 @@ export class EventSink {
     }
   }
 
-  /** Publishes a copy: the emitter's must not change. */
+  /** Publishes a copy, because the emitter's event must not change. */
   #publish(event: LockEvent): void {
     const { keyBase64: _, ...rest } = event as LockEvent & { keyBase64?: string };
     this.#diagnostics.publish({ store: this.#store, event: rest as LockEvent } satisfies DiagnosticsMessage);

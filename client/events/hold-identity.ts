@@ -2,7 +2,7 @@ import type { LockForm } from '../../contract/forms.js';
 import { ownerDigest } from '../../contract/lock-id.js';
 import type { LockName } from './lock-name.js';
 
-/** What every event about one hold names. Kept apart from the hold, so that a waiting event keeps little alive. */
+/** Identifies a hold in its events. Separate from the hold, so that a queued event retains little memory. */
 export class HoldIdentity {
   readonly name: LockName;
   readonly fence: number | undefined;

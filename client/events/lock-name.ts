@@ -5,10 +5,10 @@ import { fenceKey } from '../../lua/fence-key.js';
 import type { LockLabel } from '../errors.js';
 import type { LockKey } from '../options/options.js';
 
-/** Names kept by a {@link LockNames}: beyond it all are forgotten and made again on demand. */
-const MAX_KEPT_NAMES = 2048;
+/** Size of the cache in {@link LockNames}. A full cache is cleared and refills on demand. */
+const MAX_CACHED_NAMES = 2048;
 
-/** All names of one lock. What costs a digest is made on first use: only events, errors and reports need it. */
+/** All names of one lock. Digests are computed on first use, because only events, errors and reports need them. */
 export class LockName implements LockLabel {
   /** As given by the caller, and as sent: ioredis puts its `keyPrefix` in front. */
   readonly key: LockKey;
@@ -23,7 +23,7 @@ export class LockName implements LockLabel {
   #keyBase64: string | null | undefined;
 
   constructor(key: LockKey, store: string, keyPrefix: string, classify: ResourceClassifier) {
-    // A copy: it may be sent at the end of the turn, and again, and the application may fill its buffer anew.
+    // Copied, because the key may be sent later or resent, and the application may reuse its buffer.
     this.key = typeof key === 'string' ? key : Buffer.from(key);
     this.fullKey = joinPrefix(keyPrefix, this.key);
     this.#store = store;
@@ -53,7 +53,7 @@ export class LockName implements LockLabel {
     return resource === DEFAULT_RESOURCE && this.#keyPrefix !== '' ? this.#classify(this.key) : resource;
   }
 
-  /** The bytes of the full key in base64; undefined for one too long for the contract. */
+  /** The bytes of the full key in base64; undefined for a key too long for the contract. */
   get keyBase64(): string | undefined {
     if (this.#keyBase64 === undefined) {
       const text = Buffer.from(this.fullKey).toString('base64');
@@ -68,7 +68,7 @@ export class LockNames {
   readonly #store: string;
   readonly #keyPrefix: string;
   readonly #classify: ResourceClassifier;
-  readonly #kept = new Map<string, LockName>();
+  readonly #cache = new Map<string, LockName>();
 
   constructor(store: string, keyPrefix: string, classify: ResourceClassifier) {
     this.#store = store;
@@ -76,19 +76,19 @@ export class LockNames {
     this.#classify = classify;
   }
 
-  /** @param resource wins over the rules */
+  /** @param resource overrides the rules */
   of(key: LockKey, resource?: string): LockName {
     if (resource !== undefined) {
       return new LockName(key, this.#store, this.#keyPrefix, () => cleanResourceName(resource));
     }
     if (typeof key !== 'string') return new LockName(key, this.#store, this.#keyPrefix, this.#classify);
-    return this.#kept.get(key) ?? this.#keep(key);
+    return this.#cache.get(key) ?? this.#addToCache(key);
   }
 
-  #keep(key: string): LockName {
-    if (this.#kept.size >= MAX_KEPT_NAMES) this.#kept.clear();
+  #addToCache(key: string): LockName {
+    if (this.#cache.size >= MAX_CACHED_NAMES) this.#cache.clear();
     const name = new LockName(key, this.#store, this.#keyPrefix, this.#classify);
-    this.#kept.set(key, name);
+    this.#cache.set(key, name);
     return name;
   }
 }

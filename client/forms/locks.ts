@@ -28,7 +28,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   /**
-   * One attempt to take a lock. Every outcome is a value; never waits for a lock that another holds.
+   * One attempt to take a lock. Every outcome is a value; never waits for a lock that is held.
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
   tryAcquire(key: Key, options?: Options): Promise<AcquireResult<Held>> {
@@ -38,7 +38,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   /**
-   * Takes a lock, waiting up to `waitMs`. Transient errors of Redis are waited out; final ones end the call at once.
+   * Acquires a lock, waiting up to `waitMs`. Transient Redis errors are retried; permanent ones end the call at once.
    * @throws RedisLockError `invalid_option`, before anything is sent
    * @throws AcquireError one of its subclasses, by outcome
    */
@@ -52,12 +52,12 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   /**
-   * Takes a lock as `acquire` does, runs the work, gives the lock back. Resolves with what the work resolved with,
+   * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result,
    * after Redis has answered the release.
-   * @throws whatever the work threw, also when the lease was lost: a loss never hides it
+   * @throws any error of the work, even if the lease was also lost
    * @throws LeaseLostError when the lease was lost, though the work resolved: with its `result`, and with the `release`, which
    * is then not waited for
-   * @throws AcquireError when there was no lock; the work was not started
+   * @throws AcquireError when the lock was not granted; the work was not started
    */
   async withLock<Result>(
     key: Key,
@@ -72,7 +72,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     if (taken.outcome !== 'acquired') throw acquireError(label, taken);
     const { lease } = taken;
     try {
-      // The signal may have come between the grant and now.
+      // The signal may have aborted between the grant and now.
       if (plan.signal?.aborted)
         throw acquireError(label, { outcome: 'aborted', reason: 'signal', cause: plan.signal.reason });
       const result = await (form.run ? form.run(lease, plan, work) : work(lease));

@@ -16,14 +16,14 @@ import { type Question, type Verdict, vote } from './vote.js';
 /** The masters keep a lock this much longer than its holder relies on, because their clocks may run faster. */
 const DRIFT_SHARE = 0.01;
 const DRIFT_MS = 2;
-/** Callers who split the masters between them wait this long for a silent one, before they release and try again. */
+/** Callers who split the masters between them wait this long for a silent master, before they release and try again. */
 const TIE_BREAK_MS = 100;
 
 type AnyReply = AcquireReply | RenewReply | ReleaseReply;
 
 /**
- * Runs each lock script on all masters, and makes one reply of what the majority says. Times in that reply are by the
- * client's clock, because the clocks of the masters cannot be compared.
+ * Runs each lock script on all masters, and combines the majority's replies into one. Times in that reply use the client's
+ * clock, because the clocks of the masters cannot be compared.
  */
 export class MajorityScripts implements LockScripts {
   readonly #masters: Masters;

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { invalidOption } from '../options/option-checks.js';
 import { isEnded, isReady, keyPrefixOf, type LockConnection } from '../redis/lock-connection.js';
 
-const LEAST_MASTERS = 3;
+const MIN_MASTERS = 3;
 
 /**
  * The independent masters of a Redlock as one connection, which is ready while a majority is. It acts as a cluster, because
@@ -35,7 +35,7 @@ export class Masters extends EventEmitter implements LockConnection {
     void this.connect();
   }
 
-  /** Takes the listeners off the masters' connections. */
+  /** Removes the listeners from the masters' connections. */
   stop(): void {
     for (const stop of this.#stops.splice(0)) stop();
   }
@@ -45,7 +45,7 @@ export class Masters extends EventEmitter implements LockConnection {
     return Promise.allSettled(lazy.map((master) => master.connect()));
   }
 
-  /** Commands go to the single masters: see `MajorityScripts`. */
+  /** Commands are sent to the individual masters: see `MajorityScripts`. */
   readonly evalsha = refuse;
   readonly eval = refuse;
   readonly info = refuse;
@@ -76,14 +76,14 @@ function refuse(): Promise<never> {
 }
 
 function checkMasters(all: readonly LockConnection[]): void {
-  if (!Array.isArray(all) || all.length < LEAST_MASTERS || all.some((one) => typeof one?.on !== 'function'))
-    throw invalidOption(`masters must be an array of at least ${LEAST_MASTERS} connections`);
+  if (!Array.isArray(all) || all.length < MIN_MASTERS || all.some((one) => typeof one?.on !== 'function'))
+    throw invalidOption(`masters must be an array of at least ${MIN_MASTERS} connections`);
   if (new Set(all.map(addressOf)).size < all.length)
     throw invalidOption('masters must be different servers, but two connections have the same address');
   if (new Set(all.map(keyPrefixOf)).size > 1) throw invalidOption('masters must all have the same keyPrefix');
 }
 
-/** The connection itself where its options do not name one server. */
+/** The master's address, or the connection object if its options do not name one server. */
 function addressOf(master: LockConnection): unknown {
   const { host, port, path, sentinels } = master.options as Readonly<Record<string, unknown>>;
   if (master.isCluster || sentinels || host === undefined) return master;

@@ -47,12 +47,12 @@ export class MultiLease implements AsyncDisposable {
     return this.#leases.find(({ loss }) => loss !== undefined)?.loss;
   }
 
-  /** Whether all leases surely still run. */
+  /** Whether all leases are certainly still valid. */
   isValid(): boolean {
     return this.#leases.map((lease) => lease.isValid()).every(Boolean);
   }
 
-  /** Until the first of the leases ends. */
+  /** Time until the first of the leases ends. */
   remainingMs(): number {
     return Math.min(...this.#leases.map((lease) => lease.remainingMs()));
   }
@@ -71,7 +71,7 @@ export class MultiLease implements AsyncDisposable {
 
   /** Releases all locks: `released` if all were, otherwise the first other result. */
   async release(): Promise<ReleaseResult> {
-    // The first lock last, so that whoever waits for it finds the others free.
+    // Release the first lock last, so that its next holder finds the others free.
     const results = await Promise.all(this.#leases.toReversed().map((lease) => lease.release()));
     return firstOtherThan('released', results) ?? { outcome: 'released' };
   }

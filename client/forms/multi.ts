@@ -8,7 +8,7 @@ import type { Form, OnResult } from './locks.js';
 import { MultiLease } from './multi-lease.js';
 
 const MAX_KEYS = 100;
-/** While later locks are waited for, the earlier ones are renewed this often in a lease. */
+/** Renewals per lease of the locks already granted, while the call waits for the others. */
 const RENEWALS_PER_LEASE = 3;
 /** A lock with less than this share of its lease left is renewed before the work begins. */
 const FRESH_SHARE = 0.9;
@@ -52,7 +52,7 @@ async function takeAll(
   const stopRenewing = plan.watchdog ? undefined : keepRenewed(set, plan.leaseMs, clock);
   for (const name of names) {
     const waitMs = Math.max(0, waitEndMs - clock.monoMs());
-    // The longest hold of the set counts from its last grant.
+    // `maxHoldMs` of the set counts from its last grant.
     const maxHoldMs = plan.maxHoldMs + (name === names.at(-1) ? 0 : waitMs);
     const result = await new Promise<AcquireResult>((resolve) =>
       core.take(name, { ...plan, waitMs, maxHoldMs }, resolve),

@@ -27,7 +27,7 @@ export interface FoundLoss {
   /** Monotonic. */
   readonly nowMs: number;
   readonly loopDelayMs: number;
-  /** The answer of Redis, where it was asked. */
+  /** The answer of Redis, if an answer revealed the loss. */
   readonly answer: NotOwned | undefined;
 }
 
@@ -44,15 +44,15 @@ export interface HeldLock extends RosterMember {
   now(): number;
   isValid(): boolean;
   remainingMs(): number;
-  makeSure(): Promise<void>;
+  resolveDoubt(): Promise<void>;
   check(): Promise<CheckResult>;
   release(): Promise<ReleaseResult>;
   confirm(leftMs: number | null, sent: SendTime): void;
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void;
   mayEndAt(endMs: number): void;
-  noticeEnd(nowMs: number): void;
+  checkDeadline(nowMs: number): void;
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void;
   reportLoss(found: FoundLoss): void;
-  tellClosing(): void;
+  notifyClosing(): void;
   ended(): void;
 }

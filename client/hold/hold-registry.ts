@@ -4,15 +4,15 @@ import { NOT_LISTED, Roster } from '../roster.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { HeldLock } from './held-lock.js';
 
-/** The holds of one client, for heartbeats. A hold stays until its ending was reported, also while it is lost. */
+/** One client's holds, for heartbeats. A hold stays until its release is reported, even if it is lost. */
 export class HoldRegistry {
   readonly #holds = new Roster<HeldLock>();
   readonly #onSooner: () => void;
   readonly #idleWaiters = new IdleWaiters();
-  /** No hold has a shorter lease. The one that had this may have ended since. */
+  /** Lower bound of all leases. Stale after the shortest hold has ended, until the next full scan. */
   #shortestMs = Number.POSITIVE_INFINITY;
 
-  /** @param onSooner called for a first hold, and for one with a shorter lease: heartbeats may be due sooner */
+  /** @param onSooner called for a first hold, and for one with a shorter lease, because heartbeats may be due sooner */
   constructor(onSooner: () => void) {
     this.#onSooner = onSooner;
   }
@@ -21,7 +21,7 @@ export class HoldRegistry {
     return this.#holds.size;
   }
 
-  /** Walks over all holds: to be asked once for a heartbeat, not for each lock. */
+  /** Scans all holds, so call it once per heartbeat and not for each lock. */
   findShortestLeaseMs(): number | undefined {
     if (this.#holds.size === 0) return undefined;
     let shortestMs = Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ export class HoldRegistry {
     return shortestMs;
   }
 
-  /** Shortest lease of a lock that is still held. Walks over all holds: to be asked for each try to connect, no more. */
+  /** Shortest lease among the valid holds. Scans all holds, so call it only once per reconnect attempt. */
   findShortestValidMs(): number | undefined {
     let shortestMs: number | undefined;
     for (const hold of this.#holds) {
@@ -55,22 +55,22 @@ export class HoldRegistry {
     return this.#idleWaiters.wait(this.#holds.size);
   }
 
-  /** To be called when the lease of a registered hold became another. */
+  /** To be called when the lease of a registered hold has changed. */
   leaseChanged({ term }: HeldLock): void {
     if (term.leaseMs >= this.#shortestMs) return;
     this.#shortestMs = term.leaseMs;
     this.#onSooner();
   }
 
-  /** A copy: holds may end while it is read. */
+  /** Returns a copy, because holds may end during iteration. */
   list(): HeldLock[] {
     return this.#holds.list();
   }
 
-  /** The full set, as heartbeats report it: each hold as it is when the reader asks for it, without those that have ended by then. */
+  /** All holds as heartbeats report them. Each is read when the iterator reaches it, and skipped if it has ended by then. */
   *reports(current: () => RedisRun, nowMs: () => number): Iterable<HoldReport> {
     for (const hold of this.#holds.list()) {
-      if (hold.place !== NOT_LISTED) yield reportOf(hold, current(), nowMs());
+      if (hold.rosterIndex !== NOT_LISTED) yield reportOf(hold, current(), nowMs());
     }
   }
 }
@@ -91,7 +91,7 @@ function reportOf(
     grantUs: grant.grantUs,
     ...(id === undefined || id === current.id ? {} : { serverId: id }),
     leaseMs: term.leaseMs,
-    // A loss that Redis reported comes before the deadline. Its event may have been dropped: then only this reports it.
+    // Redis can reveal a loss before the deadline. If the loss event was dropped, only this 0 reports it.
     leftMs: knownLoss === undefined ? Math.max(0, Math.round(term.endMs - nowMs)) : 0,
     renewals: term.renewals,
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),

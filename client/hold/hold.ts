@@ -17,7 +17,7 @@ import { runCheck } from './pre-commit-check.js';
 import { releaseHold } from './release.js';
 import { Renewals } from './renewals.js';
 
-/** Between two checks of a hold in doubt when Redis does not answer, in ms. */
+/** Pause between two checks of a hold in doubt when Redis does not answer, in ms. */
 const RETRY_CHECK_MS = 500;
 
 type HoldState = 'held' | 'lost' | 'settling' | 'ended';
@@ -32,19 +32,19 @@ const NEXT_STATES: Readonly<Record<HoldState, readonly HoldState[]>> = {
 /**
  * One hold of one lock, from the grant to the answer of its release.
  *
- * - `held`: the lease runs, as far as anybody noticed. Renewals, checks and the local deadline are at work.
- * - `lost`: the lease ended, or an answer said that the lock is not owned any more, while the work went on. Reported once, by an
+ * - `held`: no loss is known. Renewals, checks and the local deadline are active.
+ * - `lost`: the lease ended, or an answer said that the lock is not owned any more, while the work ran. Reported once, by an
  *   event and the signal. Nothing is renewed any more.
- * - `settling`: the work has settled, and the release is on its way. Also after a loss: Redis may know more about it.
- * - `ended`: the release has its answer and was reported, so the hold is no longer among those of heartbeats.
+ * - `settling`: the work has settled, and the release is in flight. A lost hold is released too, as Redis may know more.
+ * - `ended`: the release was answered and reported, so heartbeats no longer include the hold.
  *
- * All changes of the state go through `#to`. Where the machine may have slept through the end of the lease, a hold is *in doubt*:
+ * Only `#moveTo` changes the state. If the machine may have slept through the end of the lease, a hold is *in doubt*:
  * still `held`, but not valid until Redis has confirmed it.
  */
 export class Hold implements DeadlineItem, HeldLock {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
-  place = NOT_LISTED;
+  rosterIndex = NOT_LISTED;
   readonly grant: Grant;
   readonly term: LeaseTerm;
   readonly #context: ClientContext;
@@ -54,7 +54,7 @@ export class Hold implements DeadlineItem, HeldLock {
   #controller: AbortController | undefined;
   #renewals: Renewals | undefined;
   #release: Promise<ReleaseResult> | undefined;
-  #settlingDoubt: Promise<void> | undefined;
+  #resolvingDoubt: Promise<void> | undefined;
 
   constructor(context: ClientContext, grant: Grant) {
     const { plan, time } = grant;
@@ -65,47 +65,47 @@ export class Hold implements DeadlineItem, HeldLock {
     if (plan.watchdog) this.#renewals = new Renewals(context, this);
   }
 
-  /** Begins to watch the deadline, and to renew where that was asked for. */
+  /** Starts the deadline timer, and the watchdog if it is enabled. */
   start(): void {
     this.#context.holds.add(this);
     this.#context.loopDelay.start(this.grant.time.receivedMs);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#renewals?.planNext();
-    // The machine may have slept while the grant was on its way.
-    if (this.isInDoubt) void this.makeSure();
+    // The machine may have slept while the grant was in flight.
+    if (this.isInDoubt) void this.resolveDoubt();
   }
 
   get identity(): HoldIdentity {
     return this.grant.identity;
   }
 
-  /** Neither lost nor released, as far as anybody noticed. */
+  /** Neither released nor known to be lost. */
   get isHeld(): boolean {
     return this.#state === 'held';
   }
 
-  /** The work has settled; its release may still be under way. */
+  /** The work has settled; its release may still be in flight. */
   get isSettled(): boolean {
     return this.#release !== undefined;
   }
 
-  /** Others are kept out until then, though the work may be over before. Counts from the latest time that the grant can have been. */
+  /** End of `holdAtLeastMs`, even if the work ends earlier. Counts from the latest possible time of the grant. */
   get keepUntilMs(): number {
     return this.grant.time.receivedMs + this.grant.plan.holdAtLeastMs;
   }
 
-  /** As `loss`, without asking the clock. */
+  /** As `loss`, without reading the clock. */
   get knownLoss(): LeaseLostError | undefined {
     return this.#loss;
   }
 
   /** Reason of the loss, or undefined while the hold is not lost. Reads the clock. */
   get loss(): LeaseLostError | undefined {
-    this.noticeEnd(this.now());
+    this.checkDeadline(this.now());
     return this.#loss;
   }
 
-  /** Made on first use; aborted by the loss, or by the client that closes under it; never by the holder's own release. */
+  /** Created on first use. Aborted by a loss or by the closing client, never by the holder's own release. */
   get signal(): AbortSignal {
     const { loss } = this;
     this.#controller ??= new AbortController();
@@ -117,10 +117,10 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#context.clock.monoMs();
   }
 
-  /** Whether the lease surely runs. Where that is in doubt, Redis is asked, and the answer is no until it has confirmed. */
+  /** Whether the lease is certainly valid. A hold in doubt starts a check, and is invalid until Redis confirms it. */
   isValid(): boolean {
-    this.noticeEnd(this.now());
-    if (this.isInDoubt) void this.makeSure();
+    this.checkDeadline(this.now());
+    if (this.isInDoubt) void this.resolveDoubt();
     return this.isHeld && !this.isInDoubt;
   }
 
@@ -134,14 +134,14 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   /** Asks Redis until its answer settles whether the lease outlasted a sleep. Never rejects. */
-  makeSure(): Promise<void> {
-    this.#settlingDoubt ??= this.#settleDoubt().finally(() => {
-      this.#settlingDoubt = undefined;
+  resolveDoubt(): Promise<void> {
+    this.#resolvingDoubt ??= this.#checkWhileInDoubt().finally(() => {
+      this.#resolvingDoubt = undefined;
     });
-    return this.#settlingDoubt;
+    return this.#resolvingDoubt;
   }
 
-  async #settleDoubt(): Promise<void> {
+  async #checkWhileInDoubt(): Promise<void> {
     while (this.isInDoubt) {
       const { outcome } = await this.check();
       if (outcome !== 'error') continue;
@@ -149,7 +149,7 @@ export class Hold implements DeadlineItem, HeldLock {
     }
   }
 
-  /** Redis confirmed by the answer to a check that the lease goes on. Changes something only where that was in doubt. */
+  /** Applies a check that confirmed the lease. Has an effect only while the hold is in doubt. */
   confirm(leftMs: number | null, sent: SendTime): void {
     if (!this.isInDoubt) return;
     this.term.confirm(leftMs, sent);
@@ -164,30 +164,30 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   onDue(nowMs: number): void {
-    this.noticeEnd(nowMs);
+    this.checkDeadline(nowMs);
   }
 
-  /** Reports the loss when the local deadline has passed, whoever notices it first: timer, caller or watchdog. */
-  noticeEnd(nowMs: number): void {
+  /** Reports the loss if the local deadline has passed. The timer, the caller or the watchdog may detect it first. */
+  checkDeadline(nowMs: number): void {
     if (!this.isHeld || nowMs < this.term.endMs) return;
     this.lose(this.term.endsByMaxHold ? 'max_hold' : 'deadline', nowMs);
   }
 
-  /** Reports the loss, once. Not while or after the work settles. */
+  /** Reports the loss, once. Does nothing after the work has settled. */
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void {
-    if (!this.#to('lost')) return;
+    if (!this.#moveTo('lost')) return;
     this.#stopTimers(nowMs);
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
   }
 
-  /** Renews once, after whatever renewal is under way. Never rejects. */
+  /** Renews once, after any renewal in flight. Never rejects. */
   renew(leaseMs: number): Promise<RenewResult> {
     this.#renewals ??= new Renewals(this.#context, this);
     return this.#renewals.renew(leaseMs);
   }
 
-  /** Redis may end the lease at this time already. */
+  /** Moves the deadline to `endMs` if that is earlier, because Redis may end the lease then. */
   mayEndAt(endMs: number): void {
     if (this.term.mayEndAt(endMs)) this.#context.deadlines.set(this, this.term.endMs);
   }
@@ -199,28 +199,28 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.holds.leaseChanged(this);
   }
 
-  /** Asks Redis whether the lock is still the own one. Never rejects. */
+  /** Asks Redis whether this hold still owns the lock. Never rejects. */
   check(): Promise<CheckResult> {
     return runCheck(this.#context, this);
   }
 
-  /** The work has settled: gives the lock back. Once; repeated calls share the answer. Never rejects. */
+  /** Releases the lock after the work has settled. Repeated calls share one answer. Never rejects. */
   release(): Promise<ReleaseResult> {
     const nowMs = this.now();
-    // Before anything is sent: a listener of the signal may release too, and shares the answer.
-    this.noticeEnd(nowMs);
+    // Before sending, because a listener of the signal may release too, and must share the answer.
+    this.checkDeadline(nowMs);
     this.#release ??= this.#sendRelease(nowMs);
     return this.#release;
   }
 
   /** The release has its answer, and was reported. */
   ended(): void {
-    this.#to('ended');
+    this.#moveTo('ended');
     this.#context.holds.delete(this);
   }
 
   /** Called when the client closes and will release the lock itself. Aborts the signal, so that running work learns of it. */
-  tellClosing(): void {
+  notifyClosing(): void {
     if (this.isSettled || this.loss !== undefined) return;
     this.#controller ??= new AbortController();
     this.#controller.abort(
@@ -229,20 +229,20 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
-    this.#to('settling');
+    this.#moveTo('settling');
     this.term.settle(nowMs);
     const result = releaseHold(this.#context, this, nowMs);
     if (nowMs >= this.keepUntilMs) this.#context.lines.released(this.identity.name.lock, nowMs);
-    // Redis is at work while the books are kept.
+    // Bookkeeping comes after the send, so that it overlaps with the round trip.
     this.#stopTimers(nowMs);
     this.#context.shedding?.observe(this.identity.name.resource, this.term.peakUse, nowMs);
     return result;
   }
 
-  /** Emits the event of the loss, and aborts the signal. Besides the hold itself only its release does, when that finds the lock gone. */
+  /** Emits the loss event and aborts the signal. Called by the hold, and by its release if that finds the lock gone. */
   reportLoss({ by: foundBy, nowMs, loopDelayMs, answer }: FoundLoss): void {
     const { fence, name } = this.identity;
-    // Gone although the monotonic clock leaves it time: the lease ended while the machine slept.
+    // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
     const sleptMs = nowMs < this.term.leaseEndMs ? this.sleptThroughMs() : 0;
     const by = sleptMs > 0 ? 'deadline' : foundBy;
     const sinceGrantMs = nowMs - this.grant.sentMs + sleptMs;
@@ -265,8 +265,8 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#renewals?.stop(nowMs);
   }
 
-  /** The only way to another state. False: not allowed from here, nothing changed. */
-  #to(next: HoldState): boolean {
+  /** Changes the state. Returns false and changes nothing if the transition is not allowed. */
+  #moveTo(next: HoldState): boolean {
     if (!NEXT_STATES[this.#state].includes(next)) return false;
     this.#state = next;
     return true;

@@ -1,8 +1,8 @@
 import type { SendTime } from '../redis/command.js';
 
 /**
- * The two clocks may drift apart by so much in ms, unnoticed: they are read one after the other, and the wall clock is
- * adjusted all the time.
+ * Drift between the wall clock and the monotonic clock that is ignored, in ms. The clocks are read one after the other, and
+ * the wall clock is adjusted all the time.
  */
 export const CLOCK_TOLERANCE_MS = 50;
 
@@ -14,7 +14,7 @@ export const CLOCK_TOLERANCE_MS = 50;
 export class LeaseTerm {
   /** The lease last asked for and confirmed. */
   leaseMs: number;
-  /** Longest lease that Redis was asked for, answered or not: so long may the key outlive a release that is lost. */
+  /** Longest lease requested, answered or not. The key may outlive a lost release by this time. */
   longestLeaseMs: number;
   /** Send time of the last confirmed grant or extension. */
   confirmedMs: number;
@@ -28,7 +28,7 @@ export class LeaseTerm {
   /** How far the wall clock was ahead of the monotonic one when the lease was last confirmed. */
   #offsetMs: number;
 
-  /** @param sent the granting command: the lease counts from there, so it ends no later than Redis's */
+  /** @param sent send time of the granting command. The lease counts from then, so it ends no later than in Redis */
   constructor({ sentMs, offsetMs }: SendTime, leaseMs: number, maxHoldMs: number) {
     this.leaseMs = leaseMs;
     this.longestLeaseMs = leaseMs;
@@ -50,7 +50,7 @@ export class LeaseTerm {
 
   /**
    * Time in ms that the machine may have slept since the lease was last confirmed, when that is enough to have ended it; else 0.
-   * It may also be that only the wall clock was set.
+   * A wall clock that was set forward has the same effect.
    */
   sleptThroughMs(nowMs: number, offsetMs: number): number {
     const sleptMs = offsetMs - this.#offsetMs;
@@ -62,7 +62,7 @@ export class LeaseTerm {
     this.longestLeaseMs = Math.max(this.longestLeaseMs, leaseMs);
   }
 
-  /** Redis confirmed, by the answer to a check, that the lease goes on for `leftMs`; `null`: without expiry. */
+  /** Applies a check which confirmed that `leftMs` of the lease remain; `null` for a key without expiry. */
   confirm(leftMs: number | null, { sentMs, offsetMs }: SendTime): void {
     this.#offsetMs = offsetMs;
     if (leftMs !== null) this.mayEndAt(sentMs + leftMs);
@@ -78,7 +78,7 @@ export class LeaseTerm {
     this.leaseEndMs = sentMs + leaseMs;
   }
 
-  /** Redis may end the lease at this time already. @returns whether that is earlier than known */
+  /** Records that Redis may end the lease as early as `endMs`. @returns whether this shortened the lease */
   mayEndAt(endMs: number): boolean {
     if (endMs >= this.leaseEndMs) return false;
     this.leaseEndMs = endMs;

@@ -13,7 +13,7 @@ export type AcquireResult<Held = Lease> =
   | AcquireFailure;
 
 /**
- * A lock that was granted. It is a promise with a deadline, not a right forever: ask `isValid()` before each step,
+ * A lock that was granted. It is valid only until a deadline, so call `isValid()` before each step,
  * pass `signal` on, and let the storage refuse late writes by `fence`.
  */
 export class Lease implements AsyncDisposable {
@@ -49,7 +49,7 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Aborted, with a `LeaseLostError` as its reason, at the local deadline or as soon as a loss is known, whether or
-   * not Redis answers; with a `RedisLockError` `client_closed` when the closing client gives the lock back. Not aborted by a
+   * not Redis answers; with a `RedisLockError` `client_closed` when the closing client releases the lock. Not aborted by a
    * release. Made on first use.
    */
   get signal(): AbortSignal {
@@ -57,14 +57,14 @@ export class Lease implements AsyncDisposable {
     return this.#hold.signal;
   }
 
-  /** What the lease was lost to; undefined when it was not lost. */
+  /** The cause of the loss; undefined when the lease was not lost. */
   get loss(): LeaseLostError | undefined {
     return this.#hold.loss;
   }
 
   /**
-   * Whether the lease surely still runs, by this machine's clocks; right also after a stall. Where the machine may have slept
-   * for longer than the lease had left, the answer is no until Redis has confirmed the lock; Redis is asked in the background.
+   * Whether the lease is certainly still valid by this machine's clocks, even after a stall. If the machine may have slept
+   * past the end of the lease, returns false until a background check in Redis has confirmed the lock.
    */
   isValid(): boolean {
     const isValid = this.#hold.isValid();
@@ -72,14 +72,14 @@ export class Lease implements AsyncDisposable {
     return isValid;
   }
 
-  /** Until the local deadline, which is never later than Redis's; 0 when `isValid()` says no. */
+  /** Time until the local deadline, which is never later than Redis's; 0 when `isValid()` is false. */
   remainingMs(): number {
     return this.#hold.remainingMs();
   }
 
   /**
-   * Asks Redis whether the lock is still this lease's: the check before a commit. Anything but `held` means: roll
-   * back. `held` holds for the moment of the answer only; a fenced write is the stronger guard. Never rejects.
+   * Asks Redis whether this lease still owns the lock. Call it before a commit, and roll back on anything but `held`.
+   * `held` is true only at the moment of the answer; a fenced write is the stronger guard. Never rejects.
    */
   async check(): Promise<CheckResult> {
     const result = await this.#hold.check();
@@ -88,7 +88,7 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Extends the lease once, from now. Never re-creates a key, and waits for a renewal that is under way.
+   * Extends the lease once, from now. Never re-creates a key, and waits for a renewal in flight.
    * @param leaseMs default: the lease last asked for
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
@@ -101,8 +101,8 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Gives the lock back, once; repeated and concurrent calls share one answer. The end of the hold is the call, not
-   * the answer. After a loss too it asks Redis, and reports what it found. Never rejects.
+   * Releases the lock, once; repeated and concurrent calls share one answer. The hold ends at the call, not at the answer.
+   * Even after a loss it asks Redis and reports the result. Never rejects.
    */
   release(): Promise<ReleaseResult> {
     this.#knowsLoss = true;
@@ -116,7 +116,7 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Reports that a fenced store took or refused a write under this lease.
+   * Reports that a fenced store accepted or refused a write under this lease.
    * @param seen highest fence that the store had seen, a whole number from 0
    * @throws RedisLockError `invalid_option`, also for a lease without a fence
    */

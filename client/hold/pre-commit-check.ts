@@ -7,22 +7,22 @@ import { failureFacts, latestGrant, notOwned, notOwnedReply } from '../reply-to-
 import type { CheckResult } from '../results.js';
 import type { HeldLock } from './held-lock.js';
 
-/** Asks Redis whether the lock is still the hold's, and reports the check, and the loss where there is one. Never rejects. */
+/** Asks Redis whether the hold still owns the lock, and reports the check and any loss. Never rejects. */
 export async function runCheck(context: ClientContext, hold: HeldLock): Promise<CheckResult> {
-  hold.noticeEnd(hold.now());
+  hold.checkDeadline(hold.now());
   if (!hold.isHeld) return { outcome: 'ended' };
   const { commandTimeoutMs } = context;
   const answer = await ask<CheckReply>(context, commandTimeoutMs, (scripts, caller) =>
     scripts.check(hold.grant.args, caller),
   );
-  // The work has settled meanwhile: an answer from after that says nothing of it, and its release is the last event.
+  // An answer after the work has settled says nothing about the work, and the release must be the last event.
   if (hold.isSettled) return { outcome: 'ended' };
   const result = resultOf(answer);
   const gone = notOwnedReply(answer);
   const fields = { kind: 'check', outcome: result.outcome, ...reasonOf(result), ...latestGrant(gone) };
   context.events.emit(hold.identity, fields as EventFields, hold.serverClock.learn(answer));
-  // The local deadline may have passed while Redis answered: then "held" is no news to build on.
-  hold.noticeEnd(answer.receivedMs);
+  // If the local deadline passed while the check was in flight, "held" cannot be relied on.
+  hold.checkDeadline(answer.receivedMs);
   if (answer.ok && answer.reply.word === 'held') hold.confirm(answer.reply.leftMs, answer);
   else if (answer.ok) hold.lose('check', answer.receivedMs, gone);
   return result.outcome === 'held' && !hold.isHeld ? { outcome: 'ended' } : result;

@@ -10,23 +10,23 @@ export interface SettledHold {
   readonly fence: number | undefined;
   /** Local end of the lease, monotonic. */
   readonly leaseEndMs: number;
-  /** Redis's clock when the work settled, as a lower bound; undefined where it is another server's than that of the grant. */
+  /** Lower bound of Redis's clock when the work settled; undefined unless it is the granting server's clock. */
   readonly settledUs: number | undefined;
   /** The loss was reported already. */
   readonly wasLost: boolean;
 }
 
-export interface Ending {
+export interface ReleaseVerdict {
   readonly result: ReleaseResult;
-  /** The lock was surely gone before the work settled, and nobody knew. */
+  /** The lock was certainly gone before the work settled, and the loss was not reported yet. */
   readonly foundLost: boolean;
   /** The not-owned answer, where there was one. */
   readonly gone: NotOwned | undefined;
-  /** The lock may still be there, and another try may delete it. */
+  /** The lock may still exist, and a retry may delete it. */
   readonly needsCleanUp: boolean;
 }
 
-export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHold): Ending {
+export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHold): ReleaseVerdict {
   if (!answer.ok) {
     const needsCleanUp = isTransient(answer.failure.reason);
     return { result: failedResult(answer.failure), foundLost: false, gone: undefined, needsCleanUp };
@@ -45,23 +45,23 @@ export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHol
   }
 }
 
-/** The key was replaced during the work; or after a first send of this release had deleted it, which proves no loss. */
-function judgeWrongType(mayBeResent: boolean, wasLost: boolean): Ending {
+/** The key was replaced. After a resend this proves no loss, because the first send may have deleted the lock before. */
+function judgeWrongType(mayBeResent: boolean, wasLost: boolean): ReleaseVerdict {
   const isDoubtful = mayBeResent && !wasLost;
   const result = failedResult(isDoubtful ? LOST_ANSWER : WRONG_TYPE);
   return { result, foundLost: !wasLost && !isDoubtful, gone: undefined, needsCleanUp: false };
 }
 
 /**
- * "Not owned" proves a loss when it came while the lease still ran, or when another was granted before the work
- * settled. It proves none when it took until the lease was over; and none when the connection broke on the way, for
- * then the first send may have deleted the lock, and this is the answer to the second.
+ * "Not owned" proves a loss if another owner was granted the lock before the work settled, or if the answer arrived before
+ * the end of the lease. The second proof does not apply after a reconnect, because the first send may have deleted the
+ * lock, and this may be the answer to the resend.
  */
 function judgeNotOwned(
   answer: Answer<ReleaseReply> & { ok: true },
   reply: NotOwned,
   hold: SettledHold,
-): Ending {
+): ReleaseVerdict {
   const byOther = wasGrantedBefore(reply, hold);
   const foundLost =
     !hold.wasLost && (byOther || (answer.receivedMs < hold.leaseEndMs && !answer.mayBeResent));
@@ -70,7 +70,7 @@ function judgeNotOwned(
   return { result, foundLost, gone: isDoubtful ? undefined : reply, needsCleanUp: false };
 }
 
-/** Another was granted the lock before the work settled, by Redis's own clock. */
+/** Whether another owner was granted the lock before the work settled, by Redis's own clock. */
 function wasGrantedBefore(
   { latestFence, latestGrantUs }: NotOwned,
   { fence, settledUs }: SettledHold,

@@ -7,7 +7,7 @@ import type { ReleaseResult } from '../results.js';
 import type { HeldLock } from './held-lock.js';
 import { judgeReleaseReply } from './release-verdict.js';
 
-/** When the work under a hold settled, and what is known of that time only then. */
+/** Values captured at the moment when the work settled. */
 interface Settled {
   /** Monotonic. */
   readonly atMs: number;
@@ -26,7 +26,7 @@ export function releaseHold(
   return new Promise((resolve) => {
     const onAnswer = (answer: Answer<ReleaseReply>) => resolve(endHold(context, hold, settled, answer));
     new Command(context, { onAnswer }, context.commandTimeoutMs, (scripts, caller) =>
-      scripts.giveBack(grant.args, keepUntilMs - hold.now(), caller),
+      scripts.release(grant.args, keepUntilMs - hold.now(), caller),
     );
   });
 }
@@ -61,8 +61,8 @@ function endHold(
     loopDelayMs: duration(loopDelayMs),
   } as EventFields;
   if (result.outcome !== 'released') Object.assign(fields, reasonOf(result), latestGrant(gone));
-  // By a clock without a name the exporter would compare it with times of the server before. Then `latestGrantUs` stays alone,
-  // which proves nothing: neither time would say "an old emitter, judge by the fences".
+  // Omit `settledUs` of another, unidentified server, because the exporter would compare it with the previous server's
+  // times. `latestGrantUs` is still sent, because without both times the exporter would judge by the fences alone.
   const stamp = server && {
     serverUs: server.serverUs,
     redisRun: server.redisRun,
@@ -74,8 +74,8 @@ function endHold(
 }
 
 /**
- * The latest answer is of the server that granted the lock, as far as is known: on a cluster, one node has all of a lock as long
- * as no node leaves. A new master may report later grants by the old one's clock.
+ * Whether the latest answer came from the server that granted the lock, as far as is known. In a cluster, a lock stays on
+ * one node as long as no node leaves. A new master may report later grants by the old master's clock.
  */
 function isOnOneServer({ serverClock: { redisRun }, grant }: HeldLock): boolean {
   const granted = grant.time.redisRun;

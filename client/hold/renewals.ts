@@ -11,17 +11,17 @@ import type { HeldLock } from './held-lock.js';
 
 /** The watchdog renews when this share of the lease has passed since the last confirmed renewal was sent. */
 const RENEW_SHARE = 1 / 3;
-/** Share of the lease between two tries after a failure: about six more fit into what is left of the lease. */
+/** Pause after a failure, as a share of the lease. About six retries fit into the remaining lease. */
 const RETRY_SHARE = 1 / 10;
-/** Least pause between two tries in ms. */
+/** Shortest pause between two attempts, in ms. */
 const MIN_RETRY_MS = 5;
 
 /**
  * Renews one hold: whenever its caller asks for it, and with `watchdog` also by itself, at a third of each lease.
  *
- * There is one renewal at a time. The watchdog tries again after transient errors, and while a renewal is under way it checks
- * whether that one's connection still stands. It stops for good at the first answer that says "not owned", and when the
- * hold ends. A hold that has ended is not renewed, so that a late timer can do no harm.
+ * Only one renewal is in flight at a time. The watchdog retries after transient errors, and checks whether the connection
+ * of the renewal in flight is still open. It stops permanently at the first not-owned answer, and when the hold ends. An
+ * ended hold is never renewed, so a late timer does no harm.
  */
 export class Renewals implements DeadlineItem {
   dueMs = 0;
@@ -39,7 +39,7 @@ export class Renewals implements DeadlineItem {
     this.#isWatching = hold.grant.plan.watchdog;
   }
 
-  /** Renews once, after whatever renewal is under way. Never rejects. */
+  /** Renews once, after any renewal in flight. Never rejects. */
   async renew(leaseMs: number): Promise<RenewResult> {
     while (this.#renewal?.isOver === false) await this.#renewal.result;
     const result = await this.#send({ leaseMs, limitMs: this.#context.commandTimeoutMs });
@@ -53,7 +53,7 @@ export class Renewals implements DeadlineItem {
     this.#planAt(confirmedMs + leaseMs * RENEW_SHARE);
   }
 
-  /** Lets the watchdog renew as soon as possible: the lease is shorter than it seemed. */
+  /** Lets the watchdog renew as soon as possible, because the lease is shorter than it seemed. */
   hurry(): void {
     this.#planAt(this.#hold.now());
   }
@@ -73,8 +73,8 @@ export class Renewals implements DeadlineItem {
 
   async #renewAsPlanned(nowMs: number): Promise<void> {
     const { term } = this.#hold;
-    // Waited for until the lease ends, since a second renewal could not overtake it; for a command's time at least, since
-    // an earlier renewal's late answer may still put the end of the lease off.
+    // Wait until the lease ends, because a second renewal could not overtake this one. Wait at least one command timeout,
+    // because a late answer to an earlier renewal may still extend the lease.
     const limitMs = Math.max(this.#context.commandTimeoutMs, term.leaseEndMs - nowMs);
     const result = await this.#send({ leaseMs: term.leaseMs, plannedMs: this.#plannedMs, limitMs });
     if (result.outcome === 'renewed') this.planNext();
@@ -83,7 +83,7 @@ export class Renewals implements DeadlineItem {
   }
 
   #send(plan: RenewalPlan): Promise<RenewResult> {
-    this.#hold.noticeEnd(this.#hold.now());
+    this.#hold.checkDeadline(this.#hold.now());
     if (!this.#hold.isHeld) return Promise.resolve({ outcome: 'ended' });
     this.#hold.term.ask(plan.leaseMs);
     this.#renewal = new Renewal(this.#context, this.#hold, plan);
@@ -108,12 +108,12 @@ export class Renewals implements DeadlineItem {
 
 interface RenewalPlan {
   readonly leaseMs: number;
-  /** When it was to be sent, monotonic. Undefined for a renewal that the caller asked for. */
+  /** Planned send time, monotonic. Undefined for a renewal that the caller asked for. */
   readonly plannedMs?: number;
   readonly limitMs: number;
 }
 
-/** One renewal: is sent, reports its event, and moves the end of the lease. */
+/** One renewal: sends the command, reports its event, and moves the end of the lease. */
 class Renewal implements CommandListener<RenewReply> {
   readonly result: Promise<RenewResult>;
   isOver = false;
@@ -121,7 +121,7 @@ class Renewal implements CommandListener<RenewReply> {
   readonly #hold: HeldLock;
   readonly #plan: RenewalPlan;
   readonly #command: Command<RenewReply>;
-  /** When it was sent, and what was left of the lease then. */
+  /** Send time, and the remaining lease at that time. */
   #sent: { readonly nowMs: number; readonly leftMs: number; readonly redisRun: RedisRun } | undefined;
   #resolve: (result: RenewResult) => void = () => {};
 
@@ -139,14 +139,14 @@ class Renewal implements CommandListener<RenewReply> {
     );
   }
 
-  /** Should it shorten the lease, then the lease may be short from now on, answer or not. */
+  /** A renewal that shortens the lease may take effect as soon as it is sent, even without an answer. */
   onSend(nowMs: number): void {
     const leftMs = this.#hold.term.leaseEndMs - nowMs;
     this.#sent = { nowMs, leftMs, redisRun: this.#context.redisRuns.current };
     this.#hold.mayEndAt(nowMs + this.#plan.leaseMs);
   }
 
-  /** Ends it as a lost answer when the connection on which it was sent is gone: ioredis may never settle it. */
+  /** Fails the renewal as a lost answer if its connection has closed, because ioredis may never settle the command. */
   dropIfDead(): void {
     if (this.#sent === undefined || this.#sent.redisRun === this.#context.redisRuns.current) return;
     this.#command.abandon();
@@ -155,8 +155,8 @@ class Renewal implements CommandListener<RenewReply> {
   }
 
   /**
-   * The hold has ended meanwhile: nobody needs to wait any longer. Reports a renewal that was never sent, and one without
-   * an answer until the lease was over: they explain the loss. Any other is only cut short.
+   * Stops waiting because the hold has ended. The renewal is reported only if it explains the loss: it was never sent, or
+   * had no answer by the end of the lease.
    */
   stop(nowMs: number): void {
     const failure = this.#command.whyUnanswered(nowMs);
@@ -167,24 +167,24 @@ class Renewal implements CommandListener<RenewReply> {
   }
 
   onAnswer(answer: Answer<RenewReply>): void {
-    // Before the loss, which it may explain.
+    // Report the failure before the loss that it may explain.
     if (!answer.ok && this.#hold.isHeld) this.#report(failedResult(answer.failure));
-    this.#hold.noticeEnd(answer.receivedMs);
+    this.#hold.checkDeadline(answer.receivedMs);
     if (!this.#hold.isHeld) this.#end({ outcome: 'ended' });
     else if (answer.ok) this.#answered(answer);
     else this.#end(failedResult(answer.failure));
   }
 
-  /** The answer came when it had been given up; what it says is true all the same. */
+  /** An answer that arrives after the renewal was given up is still valid. */
   onLate(answer: Answer<RenewReply>): void {
-    this.#hold.noticeEnd(answer.receivedMs);
-    if (answer.ok && this.#hold.isHeld) this.#moveHold(answer);
+    this.#hold.checkDeadline(answer.receivedMs);
+    if (answer.ok && this.#hold.isHeld) this.#applyToHold(answer);
   }
 
   #answered(answer: Answer<RenewReply> & { ok: true }): void {
     const { reply } = answer;
     if (reply.word === 'renewed') {
-      this.#moveHold(answer);
+      this.#applyToHold(answer);
       this.#report({ outcome: 'renewed' }, answer);
       this.#end({ outcome: 'renewed', remainingMs: this.#hold.remainingMs() });
       return;
@@ -192,10 +192,10 @@ class Renewal implements CommandListener<RenewReply> {
     const result = reply.word === 'wrong_type' ? failedResult(WRONG_TYPE) : notOwned(reply);
     this.#report(result, answer);
     this.#end(result);
-    this.#moveHold(answer);
+    this.#applyToHold(answer);
   }
 
-  #moveHold(answer: Answer<RenewReply> & { ok: true }): void {
+  #applyToHold(answer: Answer<RenewReply> & { ok: true }): void {
     const { reply, receivedMs, redisRun, sentMs, offsetMs } = answer;
     if (reply.word !== 'renewed') this.#hold.lose('renew', receivedMs, notOwnedReply(answer));
     else if (sentMs >= this.#hold.term.confirmedMs) {

@@ -1,13 +1,13 @@
 import type { Clock } from '../../contract/clock.js';
-import { inTurn } from '../scheduling/in-turn.js';
+import { forEachLimited } from '../scheduling/for-each-limited.js';
 import type { HoldRegistry } from './hold-registry.js';
 import { CLOCK_TOLERANCE_MS } from './lease-term.js';
 
-/** Holds that Redis is asked about at a time. */
+/** Maximum concurrent checks. */
 const AT_ONCE = 500;
 
 /**
- * Notices that the machine slept. Monotonic time, and with it every timer, stands still meanwhile, but leases go on in Redis.
+ * Detects that the machine slept. Monotonic time and all timers stop during sleep, but leases keep running in Redis.
  * A wall clock that was set forward looks the same, so Redis decides about each hold whose lease may be over.
  */
 export class SleepWatch {
@@ -25,8 +25,8 @@ export class SleepWatch {
   /** To be called often while something is held. */
   check(): void {
     const offsetMs = this.#clock.wallMs() - this.#clock.monoMs();
-    const hasLeapt = offsetMs - this.#offsetMs > CLOCK_TOLERANCE_MS;
+    const hasJumped = offsetMs - this.#offsetMs > CLOCK_TOLERANCE_MS;
     this.#offsetMs = offsetMs;
-    if (hasLeapt) void inTurn(this.#holds.list(), AT_ONCE, (hold) => hold.makeSure());
+    if (hasJumped) void forEachLimited(this.#holds.list(), AT_ONCE, (hold) => hold.resolveDoubt());
   }
 }

@@ -1,7 +1,7 @@
 import type { LockConnection } from '../redis/lock-connection.js';
 import type { LockWarning, Warnings } from '../warnings.js';
 
-/** The settings that decide whether a connection is fit for locks, of `Redis` and `Cluster` alike. */
+/** The settings that decide whether a connection is safe for locks, of `Redis` and `Cluster` alike. */
 interface Settings {
   readonly commandTimeout?: unknown;
   readonly socketTimeout?: unknown;
@@ -56,7 +56,7 @@ export function adviseOnConnection(connection: LockConnection, warnings: Warning
   for (const warning of judgeConnection(connection)) warnings.give(warning.code, warning);
 }
 
-/** What is unsafe about a connection's settings. */
+/** Returns one warning for each unsafe setting of a connection. */
 export function judgeConnection(connection: LockConnection): LockWarning[] {
   const own = connection.options as Settings;
   const settings = connection.isCluster ? { ...own.redisOptions, ...own } : own;
@@ -72,7 +72,7 @@ const READONLY_ERRORS = [
   "ERR Error running script (call to f_1): @user_script:1: @user_script: 1: -READONLY You can't write against a read only replica.",
 ];
 
-/** Asks the function itself: what it does is not written in its name. */
+/** Calls the function with sample errors, because its behaviour cannot be inspected otherwise. */
 function reconnectsOnReadonly(reconnectOnError: unknown): boolean {
   if (typeof reconnectOnError !== 'function') return false;
   try {

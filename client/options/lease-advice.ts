@@ -2,10 +2,7 @@ import type { LockName } from '../events/lock-name.js';
 import type { Warnings } from '../warnings.js';
 import type { AcquirePlan } from './options.js';
 
-/**
- * Warns of a lock that cannot hold by its own numbers, once per resource: the work may take longer
- * than the lock can live.
- */
+/** Warns, once per resource, when the options allow the work to take longer than the lock can be held. */
 export function adviseOnLease(plan: AcquirePlan, name: LockName, warnings: Warnings): void {
   const { workTimeoutMs, leaseMs, watchdog, maxHoldMs } = plan;
   if (workTimeoutMs === undefined) return;

@@ -42,10 +42,10 @@ export interface AcquireOptions {
   waitMs?: number;
   /**
    * When a lock comes too late for the business: a Date, or ms since 1970. Read once, at the call, and then kept on the
-   * monotonic clock. A lock granted later, or with less than `workTimeoutMs` left, is given back: `timeout`, `deadline`.
+   * monotonic clock. A lock granted later, or with less than `workTimeoutMs` left, is released: `timeout`, `deadline`.
    */
   deadline?: Date | number;
-  /** Ends the wait (`aborted`, `signal`). A lock granted meanwhile is given back. Never stops a release. */
+  /** Ends the wait (`aborted`, `signal`). A lock granted meanwhile is released. Never stops a release. */
   signal?: AbortSignal;
   /** Pauses between attempts, of random length (full jitter): see `RetryOptions`. */
   retry?: RetryOptions;
@@ -69,10 +69,10 @@ export interface AcquireOptions {
   resource?: string;
 }
 
-/** What may be set once for all locks of a client. */
+/** Options that may be set once for all locks of a client. */
 export type AcquireDefaults = Omit<AcquireOptions, 'signal' | 'deadline' | 'resource'>;
 
-/** How a lock client is made. */
+/** Options of a lock client. */
 export interface LockClientOptions {
   /** ioredis `Redis` or `Cluster`: from `createLockConnection`, or your own, with one warning for each unsafe setting. The client never closes it. */
   redis: LockConnection;
@@ -81,7 +81,7 @@ export interface LockClientOptions {
    * the same `--store`. A process that locks on two stores needs a client, an emitter and an exporter for each.
    */
   store?: string;
-  /** Where the events go: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */
+  /** Destination of the events: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */
   emitter?: Emitter;
   /** Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`; keys may have ioredis's `keyPrefix`. The first match applies. */
   resourceRules?: readonly ResourceRule[];
@@ -122,13 +122,13 @@ export interface LockClientOptions {
 
 /** How long `close()` waits. */
 export interface CloseOptions {
-  /** Time for all locks to be released by those who took them, in ms. Default 1000. Longer: work under a lock can end in order. */
+  /** Time for all locks to be released by their holders, in ms. Default 1000. Longer: more work under a lock can finish. */
   workMs?: number;
-  /** Time for the remaining releases, and once more for the last events, in ms. Default 1000. What is not sent by then is lost. */
+  /** Time for the remaining releases, and once more for the last events, in ms. Default 1000. Anything not sent by then is lost. */
   timeoutMs?: number;
 }
 
-/** Acquire options after validation, with all defaults in place. */
+/** Acquire options after validation, with all defaults applied. */
 export interface AcquirePlan {
   readonly leaseMs: number;
   readonly waitMs: number;
@@ -142,7 +142,7 @@ export interface AcquirePlan {
   readonly deadline: Date | number | undefined;
   readonly signal: AbortSignal | undefined;
   readonly resource: string | undefined;
-  /** Taken by `withLock`: the work is on until the lock is given back. */
+  /** Acquired by `withLock`, so the work runs until the lock is released. */
   readonly isScoped: boolean;
   /** Undefined for a plain lock. */
   readonly form: LockForm | undefined;
@@ -153,7 +153,7 @@ export interface AcquirePlan {
 const NO_OPTIONS: AcquireOptions = Object.freeze({});
 
 /**
- * Checks the options of one acquire. Plain comparisons, no schema: this runs for every lock.
+ * Checks the options of one acquire. Uses no schema, because it runs for every lock.
  * @throws RedisLockError `invalid_option`
  */
 export function planAcquire(
@@ -181,7 +181,7 @@ export function planAcquire(
         )
       : DEFAULT_RETRY_CAP_MS,
     watchdog: checkFlag('watchdog', pick(options.watchdog, defaults.watchdog, false)),
-    // With a longer one, a crash would end it early.
+    // Limited to the lease, because a crash would end a longer hold early.
     holdAtLeastMs: checkMs(
       'holdAtLeastMs, at most leaseMs,',
       pick(options.holdAtLeastMs, defaults.holdAtLeastMs, 0),
@@ -205,7 +205,7 @@ export function planAcquire(
 }
 
 /**
- * A lease that Redis can be asked for.
+ * Checks that a lease is an integer within the allowed range.
  * @throws RedisLockError `invalid_option`
  */
 export function checkLease(value: unknown): number {
@@ -235,7 +235,7 @@ export function checkClientLimits(options: LockClientOptions): {
 }
 
 /**
- * Checks defaults without a lease of their own, too.
+ * Checks a client's defaults, which may omit `leaseMs`.
  * @throws RedisLockError `invalid_option`
  */
 export function checkDefaults(defaults: AcquireDefaults): void {
@@ -243,7 +243,7 @@ export function checkDefaults(defaults: AcquireDefaults): void {
 }
 
 /**
- * How long `close()` waits.
+ * Checks the options of `close()` and applies the defaults.
  * @throws RedisLockError `invalid_option`
  */
 export function checkCloseOptions(options: CloseOptions): Required<CloseOptions> {
@@ -256,7 +256,7 @@ export function checkCloseOptions(options: CloseOptions): Required<CloseOptions>
   };
 }
 
-/** Undefined means "not given"; null does not: it is a mistake, and reported as one. */
+/** Only undefined means "not given". Null is passed on, so that it is reported as a mistake. */
 function pick<T>(given: T | undefined, byDefault: T | undefined): T | undefined;
 function pick<T>(given: T | undefined, byDefault: T | undefined, otherwise: T): T;
 function pick<T>(given: T | undefined, byDefault: T | undefined, otherwise?: T): T | undefined {
@@ -281,7 +281,7 @@ function checkDeadline(value: unknown): Date | number | undefined {
 
 function checkSignal(value: unknown): AbortSignal | undefined {
   if (value === undefined) return undefined;
-  // Not instanceof: signals of another realm or of a polyfill are as good.
+  // No `instanceof`, because signals from another realm or a polyfill are valid too.
   const isSignal =
     typeof value === 'object' &&
     value !== null &&

@@ -7,9 +7,9 @@ import { isEnded, isReady } from './lock-connection.js';
 import { isTransient } from './redis-errors.js';
 import type { RedisRun } from './redis-run.js';
 
-/** Clean-ups at once; beyond it one more is dropped and counted, and the orphan, if there is one, ends with its lease. */
+/** Maximum concurrent clean-ups. Further ones are dropped and counted, and their orphaned keys expire with the lease. */
 export const MAX_CLEAN_UPS = 1000;
-/** First and longest pause between two tries, in ms. */
+/** First and longest pause between two attempts, in ms. */
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 1000;
 
@@ -18,11 +18,11 @@ export interface CleanUpContext extends CommandContext {
 }
 
 /**
- * Takes back what may have been granted without anybody holding it: after a lost or late answer, an abort, or a failed
- * release. It compares and deletes with the own token, so it can never touch another's lock.
+ * Releases locks that may have been granted but have no holder: after a lost or late answer, an abort, or a failed release.
+ * It deletes a key only if the token matches, so it never touches another owner's lock.
  *
- * The first try is sent at once: on one connection it stays behind the command it is about, in ioredis's queues as
- * on the wire. Further tries wait for the connection, until Redis has answered or the lease is certainly over.
+ * The first attempt is sent at once, because on one connection it cannot overtake the original command, in ioredis's queues
+ * or on the wire. Retries wait for the connection, and end when Redis answers or the lease is certainly over.
  */
 export class CleanUp {
   readonly #context: CleanUpContext;
@@ -40,12 +40,12 @@ export class CleanUp {
     return this.#tasks.size;
   }
 
-  /** Clean-ups not begun, as there were too many or the client was closed. */
+  /** Clean-ups not started because there were too many or the client was closed. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** @param keepUntilMs others are to be kept out until then, monotonic; default: no longer */
+  /** @param keepUntilMs monotonic time until which the lock must stay; by default it is released at once */
   start(args: AcquireArgs, keepUntilMs = 0): void {
     if (this.#isStopped || this.#tasks.size >= this.#limit) {
       this.#dropped += 1;
@@ -59,17 +59,17 @@ export class CleanUp {
     task.start();
   }
 
-  /** From now on none is dropped: a client that ends makes no more than it has acquires and holds. */
-  takeAll(): void {
+  /** For a closing client, whose clean-ups are already bounded by the number of its acquires and holds. */
+  removeLimit(): void {
     this.#limit = Number.POSITIVE_INFINITY;
   }
 
-  /** Resolves as soon as none is under way. */
+  /** Resolves as soon as no clean-up is pending. */
   whenDone(): Promise<void> {
     return this.#idleWaiters.wait(this.#tasks.size);
   }
 
-  /** For the end: gives up what is under way, and begins nothing more. */
+  /** Abandons pending clean-ups and refuses new ones. */
   stop(): void {
     this.#isStopped = true;
     for (const task of this.#tasks) task.stop();
@@ -86,7 +86,7 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
   #command: Command<ReleaseReply> | undefined;
   #pauseMs = FIRST_PAUSE_MS;
   #endMs = 0;
-  /** The connection since which the end counts. */
+  /** The Redis run in which `#endMs` was last set. */
   #redisRun: RedisRun | undefined;
 
   constructor(context: CleanUpContext, args: AcquireArgs, keepUntilMs: number, onOver: () => void) {
@@ -112,7 +112,7 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
     else this.#pause(answer.receivedMs);
   }
 
-  /** An answer is an answer, also when a further try is planned already. */
+  /** A late answer ends the task, even if a retry is already scheduled. */
   onLate(answer: Answer<ReleaseReply>): void {
     if (answer.ok) this.stop();
   }
@@ -123,20 +123,20 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
       return;
     }
     if (isReady(this.#context.redis)) {
-      // What was on its way may have been applied until the connection before this one was closed.
+      // A command in flight may have been applied at any time until the previous connection closed.
       if (this.#redisRun !== this.#context.redisRuns.current) this.#extend();
       if (nowMs < this.#endMs) this.#send();
       else this.stop();
       return;
     }
-    // Down: what is queued may be applied when it comes back, and would live a whole lease from then on.
+    // A queued acquire may be applied after the reconnect, and its key would then live for a whole lease.
     this.#extend();
     this.#pause(nowMs);
   }
 
   #send(): void {
     this.#command = new Command(this.#context, this, this.#context.commandTimeoutMs, (scripts, caller) =>
-      scripts.giveBack(this.#args, this.#keepUntilMs - this.#context.clock.monoMs(), caller),
+      scripts.release(this.#args, this.#keepUntilMs - this.#context.clock.monoMs(), caller),
     );
   }
 

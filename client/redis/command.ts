@@ -14,7 +14,7 @@ import type { Caller, ScriptSender } from './script-sender.js';
 
 /** When a command was sent. */
 export interface SendTime {
-  /** Monotonic. That of the call for a command that was never sent. */
+  /** Monotonic. For a command that was never sent, the time of its creation. */
   readonly sentMs: number;
   /** How far the wall clock was ahead of the monotonic one; 0 for a command that was never sent. */
   readonly offsetMs: number;
@@ -27,7 +27,7 @@ export type Answer<Reply> =
       /** Monotonic. */
       readonly receivedMs: number;
       readonly redisRun: RedisRun;
-      /** The connection broke meanwhile: ioredis may have sent it twice, and this may be the answer to the second. */
+      /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second answer. */
       readonly mayBeResent: boolean;
     })
   | (SendTime & {
@@ -60,8 +60,8 @@ export type SendScript<Reply> = (scripts: ScriptSender, caller: Caller<Reply>) =
 type CommandState = 'waiting' | 'sent' | 'over';
 
 /**
- * One command under way, with a time limit of its own: ioredis may have none, and may keep a command in a queue for
- * longer than anybody cares. The limit does not take a sent command back; what it does late is reported to `onLate`.
+ * One pending command with its own time limit, because ioredis may have none and may queue a command indefinitely. The
+ * limit does not cancel a command that was sent; a late answer is passed to `onLate`.
  */
 export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   dueMs = 0;
@@ -74,7 +74,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   #sentMs: number;
   #offsetMs = 0;
   #sentOn: RedisRun | undefined;
-  /** Sent to a connection that was closed for good: surely not done. */
+  /** Sent to a permanently closed connection, so certainly not executed. */
   #wasEnded = false;
 
   /** Sends at once, or when the connection is ready. `onAnswer` is never called before the constructor returns. */
@@ -90,7 +90,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     this.#send = send;
     this.#sentMs = context.clock.monoMs();
     const isOpen = context.gate.isOpen;
-    // Sent first: Redis is at work while the books are kept.
+    // Send first, so that the bookkeeping overlaps with the round trip.
     if (isOpen) this.#sendNow(this.#sentMs);
     context.deadlines.set(this, this.#sentMs + limitMs);
     if (!isOpen) context.gate.wait(this);
@@ -106,12 +106,12 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     return this.#state === 'over' ? undefined : this.#unanswered(nowMs - this.#sentMs);
   }
 
-  /** Not sent yet: the connection is not ready. */
+  /** Not sent yet, because the connection is not ready. */
   get isWaiting(): boolean {
     return this.#state === 'waiting';
   }
 
-  /** Nobody waits any more: what was not sent never will be. An answer still goes to `onLate`. */
+  /** Stops waiting. An unsent command is never sent, and the answer to a sent one is passed to `onLate`. */
   abandon(): void {
     if (this.#state === 'waiting') this.#context.gate.leave(this);
     this.#state = 'over';
@@ -166,8 +166,8 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   }
 
   /**
-   * ioredis sends again what had no answer when the connection broke. Then the error may be about the second send, which
-   * says nothing of the first.
+   * ioredis resends unanswered commands after a reconnect. The error may then belong to the resend, and the first send may
+   * still have been executed.
    */
   #explain(error: unknown): RedisFailure {
     const failure = explainFailure(error);

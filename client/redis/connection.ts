@@ -31,7 +31,7 @@ export interface CommonConnectionOptions {
   /** Connect at the first command instead of now. Default false. */
   lazyConnect?: boolean;
   /**
-   * Gets connection errors, without passwords. Default: one process warning for each outage. Failed locks still report
+   * Receives connection errors, without passwords. Default: one process warning for each outage. Failed locks still report
    * the error by their outcome.
    */
   onError?: (error: Error) => void;
@@ -45,7 +45,7 @@ export interface ServerConnectionOptions extends CommonConnectionOptions {
   host?: string;
   /** Its port. Default 6379. */
   port?: number;
-  /** Unix socket: the cheapest way to a Redis on this machine. */
+  /** Unix socket: the cheapest connection to a Redis on this machine. */
   path?: string;
   /** Number of the database. Default 0. */
   db?: number;
@@ -83,9 +83,9 @@ const DEAD_SOCKET_TIMEOUTS = 3;
 const ERROR_EVENTS = ['error', 'node error', 'sentinelError'] as const;
 
 /**
- * Makes a connection that is fit for locks, and for nothing else: with a command time-out, without offline queue (the
- * lock client holds commands back itself, and can take them back), away from a demoted server at its first READONLY.
- * The caller closes it, after the lock client.
+ * Creates a connection for locks only. It has a command timeout, and leaves a demoted server at the first READONLY. It has
+ * no offline queue, because the lock client queues commands itself and can cancel them. The caller closes the connection,
+ * after the lock client.
  */
 export function createLockConnection(options: ClusterConnectionOptions): Cluster;
 export function createLockConnection(options?: ServerConnectionOptions | SentinelConnectionOptions): Redis;
@@ -95,7 +95,7 @@ export function createLockConnection(
   const pace = new ReconnectPace();
   const connection = 'cluster' in options ? connectCluster(options, pace) : connectRedis(options, pace);
   ReconnectPace.set(connection, pace);
-  // First of all listeners, so that the application's own get the error without secrets too.
+  // Registered first, so that the application's listeners also get the error without secrets.
   for (const event of ERROR_EVENTS) connection.on(event, hideSecrets);
   connection.on('error', options.onError ?? warnOncePerOutage(connection));
   return connection;
@@ -103,13 +103,13 @@ export function createLockConnection(
 
 /** Reports the first error after each time that the connection was ready. */
 function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void {
-  let isTold = false;
+  let hasWarned = false;
   connection.on('ready', () => {
-    isTold = false;
+    hasWarned = false;
   });
   return ({ message }) => {
-    if (isTold) return;
-    isTold = true;
+    if (hasWarned) return;
+    hasWarned = true;
     process.emitWarning(`The connection to Redis failed and is tried again and again: ${message}`, {
       code: 'REDIS_LOCK_CONNECTION',
     });
@@ -119,11 +119,11 @@ function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void 
 function connectCluster(options: ClusterConnectionOptions, { pauseMs }: ReconnectPace): Cluster {
   const { keyPrefix, lazyConnect = false, tls } = options;
   return new Cluster([...options.cluster], {
-    ...given({ keyPrefix }),
+    ...omitUndefined({ keyPrefix }),
     lazyConnect,
     enableOfflineQueue: false,
     clusterRetryStrategy: pauseMs,
-    // It asks for CLUSTER INFO, which a narrow ACL refuses. A cluster that is down says so by its replies.
+    // The check sends CLUSTER INFO, which a narrow ACL refuses. A cluster that is down says so by its replies.
     enableReadyCheck: false,
     // Certificates name hosts, so a name must not be replaced by its address before TLS sees it.
     ...(tls === undefined ? {} : { dnsLookup: keepName }),
@@ -141,11 +141,11 @@ function connectRedis(
   const settings: PlainOptions = {
     ...nodeOptions(options),
     ...('sentinels' in options ? sentinelOptions(options, pauseMs) : serverOptions(options)),
-    ...given({ keyPrefix }),
+    ...omitUndefined({ keyPrefix }),
     lazyConnect,
     enableOfflineQueue: false,
     retryStrategy: pauseMs,
-    // Once for each socket: ioredis would end it again for every command under way, and warn of a leak of listeners.
+    // Once per socket, because ioredis would end it again for every command in flight and warn of a listener leak.
     reconnectOnError: (error) => isReadonly(error) && redis.stream?.writableEnded !== true,
   };
   const url = 'url' in options ? bareUrl(options.url) : undefined;
@@ -160,8 +160,8 @@ function bareUrl(url: string | undefined): string | undefined {
 }
 
 /**
- * Refuses a URL whose password has a character that ends the host for ioredis: what is left of the password would
- * be looked up as a host name, and Node's error for a URL that it cannot read holds the whole URL.
+ * Refuses a URL whose password has a character that ends the host for ioredis. Part of the password would be looked up as a
+ * host name, and Node's error for an invalid URL contains the whole URL.
  */
 function checkUrl(url: string): void {
   const isSocketPath = /^\/(?!\/)/.test(url);
@@ -181,13 +181,13 @@ function nodeOptions(options: CommonConnectionOptions) {
   const { commandTimeoutMs = DEFAULT_COMMAND_TIMEOUT_MS, connectTimeoutMs = DEFAULT_CONNECT_TIMEOUT_MS } =
     options;
   return {
-    ...given({ username, password, tls }),
+    ...omitUndefined({ username, password, tls }),
     connectionName,
     commandTimeout: commandTimeoutMs,
     connectTimeout: connectTimeoutMs,
-    // It asks for INFO, which some services do not have and a narrow ACL refuses. A server that loads its data says so.
+    // The check sends INFO, which some services lack and a narrow ACL refuses. A loading server says so in its replies.
     enableReadyCheck: false,
-    // A silent socket is not noticed by a command time-out: without this it would be used for minutes.
+    // A command timeout does not close a dead socket, which would otherwise stay in use for minutes.
     socketTimeout: commandTimeoutMs * DEAD_SOCKET_TIMEOUTS,
     // Resent once after a reconnect, which the owner token makes harmless; then it fails, so that nothing is resent late.
     autoResendUnfulfilledCommands: true,
@@ -197,7 +197,7 @@ function nodeOptions(options: CommonConnectionOptions) {
 }
 
 function serverOptions({ host, port, path, db }: ServerConnectionOptions): PlainOptions {
-  return given({ host, port, path, db });
+  return omitUndefined({ host, port, path, db });
 }
 
 function sentinelOptions(
@@ -219,15 +219,14 @@ function sentinelOptions(
     role: 'master',
     failoverDetector: true,
     sentinelRetryStrategy: pauseMs,
-    // Finds out whether the Sentinel named a server that is no master.
+    // Finds out whether the Sentinel named a server that is not a master.
     enableReadyCheck: true,
     enableTLSForSentinelMode: tls !== undefined,
-    ...given({ sentinelUsername, sentinelPassword, sentinelTLS: sentinelTls, db }),
+    ...omitUndefined({ sentinelUsername, sentinelPassword, sentinelTLS: sentinelTls, db }),
   };
 }
 
-/** Leaves out the options that are undefined. */
-function given<Options extends object>(
+function omitUndefined<Options extends object>(
   options: Options,
 ): { [Name in keyof Options]?: Exclude<Options[Name], undefined> } {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Options;
@@ -238,7 +237,7 @@ function keepName(host: string, callback: (error: null, address: string) => void
   callback(null, host);
 }
 
-/** The server was demoted: leave it. The failed command is not resent; the lock client decides about it. */
+/** Whether the server was demoted. ioredis then reconnects without a resend, and the lock client decides about a retry. */
 function isReadonly(error: Error): boolean {
   // Redis 6 wraps the error of a command in a script, so READONLY is not always the first word.
   return reasonOfReply(error.message) === 'readonly';

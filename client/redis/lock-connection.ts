@@ -2,8 +2,8 @@ import type { ScriptConnection } from '../../lua/connection.js';
 
 /**
  * The connection of a lock client: a `Redis` or `Cluster` of ioredis 5 or later, to one server, through Sentinel, or to a
- * Cluster. By its shape: the classes of two versions of ioredis are never of one type, and an application may have
- * another than this package.
+ * Cluster. Typed by shape, because the classes of two ioredis versions are incompatible, and an application may use a
+ * different version than this package.
  */
 export interface LockConnection extends ScriptConnection {
   readonly status: string;
@@ -20,14 +20,14 @@ export function keyPrefixOf(connection: LockConnection): string {
   return connection.options.keyPrefix ?? '';
 }
 
-/** True when nothing sent now can reach Redis: the connection was closed for good. */
+/** True when the connection is permanently closed, so that no command can reach Redis. */
 export function isEnded(connection: LockConnection): boolean {
   return connection.status === 'end';
 }
 
-/** True when a command sent now is written at once: also between the end of a socket and ioredis noticing it, it is not. */
+/** True when a command would be written at once. False for a socket that has ended, even before ioredis notices. */
 export function isReady(connection: LockConnection): boolean {
-  // ioredis-mock has none: in tests a connection is always ready.
+  // ioredis-mock has no status, and counts as always ready.
   const status: string | undefined = connection.status;
   if (status !== undefined && status !== 'ready') return false;
   // A Cluster has a socket for each node, and none of its own.

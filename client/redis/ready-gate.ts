@@ -8,9 +8,9 @@ export interface GateWaiter {
 
 /**
  * Holds commands back while the connection is not ready. ioredis would queue them, and could carry out an acquire long
- * after its caller gave up; what waits here can still be taken back.
+ * after its caller gave up; a command that waits here can still be cancelled.
  *
- * Listens on the connection only while somebody waits.
+ * Listens on the connection only while a command waits.
  */
 export class ReadyGate {
   readonly #connection: LockConnection;
@@ -21,17 +21,17 @@ export class ReadyGate {
     this.#connection = connection;
   }
 
-  /** True when a command may be sent at once; so may be one to an ended connection, which refuses it itself. */
+  /** True when a command may be sent at once. Includes an ended connection, which rejects the command itself. */
   get isOpen(): boolean {
     return isReady(this.#connection) || isEnded(this.#connection);
   }
 
-  /** What kept the connection from becoming ready, as far as it was heard while somebody waited. */
+  /** The latest connection error seen while a command was waiting. */
   get lastError(): Error | undefined {
     return this.#lastError;
   }
 
-  /** Waiters are called in their order, each once. A connection not begun yet is begun. */
+  /** Waiters are called once each, in order. Connects a lazy connection. */
   wait(waiter: GateWaiter): void {
     if (this.#waiters.size === 0) this.#listen();
     this.#waiters.add(waiter);

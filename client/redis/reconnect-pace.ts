@@ -1,18 +1,18 @@
-/** Gives the shortest lease, in ms, that a lock client holds now; undefined without one. */
+/** Returns the shortest lease, in ms, that a lock client holds now; undefined without one. */
 export type FindShortestLease = () => number | undefined;
 
-/** Pauses between two tries to connect, in ms. */
+/** Pauses between two reconnect attempts, in ms. */
 const FIRST_MS = 20;
 const LONGEST_MS = 1000;
-/** Within the shortest lease a lost connection is tried about so often: most of the lease is left to renew it. */
+/** Approximate reconnect attempts per shortest lease, so that most of the lease is left for a renewal. */
 const TRIES_PER_LEASE = 10;
 
 /** Paces of the connections that were made for locks. */
 const PACES = new WeakMap<object, ReconnectPace>();
 
 /**
- * Decides how soon a lost connection is tried again. The pauses double up to a second, or up to a tenth of the shortest
- * lease that is held: a lease must not run out while Redis is back and nobody has noticed.
+ * Sets the delay before a reconnect. It doubles up to a second, or up to a tenth of the shortest lease that is held, so
+ * that no lease expires while Redis is already back.
  */
 export class ReconnectPace {
   readonly #leases = new Set<FindShortestLease>();
@@ -21,7 +21,7 @@ export class ReconnectPace {
     PACES.set(connection, pace);
   }
 
-  /** Lets the leases of a lock client count. Does nothing for an application's own connection. @returns ends it */
+  /** Lets a client's leases limit the delay until the returned function is called. Ignores an application's own connection. */
   static follow(connection: object, findShortestMs: FindShortestLease): () => void {
     const pace = PACES.get(connection);
     if (pace === undefined) return () => {};
@@ -29,7 +29,7 @@ export class ReconnectPace {
     return () => void pace.#leases.delete(findShortestMs);
   }
 
-  /** Never gives up: a lock client without a connection fails each lock anyway, and must come back by itself. */
+  /** Never gives up, because a client without a connection fails every lock anyway, and must recover by itself. */
   readonly pauseMs = (attempt: number): number => {
     const shortestMs = Math.min(...[...this.#leases].map((find) => find() ?? Number.POSITIVE_INFINITY));
     const longestMs = Math.min(LONGEST_MS, Math.max(FIRST_MS, shortestMs / TRIES_PER_LEASE));

@@ -7,12 +7,12 @@ export interface RedisFailure {
   readonly reason: RedisReason;
   /** First word of Redis's error reply, such as `MISCONF`, where it is not just `ERR`. */
   readonly redisCode?: string;
-  /** True: Redis did not carry it out. False: it may have, or may still (ioredis keeps timed-out commands). */
+  /** True: Redis did not execute the command. False: it may have, or may still (ioredis keeps timed-out commands). */
   readonly notDone: boolean;
   readonly cause: unknown;
 }
 
-/** After these, trying again cannot help before somebody changes something. */
+/** Reasons for which a retry cannot succeed without intervention. */
 const FINAL: ReadonlySet<RedisReason> = new Set<RedisReason>([
   'wrong_type',
   'no_permission',
@@ -28,7 +28,7 @@ const NEVER_WRITTEN = /enableOfflineQueue options is false/;
 const CONNECTION_TEXT =
   /connection is closed|connection close|enableOfflineQueue|max retries per request|cluster redirections|slots cache|startup nodes|sentinels|socket|connect|cluster is|disconnect|subscriber mode/i;
 
-/** What Redis is called when a lock or fence key holds another type. */
+/** The failure when a lock key or fence key has another type. */
 export const WRONG_TYPE: RedisFailure = { reason: 'wrong_type', notDone: true, cause: undefined };
 
 /** The connection broke between a send and its answer. */
@@ -54,7 +54,7 @@ export function connectionNotReady(limitMs: number, error?: Error): RedisFailure
   return { reason: 'connection', notDone: true, cause };
 }
 
-/** The connection was closed for good, so nothing was sent. */
+/** The connection was closed permanently, so nothing was sent. */
 export function connectionEnded(): RedisFailure {
   return { reason: 'connection', notDone: true, cause: new Error('The connection to Redis is closed') };
 }
@@ -102,8 +102,8 @@ function replyInside(message: string): RedisReason | undefined {
 }
 
 /**
- * ioredis hangs the command with all its arguments, the owner token among them, on the error; and some replies
- * repeat arguments. A copy without both goes to the caller, since errors end up in logs.
+ * Copies an error without the command's arguments, because errors get logged. ioredis attaches all arguments to the error,
+ * including the owner token, and some replies repeat them.
  */
 function withoutArguments(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof RedisLockError) return error;

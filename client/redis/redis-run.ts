@@ -6,8 +6,8 @@ export class RedisRun {
   /** Run id of the server; undefined as long as it is not known. */
   id: string | undefined;
   /**
-   * The server itself answered, and no proxy that has none of its own: every key is there. False as long as that is
-   * not known, and on a node of a cluster.
+   * True if INFO came from a real server, which has every key, and not from a proxy without a run id. False until that is
+   * known, and on a cluster node.
    */
   hasAllKeys = false;
   readonly #oneServer: boolean;
@@ -17,7 +17,7 @@ export class RedisRun {
     this.#oneServer = oneServer;
   }
 
-  /** True only when both are surely the same Redis process. */
+  /** True only when both are certainly the same Redis process. */
   isSameServer(other: RedisRun): boolean {
     if (this === other) return this.#oneServer;
     return this.id !== undefined && this.id === other.id;
@@ -25,9 +25,9 @@ export class RedisRun {
 }
 
 /**
- * Follows which Redis process a connection leads to. Each closing begins a new run, and each `ready` asks for the run id, since
- * ioredis does not keep it. Where INFO is not allowed, the id stays unknown. So it does on a Cluster, which has many servers:
- * there each node that goes begins a new run, since commands to it may be sent again elsewhere.
+ * Tracks which Redis process a connection leads to. Each `close` starts a new run, and each `ready` asks for the run id,
+ * because ioredis does not keep it. The id stays unknown if INFO is not allowed, and on a Cluster. On a Cluster each
+ * removed node starts a new run, because its commands may be resent to another node.
  */
 export class RedisRuns {
   readonly #connection: LockConnection;
@@ -49,7 +49,7 @@ export class RedisRuns {
     return this.#current;
   }
 
-  /** Takes the listeners off the connection. */
+  /** Removes the listeners from the connection. */
   stop(): void {
     this.#connection.off('-node', this.#begin);
     this.#connection.off('ready', this.#askForId);
@@ -68,7 +68,7 @@ export class RedisRuns {
         redisRun.hasAllKeys = redisRun.id !== undefined && !isClusterNode(String(info));
       },
       () => {
-        // Not allowed, or the connection went: the id stays unknown, and nothing is compared by it.
+        // INFO is not allowed, or the connection closed. The id stays unknown and is never compared.
       },
     );
   };

@@ -6,17 +6,17 @@ import type { LockConnection } from './lock-connection.js';
 import type { RedisRun, RedisRuns } from './redis-run.js';
 
 /**
- * Calls in one command: few enough that Redis works on the first while the rest is still being made, and that no
- * other client of Redis waits for long (16 locks take it some 50 µs); many enough that commands cost little.
+ * Maximum calls in a joint command. Small enough that Redis runs one command while the client builds the next, and that
+ * other Redis clients do not wait long. Large enough to spread the overhead of a command.
  */
-export const MAX_TOGETHER = 16;
+export const MAX_JOINT_CALLS = 16;
 
 /**
- * Who sends a call. Gets one answer, never before the call has returned, by a plain call: with a promise for each, many
- * callers would pay for two more of them for every lock. Must not throw.
+ * The sender of a call. It gets exactly one answer, never synchronously, and must not throw. Uses callbacks to save two
+ * promises per lock.
  */
 export interface Caller<Reply> {
-  /** False when nobody waits any more: then it must not be sent a second time. */
+  /** False once nobody waits for the answer. The call must then not be resent. */
   readonly isUnanswered: boolean;
   onReply(reply: Reply): void;
   onError(error: unknown): void;
@@ -29,14 +29,14 @@ interface Gathered {
 }
 
 /**
- * Sends the lock scripts. Acquires and releases that come while another command is under way wait for the end of the
- * turn, and go to Redis as one command: what ioredis, the socket and EVALSHA cost for each command is most of what a
- * lock costs. A lone caller's is sent at once. The order of calls stays as it is.
+ * Sends the lock scripts, in the order of the calls. While a command is in flight, acquires and releases wait for the end
+ * of the turn and are sent as one joint command, because the overhead per command (ioredis, socket, EVALSHA) is most of the
+ * cost of a lock. With nothing in flight, a call is sent at once.
  *
- * Only to a server that surely has all keys: a proxy may send a command to where its first key lives. When a joint
- * command is refused since one key of it is forbidden to this user, or lies in another slot, then nothing of it was
- * done: each call that is still waited for is sent alone, and has its own answer; and so are all until the connection
- * is made anew. Any other error is the answer to each of the calls, as it would have been to each alone.
+ * Joint commands are sent only to a server known to have all keys, because a proxy may route by the first key. If Redis
+ * refuses a joint command because one key is forbidden or in another slot, nothing was executed. Each call that is still
+ * awaited is then resent separately, and joining stays off until the next reconnect. Any other error is passed to every
+ * call of the joint command.
  */
 export class ScriptSender {
   readonly #redis: LockConnection;
@@ -44,8 +44,8 @@ export class ScriptSender {
   readonly #redisRuns: Pick<RedisRuns, 'current'>;
   /** Undefined: each call is a command of its own. */
   readonly #together: LockScripts['together'];
-  /** Calls without an answer, the one being made included. */
-  #underWay = 0;
+  /** Unanswered calls, including those that are not sent yet. */
+  #pendingCalls = 0;
   #gathered: Gathered[] = [];
   #refusedOn: RedisRun | undefined;
 
@@ -66,8 +66,8 @@ export class ScriptSender {
     this.#gather({ script: 'acquire', args }, caller);
   }
 
-  /** Frees the own lock: at once, or by its expiry when others are to be kept out for `restMs` more. */
-  giveBack(args: LockArgs, restMs: number, caller: Caller<ReleaseReply>): void {
+  /** Releases the lock: at once, or by setting its expiry if it must stay for another `restMs`. */
+  release(args: LockArgs, restMs: number, caller: Caller<ReleaseReply>): void {
     if (restMs <= 0) {
       this.#gather({ script: 'release', args }, caller);
       return;
@@ -90,13 +90,13 @@ export class ScriptSender {
   }
 
   #gather(call: TogetherCall, caller: Gathered['caller']): void {
-    if (this.#underWay === 0 || !this.#mayJoin || call.args.form !== undefined) {
+    if (this.#pendingCalls === 0 || !this.#mayJoin || call.args.form !== undefined) {
       this.#sendNow(caller, () => this.#run(call));
       return;
     }
-    this.#underWay += 1;
+    this.#pendingCalls += 1;
     if (this.#gathered.length === 0) process.nextTick(this.#sendGathered);
-    if (this.#gathered.push({ call, caller }) >= MAX_TOGETHER) this.#sendGathered();
+    if (this.#gathered.push({ call, caller }) >= MAX_JOINT_CALLS) this.#sendGathered();
   }
 
   #run(call: TogetherCall): Promise<AcquireReply | ReleaseReply> {
@@ -105,21 +105,21 @@ export class ScriptSender {
       : this.#scripts.release(this.#redis, call.args);
   }
 
-  /** Nothing overtakes what was gathered before. */
+  /** Sends the gathered calls first, to keep the order. */
   #sendNow<Reply>(caller: Caller<Reply>, send: () => Promise<Reply>): void {
     this.#sendGathered();
-    this.#underWay += 1;
+    this.#pendingCalls += 1;
     this.#send(caller, send);
   }
 
   #send<Reply>(caller: Caller<Reply>, send: () => Promise<Reply>): void {
     attempt(send).then(
       (reply) => {
-        this.#underWay -= 1;
+        this.#pendingCalls -= 1;
         caller.onReply(reply);
       },
       (error) => {
-        this.#underWay -= 1;
+        this.#pendingCalls -= 1;
         caller.onError(error);
       },
     );
@@ -129,11 +129,11 @@ export class ScriptSender {
     const gathered = this.#gathered;
     if (gathered.length === 0) return;
     this.#gathered = [];
-    if (gathered.length > 1 && this.#together && this.#mayJoin) this.#sendTogether(gathered, this.#together);
+    if (gathered.length > 1 && this.#together && this.#mayJoin) this.#sendJoint(gathered, this.#together);
     else for (const { call, caller } of gathered) this.#send(caller, () => this.#run(call));
   };
 
-  #sendTogether(gathered: readonly Gathered[], together: NonNullable<LockScripts['together']>): void {
+  #sendJoint(gathered: readonly Gathered[], together: NonNullable<LockScripts['together']>): void {
     const calls = gathered.map(({ call }) => call);
     attempt(() => together(this.#redis, calls)).then(
       (replies) => this.#answer(gathered, (at) => replies[at] ?? new Error('no answer')),
@@ -145,37 +145,37 @@ export class ScriptSender {
   }
 
   #answer(gathered: readonly Gathered[], replyTo: (at: number) => TogetherReply): void {
-    // Counted down first, so that a caller who sends again at once is not taken for one of many.
-    this.#underWay -= gathered.length;
+    // Decrement first, so that a single caller who sends again from its callback is not delayed.
+    this.#pendingCalls -= gathered.length;
     for (const [at, { caller }] of gathered.entries()) {
       const reply = replyTo(at);
       try {
         if (reply instanceof Error) caller.onError(reply);
         else caller.onReply(reply);
       } catch {
-        // Nothing of ours throws; should a clock of the application's, then the others have their answers all the same.
+        // Only a custom clock can throw here. The other callers must still get their answers.
       }
     }
   }
 
-  /** Nothing was done. A call that nobody waits for any more stays undone: its clean-up was sent already. */
+  /** Nothing was executed. Abandoned calls are not resent, because their clean-up was already sent. */
   #refused(gathered: readonly Gathered[], error: Error): void {
     this.#refusedOn = this.#redisRuns.current;
-    const given = gathered.filter(({ caller }) => !caller.isUnanswered);
-    this.#answer(given, () => error);
+    const abandoned = gathered.filter(({ caller }) => !caller.isUnanswered);
+    this.#answer(abandoned, () => error);
     for (const { call, caller } of gathered)
       if (caller.isUnanswered) this.#send(caller, () => this.#run(call));
-    // What was gathered for another joint command must not be overtaken by calls that are sent at once from now on.
+    // Calls gathered for the next joint command must not be overtaken by calls that are sent at once from now on.
     this.#sendGathered();
   }
 }
 
-/** Setting the remaining life of the own lock is how it is kept, and how it is let go. */
+/** With `holdAtLeastMs`, the renewal that sets the final expiry counts as the release. */
 function asRelease(reply: RenewReply): ReleaseReply {
   return reply.word === 'renewed' ? { word: 'released', serverUs: reply.serverUs } : reply;
 }
 
-/** A connection that somebody wrapped may throw; here that would end the process. */
+/** A wrapped connection may throw synchronously, which would end the process here. */
 function attempt<Reply>(send: () => Promise<Reply>): Promise<Reply> {
   try {
     return send();

@@ -6,13 +6,13 @@ const US_PER_MS = 1000;
 export interface ServerTime {
   /** Redis's clock when it answered. */
   readonly serverUs: number;
-  /** Monotonic time here when the answer had come. */
+  /** Local monotonic time when the answer arrived. */
   readonly receivedMs: number;
   readonly redisRun: RedisRun;
 }
 
 /**
- * What is known of Redis's clock from the answers about one hold. An answer with clock `u` that came at `r` was
+ * Lower bound of Redis's clock from the answers about one hold. An answer with clock `u` that came at `r` was
  * written at or before `r`, so at any time `w` here Redis's clock shows at least `u + (w - r)`, for `w` before and
  * after `r` alike. The best bound is the largest, so one number is kept. Answers of different servers are never mixed.
  */
@@ -27,7 +27,7 @@ export class ServerClock {
     this.#redisRun = time.redisRun;
   }
 
-  /** Takes from an answer what it says of Redis's clock. */
+  /** Updates the bound from an answer, and returns the answer's server time if it has one. */
   learn(answer: Answer<{ word: string; serverUs?: number }>): ServerTime | undefined {
     if (!answer.ok || answer.reply.serverUs === undefined) return undefined;
     const { receivedMs, redisRun } = answer;
@@ -36,7 +36,7 @@ export class ServerClock {
     return time;
   }
 
-  /** The server that the bound is of: the one that answered last. */
+  /** The server that answered last, to which the bound applies. */
   get redisRun(): RedisRun | undefined {
     return this.#redisRun;
   }

@@ -23,7 +23,7 @@ export function shareConnection(redis: LockConnection): Omit<Shared, 'clients'> 
   return shared;
 }
 
-/** The last lock client that leaves takes the listeners off. */
+/** The last lock client that leaves removes the listeners. */
 export function leaveConnection(redis: LockConnection): void {
   const shared = SHARED.get(redis);
   if (shared === undefined) return;

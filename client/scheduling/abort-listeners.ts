@@ -1,4 +1,4 @@
-/** Who waits under one signal, with the one listener that the signal has. */
+/** The callbacks of one signal, and the single listener that calls them. */
 interface Waiters {
   readonly callbacks: Set<() => void>;
   readonly listener: () => void;
@@ -7,7 +7,7 @@ interface Waiters {
 /** With a listener for each waiter, Node would warn of a leak from the eleventh on. */
 const WAITERS = new WeakMap<AbortSignal, Waiters>();
 
-/** Calls `callback` when the signal aborts. It must not throw. */
+/** Calls `callback` when the signal aborts. The callback must not throw. */
 export function onAbort(signal: AbortSignal, callback: () => void): void {
   let waiters = WAITERS.get(signal);
   if (waiters === undefined) {
@@ -19,7 +19,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): void {
   waiters.callbacks.add(callback);
 }
 
-/** Forgets what {@link onAbort} was given. Safe to repeat. */
+/** Removes a callback added by {@link onAbort}. Safe to repeat. */
 export function offAbort(signal: AbortSignal, callback: () => void): void {
   const waiters = WAITERS.get(signal);
   if (!waiters?.callbacks.delete(callback) || waiters.callbacks.size > 0) return;

@@ -1,12 +1,12 @@
 import type { Clock, Timer } from '../../contract/clock.js';
 
-/** Something that happens at a time of the monotonic clock. It is its own entry, so that queueing allocates nothing. */
+/** A task that is due at a monotonic time. It is its own heap entry, so that queueing allocates nothing. */
 export interface DeadlineItem {
-  /** When, on the clock of the queue. Not to be changed while queued. */
+  /** Due time, on the clock of the queue. Not to be changed while queued. */
   dueMs: number;
-  /** Place in the queue, kept by the queue; `NOT_QUEUED` to begin with. */
+  /** Heap index, maintained by the queue; initially `NOT_QUEUED`. */
   queueIndex: number;
-  /** Called once, not before `dueMs`. What it throws is dropped: it must not throw. */
+  /** Called once, not before `dueMs`. Must not throw; exceptions are ignored. */
   onDue(nowMs: number): void;
 }
 
@@ -15,8 +15,8 @@ export const NOT_QUEUED = -1;
 
 /**
  * All deadlines of one lock client on one timer: lease ends, command limits, back-offs and renewals. A binary
- * heap, O(log n) for each change. The timer is left alone when an item goes: it may wake once for nothing, which
- * is cheaper than re-arming it for every lock.
+ * heap, O(log n) for each change. Cancelling an item does not reset the timer, because one needless wake-up is cheaper than
+ * re-arming the timer for every lock.
  */
 export class DeadlineQueue {
   readonly #clock: Clock;
@@ -42,7 +42,7 @@ export class DeadlineQueue {
     if (dueMs < this.#armedForMs) this.#arm(dueMs);
   }
 
-  /** Takes an item out. Safe for an item that is not queued. */
+  /** Removes an item. Safe for an item that is not queued. */
   cancel(item: DeadlineItem): void {
     const index = item.queueIndex;
     if (index === NOT_QUEUED) return;
@@ -55,7 +55,7 @@ export class DeadlineQueue {
     this.#disarmIfDone();
   }
 
-  /** For the end: what is queued still comes due, and the timer goes with the last of it. */
+  /** For shutdown. Queued items still fire, and the timer is cancelled once the queue is empty. */
   retire(): void {
     this.#isRetired = true;
     this.#disarmIfDone();
@@ -94,10 +94,10 @@ export class DeadlineQueue {
       const parentIndex = (index - 1) >> 1;
       const parent = this.#heap[parentIndex];
       if (parent === undefined || parent.dueMs <= item.dueMs) break;
-      this.#place(parent, index);
+      this.#setAt(parent, index);
       index = parentIndex;
     }
-    this.#place(item, index);
+    this.#setAt(item, index);
   }
 
   #siftDown(item: DeadlineItem, from: number): void {
@@ -106,10 +106,10 @@ export class DeadlineQueue {
       const childIndex = this.#earlierChild(index);
       const child = this.#heap[childIndex];
       if (child === undefined || child.dueMs >= item.dueMs) break;
-      this.#place(child, index);
+      this.#setAt(child, index);
       index = childIndex;
     }
-    this.#place(item, index);
+    this.#setAt(item, index);
   }
 
   #earlierChild(index: number): number {
@@ -119,7 +119,7 @@ export class DeadlineQueue {
     return leftChild && rightChild && rightChild.dueMs < leftChild.dueMs ? left + 1 : left;
   }
 
-  #place(item: DeadlineItem, index: number): void {
+  #setAt(item: DeadlineItem, index: number): void {
     this.#heap[index] = item;
     item.queueIndex = index;
   }
@@ -130,6 +130,6 @@ function callSafely(item: DeadlineItem, nowMs: number): void {
   try {
     item.onDue(nowMs);
   } catch {
-    // Nothing of ours throws here; what a listener of an AbortSignal throws is reported by Node itself.
+    // The client's own code does not throw here, and Node itself reports errors of AbortSignal listeners.
   }
 }

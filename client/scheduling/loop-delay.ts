@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../contract/clock.js';
 
 /** How often the event loop is measured while something is held, in ms. A delay may be understated by as much. */
 export const LOOP_SAMPLE_MS = 20;
-/** Delays kept at once; the smallest of them are merged beyond it. */
+/** Maximum stored peaks. Beyond it, the smallest are merged. */
 const MAX_PEAKS = 64;
 
 interface Peak {
@@ -11,12 +11,12 @@ interface Peak {
 }
 
 /**
- * Worst delay of the event loop since any moment, for all holds together. One timer, and only while something is
- * held; a wake-up that comes late shows for how long the loop stood still, be it by a busy callback, by SIGSTOP or by
- * a machine that slept. Understates a delay by at most `LOOP_SAMPLE_MS`.
+ * Worst delay of the event loop since any moment, for all holds together. One timer runs while a lock is held. A late
+ * wake-up shows how long the loop was stalled, whether by a busy callback, SIGSTOP or a sleeping machine. Understates a
+ * delay by at most `LOOP_SAMPLE_MS`.
  *
- * Peaks are kept as a falling staircase: a later, larger one swallows the earlier, smaller ones, so that the first
- * peak at or after a moment is the worst since then.
+ * Peaks are stored in descending order. A new peak replaces earlier, smaller ones, so the first peak at or after a moment
+ * is the worst since then.
  */
 export class LoopDelay {
   readonly #clock: Clock;
@@ -27,7 +27,7 @@ export class LoopDelay {
   #timer: Timer | undefined;
 
   /**
-   * @param isNeeded asked at each wake-up; false ends the watch until `start()`
+   * @param isNeeded called at each wake-up; false stops measuring until `start()`
    * @param onWake called at each wake-up
    */
   constructor(clock: Clock, isNeeded: () => boolean, onWake: () => void = () => {}) {
@@ -36,7 +36,7 @@ export class LoopDelay {
     this.#isNeeded = isNeeded;
   }
 
-  /** Begins to watch. Cheap when it already does. */
+  /** Starts measuring. Cheap if already started. */
   start(nowMs: number): void {
     if (this.#timer === undefined) this.#arm(nowMs);
   }
@@ -74,7 +74,7 @@ export class LoopDelay {
       last = this.#peaks.at(-1);
     }
     this.#peaks.push(peak);
-    // Dropping the second last keeps the worst exact and answers about short spans too low by the least.
+    // Dropping the second last peak keeps the worst delay exact, and understates short spans the least.
     if (this.#peaks.length > MAX_PEAKS) this.#peaks.splice(-2, 1);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MOST_IN_A_ROW_MS, REST_MS } from '../../../../client/acquire/waiting-lines.js';
+import { COOLDOWN_MS, MOST_IN_A_ROW_MS } from '../../../../client/acquire/waiting-lines.js';
 import { makeBench } from '../lock-bench.js';
 
 const WAITING = { leaseMs: 10_000, waitMs: 60_000 } as const;
@@ -53,7 +53,7 @@ test('after a while the lock is left free for other processes, and then asked fo
   await clock.advance(MOST_IN_A_ROW_MS);
   expect(order).toEqual(['a', 'b']);
   expect(server.leftMs('lock:a')).toBeUndefined();
-  await clock.advance(REST_MS - 1);
+  await clock.advance(COOLDOWN_MS - 1);
   expect(server.leftMs('lock:a')).toBeUndefined();
   await clock.advance(1);
   expect(order).toEqual(['a', 'b', 'c']);

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RedisRun } from '../../../../client/redis/redis-run.js';
-import { type Caller, MAX_TOGETHER, ScriptSender } from '../../../../client/redis/script-sender.js';
+import { type Caller, MAX_JOINT_CALLS, ScriptSender } from '../../../../client/redis/script-sender.js';
 import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from '../../../../lua/replies.js';
 import type { LockScripts } from '../../../../lua/scripts.js';
 import type { TogetherReply } from '../../../../lua/together.js';
@@ -30,7 +30,7 @@ function send<Reply>(toSender: (caller: Caller<Reply>) => void, state = { isUnan
 const acquire = (sender: ScriptSender, key: string, state?: { isUnanswered: boolean }) =>
   send<AcquireReply>((caller) => sender.acquire(argsOf(key), caller), state);
 const release = (sender: ScriptSender, key: string) =>
-  send<ReleaseReply>((caller) => sender.giveBack(argsOf(key), 0, caller));
+  send<ReleaseReply>((caller) => sender.release(argsOf(key), 0, caller));
 
 /** One connection to a server that surely has all keys. */
 const wholeRun = () => Object.assign(new RedisRun(true), { id: 'run1', hasAllKeys: true });
@@ -109,7 +109,7 @@ describe('the sender of scripts', () => {
 
   it('does not hold back a long turn as a whole', () => {
     const sender = make();
-    for (let index = 0; index <= 2 * MAX_TOGETHER; index += 1) void acquire(sender, `${index}`);
+    for (let index = 0; index <= 2 * MAX_JOINT_CALLS; index += 1) void acquire(sender, `${index}`);
     expect(sent.length).toBe(3);
   });
 
@@ -144,7 +144,7 @@ describe('the sender of scripts', () => {
       throw new Error('a clock that throws');
     };
     void acquire(sender, 'a');
-    sender.giveBack(argsOf('b'), 0, { isUnanswered: true, onReply: broken, onError: broken });
+    sender.release(argsOf('b'), 0, { isUnanswered: true, onReply: broken, onError: broken });
     expect(await Promise.allSettled([release(sender, 'c')])).toMatchObject([{ status }]);
   });
 

@@ -1,5 +1,5 @@
-/** Does one thing to each member of a list, to so many at a time. `act` must not reject. */
-export async function inTurn<Member>(
+/** Calls `act` for each member, with at most `atOnce` calls pending. `act` must not reject. */
+export async function forEachLimited<Member>(
   members: readonly Member[],
   atOnce: number,
   act: (member: Member) => Promise<unknown>,
