@@ -30,7 +30,6 @@ export interface ClientContext extends CommandContext {
   readonly warnings: Warnings;
   /** Undefined when load shedding is off. */
   readonly shedding: LoadShedding | undefined;
-  readonly commandTimeoutMs: number;
   readonly fenceTtlMs: number;
   readonly traceId: () => string | undefined;
   readonly queue: Required<QueueOptions>;

@@ -9,7 +9,7 @@ import type { LockName } from '../events/lock-name.js';
 import { Hold } from '../hold/hold.js';
 import { type AcquireResult, Lease } from '../hold/lease.js';
 import type { AcquirePlan } from '../options/options.js';
-import { type Answer, Command, type CommandListener, type SendTime } from '../redis/command.js';
+import { type Answer, Command, type CommandHandler, type OkAnswer, type SendTime } from '../redis/command.js';
 import { isTransient, type RedisFailure, WRONG_TYPE } from '../redis/redis-errors.js';
 import type { ServerTime } from '../redis/server-clock.js';
 import { failureFacts } from '../reply-to-result.js';
@@ -28,13 +28,12 @@ import type { Waiter } from './waiting-lines.js';
 type CallState = 'new' | 'asking' | 'pausing' | 'over';
 
 type OnResult = (result: AcquireResult, name: LockName) => void;
-type OkAnswer = Answer<AcquireReply> & { ok: true };
 
 /**
  * One call to acquire a lock: all attempts under one token, from the first send to the outcome. A clean-up releases any
  * possible grant that did not become a lease.
  */
-export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandListener<AcquireReply> {
+export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandHandler<AcquireReply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
   rosterIndex = NOT_LISTED;
@@ -76,12 +75,16 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     if (this.#mustCoolDown(this.#times.startMs)) this.#pause(this.#times.startMs);
     else this.#ask(this.#times.startMs);
     this.#context.calls.add(this);
-    if (this.#plan.signal) onAbort(this.#plan.signal, this.#onAbort);
+    if (this.#plan.signal) onAbort(this.#plan.signal, this);
   }
 
   /** Ends the call because the client closes. */
   close(): void {
     this.#finish({ outcome: 'aborted', reason: 'closed' });
+  }
+
+  onAbort(): void {
+    this.#finish({ outcome: 'aborted', reason: 'signal', cause: this.#plan.signal?.reason });
   }
 
   onDue(nowMs: number): void {
@@ -100,6 +103,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
 
   askAt(atMs: number): void {
     if (this.#state === 'pausing') this.#pauseUntil(atMs);
+  }
+
+  send(command: Command<AcquireReply>): void {
+    this.#context.sender.acquire(this.#args, command);
   }
 
   onAnswer(answer: Answer<AcquireReply>): void {
@@ -151,12 +158,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#mustAskAgain = false;
     this.#attempts += 1;
     const limitMs = this.#times.answerLimitMs(nowMs, this.#context.commandTimeoutMs);
-    this.#command = new Command(this.#context, this, limitMs, (scripts, caller) =>
-      scripts.acquire(this.#args, caller),
-    );
+    this.#command = new Command(this.#context, this, limitMs);
   }
 
-  #granted(answer: OkAnswer, reply: Granted | Own, sent: SendTime): void {
+  #granted(answer: OkAnswer<AcquireReply>, reply: Granted | Own, sent: SendTime): void {
     const { receivedMs, redisRun } = answer;
     this.#mustCleanUp = true;
     const isOver = receivedMs >= sent.sentMs + this.#plan.leaseMs;
@@ -177,13 +182,12 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
       this.#plan.form,
     );
     const serverUs = grantUs(reply, this.#plan.leaseMs);
-    const [args, plan] = [this.#args, this.#plan];
     const grant = {
       sentMs,
       offsetMs,
       identity,
-      args,
-      plan,
+      args: this.#args,
+      plan: this.#plan,
       grantUs: serverUs,
       time,
       holders: reply.holders ?? 1,
@@ -196,7 +200,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#resolve({ outcome: 'acquired', lease: new Lease(this.#context, hold) }, this.#name);
   }
 
-  #contended(reply: Held, { receivedMs, redisRun }: OkAnswer): void {
+  #contended(reply: Held, { receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
     // A position in the queue is released like a grant, and so are the grants of a minority of masters.
@@ -261,10 +265,6 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     return nowMs < this.#times.waitEndMs && this.#context.lines.isCoolingDown(this.#name.lock, nowMs);
   }
 
-  readonly #onAbort = (): void => {
-    this.#finish({ outcome: 'aborted', reason: 'signal', cause: this.#plan.signal?.reason });
-  };
-
   #finish(failure: AcquireFailure, stamp?: ServerStamp): void {
     if (this.#state === 'over') return;
     const wasAsking = this.#state === 'asking' && this.#command?.isUnanswered === true;
@@ -288,7 +288,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#context.deadlines.cancel(this);
     this.#context.calls.delete(this);
     if (this.#plan.waitMs > 0) this.#context.lines.leave(this.#name.lock, this);
-    if (this.#plan.signal) offAbort(this.#plan.signal, this.#onAbort);
+    if (this.#plan.signal) offAbort(this.#plan.signal, this);
   }
 
   #eventFields(outcome: AcquireOutcome, nowMs: number): EventFields {

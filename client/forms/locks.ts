@@ -71,17 +71,19 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     );
     if (taken.outcome !== 'acquired') throw acquireError(label, taken);
     const { lease } = taken;
+    let result: Result;
     try {
       // The signal may have aborted between the grant and now.
       if (plan.signal?.aborted)
         throw acquireError(label, { outcome: 'aborted', reason: 'signal', cause: plan.signal.reason });
-      const result = await (form.run ? form.run(lease, plan, work) : work(lease));
-      await settle(lease);
-      if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
-      return result;
+      result = await (form.run ? form.run(lease, plan, work) : work(lease));
     } finally {
-      await settle(lease);
+      const released = lease.release();
+      // After a loss the answer is not awaited, because there is nothing left to protect.
+      if (lease.loss === undefined) await released;
     }
+    if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
+    return result;
   }
 }
 
@@ -91,10 +93,4 @@ export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, L
     plan: (_, options) => core.plan(options, form),
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
   };
-}
-
-/** Releases; waits for the answer unless the lease is lost, since then there is nothing left to protect. */
-async function settle(lease: Releasable): Promise<void> {
-  const released = lease.release();
-  if (lease.loss === undefined) await released;
 }

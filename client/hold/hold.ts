@@ -22,13 +22,6 @@ const RETRY_CHECK_MS = 500;
 
 type HoldState = 'held' | 'lost' | 'settling' | 'ended';
 
-const NEXT_STATES: Readonly<Record<HoldState, readonly HoldState[]>> = {
-  held: ['lost', 'settling'],
-  lost: ['settling'],
-  settling: ['ended'],
-  ended: [],
-};
-
 /**
  * One hold of one lock, from the grant to the answer of its release.
  *
@@ -38,8 +31,8 @@ const NEXT_STATES: Readonly<Record<HoldState, readonly HoldState[]>> = {
  * - `settling`: the work has settled, and the release is in flight. A lost hold is released too, as Redis may know more.
  * - `ended`: the release was answered and reported, so heartbeats no longer include the hold.
  *
- * Only `#moveTo` changes the state. If the machine may have slept through the end of the lease, a hold is *in doubt*:
- * still `held`, but not valid until Redis has confirmed it.
+ * The states follow in this order, and only `lost` can be skipped. If the machine may have slept through the end of the
+ * lease, a hold is *in doubt*: still `held`, but not valid until Redis has confirmed it.
  */
 export class Hold implements DeadlineItem, HeldLock {
   dueMs = 0;
@@ -175,7 +168,8 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** Reports the loss, once. Does nothing after the work has settled. */
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void {
-    if (!this.#moveTo('lost')) return;
+    if (!this.isHeld) return;
+    this.#state = 'lost';
     this.#stopTimers(nowMs);
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
@@ -215,7 +209,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** The release has its answer, and was reported. */
   ended(): void {
-    this.#moveTo('ended');
+    this.#state = 'ended';
     this.#context.holds.delete(this);
   }
 
@@ -229,7 +223,7 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
-    this.#moveTo('settling');
+    this.#state = 'settling';
     this.term.settle(nowMs);
     const result = releaseHold(this.#context, this, nowMs);
     if (nowMs >= this.keepUntilMs) this.#context.lines.released(this.identity.name.lock, nowMs);
@@ -263,12 +257,5 @@ export class Hold implements DeadlineItem, HeldLock {
   #stopTimers(nowMs: number): void {
     this.#context.deadlines.cancel(this);
     this.#renewals?.stop(nowMs);
-  }
-
-  /** Changes the state. Returns false and changes nothing if the transition is not allowed. */
-  #moveTo(next: HoldState): boolean {
-    if (!NEXT_STATES[this.#state].includes(next)) return false;
-    this.#state = next;
-    return true;
   }
 }

@@ -1,7 +1,7 @@
 import type { CheckReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { type EventFields, reasonOf } from '../events/client-event.js';
-import { type Answer, ask } from '../redis/command.js';
+import { type Answer, Command } from '../redis/command.js';
 import { WRONG_TYPE } from '../redis/redis-errors.js';
 import { failureFacts, latestGrant, notOwned, notOwnedReply } from '../reply-to-result.js';
 import type { CheckResult } from '../results.js';
@@ -11,10 +11,10 @@ import type { HeldLock } from './held-lock.js';
 export async function runCheck(context: ClientContext, hold: HeldLock): Promise<CheckResult> {
   hold.checkDeadline(hold.now());
   if (!hold.isHeld) return { outcome: 'ended' };
-  const { commandTimeoutMs } = context;
-  const answer = await ask<CheckReply>(context, commandTimeoutMs, (scripts, caller) =>
-    scripts.check(hold.grant.args, caller),
-  );
+  const answer = await new Promise<Answer<CheckReply>>((onAnswer) => {
+    const send = (command: Command<CheckReply>) => context.sender.check(hold.grant.args, command);
+    new Command(context, { send, onAnswer }, context.commandTimeoutMs);
+  });
   // An answer after the work has settled says nothing about the work, and the release must be the last event.
   if (hold.isSettled) return { outcome: 'ended' };
   const result = resultOf(answer);

@@ -1,6 +1,6 @@
 import { wasGrantedBeforeEnd } from '../../contract/later-grant.js';
 import type { NotOwned, ReleaseReply } from '../../lua/replies.js';
-import type { Answer } from '../redis/command.js';
+import type { Answer, OkAnswer } from '../redis/command.js';
 import { isTransient, LOST_ANSWER, WRONG_TYPE } from '../redis/redis-errors.js';
 import { failedResult, notOwned } from '../reply-to-result.js';
 import type { ReleaseResult } from '../results.js';
@@ -57,11 +57,7 @@ function judgeWrongType(mayBeResent: boolean, wasLost: boolean): ReleaseVerdict 
  * the end of the lease. The second proof does not apply after a reconnect, because the first send may have deleted the
  * lock, and this may be the answer to the resend.
  */
-function judgeNotOwned(
-  answer: Answer<ReleaseReply> & { ok: true },
-  reply: NotOwned,
-  hold: SettledHold,
-): ReleaseVerdict {
+function judgeNotOwned(answer: OkAnswer<ReleaseReply>, reply: NotOwned, hold: SettledHold): ReleaseVerdict {
   const byOther = wasGrantedBefore(reply, hold);
   const foundLost =
     !hold.wasLost && (byOther || (answer.receivedMs < hold.leaseEndMs && !answer.mayBeResent));

@@ -1,7 +1,7 @@
 import type { ReleaseReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
-import { type Answer, Command } from '../redis/command.js';
+import { type Answer, Command, type CommandHandler } from '../redis/command.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { ReleaseResult } from '../results.js';
 import type { HeldLock } from './held-lock.js';
@@ -24,10 +24,11 @@ export function releaseHold(
   const { keepUntilMs, grant } = hold;
   const settled = { atMs: settledMs, loopDelayMs: context.loopDelay.worstSince(grant.sentMs, settledMs) };
   return new Promise((resolve) => {
-    const onAnswer = (answer: Answer<ReleaseReply>) => resolve(endHold(context, hold, settled, answer));
-    new Command(context, { onAnswer }, context.commandTimeoutMs, (scripts, caller) =>
-      scripts.release(grant.args, keepUntilMs - hold.now(), caller),
-    );
+    const handler: CommandHandler<ReleaseReply> = {
+      send: (command, sentMs) => context.sender.release(grant.args, keepUntilMs - sentMs, command),
+      onAnswer: (answer) => resolve(endHold(context, hold, settled, answer)),
+    };
+    new Command(context, handler, context.commandTimeoutMs);
   });
 }
 

@@ -1,7 +1,7 @@
 import type { RenewReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
-import { type Answer, Command, type CommandListener } from '../redis/command.js';
+import { type Answer, Command, type CommandHandler, type OkAnswer } from '../redis/command.js';
 import { isTransient, LOST_ANSWER, WRONG_TYPE } from '../redis/redis-errors.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import { failedResult, latestGrant, notOwned, notOwnedReply } from '../reply-to-result.js';
@@ -114,7 +114,7 @@ interface RenewalPlan {
 }
 
 /** One renewal: sends the command, reports its event, and moves the end of the lease. */
-class Renewal implements CommandListener<RenewReply> {
+class Renewal implements CommandHandler<RenewReply> {
   readonly result: Promise<RenewResult>;
   isOver = false;
   readonly #context: ClientContext;
@@ -132,18 +132,17 @@ class Renewal implements CommandListener<RenewReply> {
     this.result = new Promise((resolve) => {
       this.#resolve = resolve;
     });
-    const { key, fenceKey, token, form } = hold.grant.args;
-    const args = { key, fenceKey, token, leaseMs: plan.leaseMs, ...(form && { form }) };
-    this.#command = new Command(context, this, plan.limitMs, (scripts, caller) =>
-      scripts.renew(args, caller),
-    );
+    this.#command = new Command(context, this, plan.limitMs);
   }
 
-  /** A renewal that shortens the lease may take effect as soon as it is sent, even without an answer. */
-  onSend(nowMs: number): void {
+  send(command: Command<RenewReply>, nowMs: number): void {
+    const { leaseMs } = this.#plan;
     const leftMs = this.#hold.term.leaseEndMs - nowMs;
     this.#sent = { nowMs, leftMs, redisRun: this.#context.redisRuns.current };
-    this.#hold.mayEndAt(nowMs + this.#plan.leaseMs);
+    // A renewal that shortens the lease may take effect as soon as it is sent, even without an answer.
+    this.#hold.mayEndAt(nowMs + leaseMs);
+    const { key, fenceKey, token, form } = this.#hold.grant.args;
+    this.#context.sender.renew({ key, fenceKey, token, leaseMs, ...(form && { form }) }, command);
   }
 
   /** Fails the renewal as a lost answer if its connection has closed, because ioredis may never settle the command. */
@@ -181,7 +180,7 @@ class Renewal implements CommandListener<RenewReply> {
     if (answer.ok && this.#hold.isHeld) this.#applyToHold(answer);
   }
 
-  #answered(answer: Answer<RenewReply> & { ok: true }): void {
+  #answered(answer: OkAnswer<RenewReply>): void {
     const { reply } = answer;
     if (reply.word === 'renewed') {
       this.#applyToHold(answer);
@@ -195,7 +194,7 @@ class Renewal implements CommandListener<RenewReply> {
     this.#applyToHold(answer);
   }
 
-  #applyToHold(answer: Answer<RenewReply> & { ok: true }): void {
+  #applyToHold(answer: OkAnswer<RenewReply>): void {
     const { reply, receivedMs, redisRun, sentMs, offsetMs } = answer;
     if (reply.word !== 'renewed') this.#hold.lose('renew', receivedMs, notOwnedReply(answer));
     else if (sentMs >= this.#hold.term.confirmedMs) {

@@ -2,7 +2,7 @@ import type { AcquireArgs } from '../../lua/arguments.js';
 import type { ReleaseReply } from '../../lua/replies.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
-import { type Answer, Command, type CommandContext, type CommandListener } from './command.js';
+import { type Answer, Command, type CommandContext, type CommandHandler } from './command.js';
 import { isEnded, isReady } from './lock-connection.js';
 import { isTransient } from './redis-errors.js';
 import type { RedisRun } from './redis-run.js';
@@ -13,10 +13,6 @@ export const MAX_CLEAN_UPS = 1000;
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 1000;
 
-export interface CleanUpContext extends CommandContext {
-  readonly commandTimeoutMs: number;
-}
-
 /**
  * Releases locks that may have been granted but have no holder: after a lost or late answer, an abort, or a failed release.
  * It deletes a key only if the token matches, so it never touches another owner's lock.
@@ -25,14 +21,14 @@ export interface CleanUpContext extends CommandContext {
  * or on the wire. Retries wait for the connection, and end when Redis answers or the lease is certainly over.
  */
 export class CleanUp {
-  readonly #context: CleanUpContext;
+  readonly #context: CommandContext;
   readonly #tasks = new Set<CleanUpTask>();
   readonly #idleWaiters = new IdleWaiters();
   #limit = MAX_CLEAN_UPS;
   #dropped = 0;
   #isStopped = false;
 
-  constructor(context: CleanUpContext) {
+  constructor(context: CommandContext) {
     this.#context = context;
   }
 
@@ -76,10 +72,10 @@ export class CleanUp {
   }
 }
 
-class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
+class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
-  readonly #context: CleanUpContext;
+  readonly #context: CommandContext;
   readonly #args: AcquireArgs;
   readonly #keepUntilMs: number;
   readonly #onOver: () => void;
@@ -89,7 +85,7 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
   /** The Redis run in which `#endMs` was last set. */
   #redisRun: RedisRun | undefined;
 
-  constructor(context: CleanUpContext, args: AcquireArgs, keepUntilMs: number, onOver: () => void) {
+  constructor(context: CommandContext, args: AcquireArgs, keepUntilMs: number, onOver: () => void) {
     this.#context = context;
     this.#args = args;
     this.#keepUntilMs = keepUntilMs;
@@ -98,13 +94,17 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
 
   start(): void {
     this.#extend();
-    this.#send();
+    this.#attempt();
   }
 
   stop(): void {
     this.#command?.abandon();
     this.#context.deadlines.cancel(this);
     this.#onOver();
+  }
+
+  send(command: Command<ReleaseReply>, sentMs: number): void {
+    this.#context.sender.release(this.#args, this.#keepUntilMs - sentMs, command);
   }
 
   onAnswer(answer: Answer<ReleaseReply>): void {
@@ -125,7 +125,7 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
     if (isReady(this.#context.redis)) {
       // A command in flight may have been applied at any time until the previous connection closed.
       if (this.#redisRun !== this.#context.redisRuns.current) this.#extend();
-      if (nowMs < this.#endMs) this.#send();
+      if (nowMs < this.#endMs) this.#attempt();
       else this.stop();
       return;
     }
@@ -134,10 +134,8 @@ class CleanUpTask implements DeadlineItem, CommandListener<ReleaseReply> {
     this.#pause(nowMs);
   }
 
-  #send(): void {
-    this.#command = new Command(this.#context, this, this.#context.commandTimeoutMs, (scripts, caller) =>
-      scripts.release(this.#args, this.#keepUntilMs - this.#context.clock.monoMs(), caller),
-    );
+  #attempt(): void {
+    this.#command = new Command(this.#context, this, this.#context.commandTimeoutMs);
   }
 
   #pause(nowMs: number): void {

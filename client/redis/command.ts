@@ -20,29 +20,31 @@ export interface SendTime {
   readonly offsetMs: number;
 }
 
-export type Answer<Reply> =
-  | (SendTime & {
-      readonly ok: true;
-      readonly reply: Reply;
-      /** Monotonic. */
-      readonly receivedMs: number;
-      readonly redisRun: RedisRun;
-      /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second answer. */
-      readonly mayBeResent: boolean;
-    })
-  | (SendTime & {
-      readonly ok: false;
-      readonly failure: RedisFailure;
-      readonly receivedMs: number;
-    });
+export interface OkAnswer<Reply> extends SendTime {
+  readonly ok: true;
+  readonly reply: Reply;
+  /** Monotonic. */
+  readonly receivedMs: number;
+  readonly redisRun: RedisRun;
+  /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second answer. */
+  readonly mayBeResent: boolean;
+}
 
-export interface CommandListener<Reply> {
+interface FailedAnswer extends SendTime {
+  readonly ok: false;
+  readonly failure: RedisFailure;
+  readonly receivedMs: number;
+}
+
+export type Answer<Reply> = OkAnswer<Reply> | FailedAnswer;
+
+export interface CommandHandler<Reply> {
+  /** Passes the script call to the sender. Called at once, or when the connection is ready. */
+  send(command: Command<Reply>, sentMs: number): void;
   /** Called once: with the answer, or at the time limit. Not called after `abandon()`. */
   onAnswer(answer: Answer<Reply>): void;
   /** Called when an answer comes after the time limit or after `abandon()`: the command may have been carried out. */
   onLate?(answer: Answer<Reply>): void;
-  /** Called right before the command is handed to ioredis: at once, or when the connection is ready. */
-  onSend?(sentMs: number): void;
 }
 
 export interface CommandContext {
@@ -52,9 +54,8 @@ export interface CommandContext {
   readonly gate: ReadyGate;
   readonly redis: LockConnection;
   readonly sender: ScriptSender;
+  readonly commandTimeoutMs: number;
 }
-
-export type SendScript<Reply> = (scripts: ScriptSender, caller: Caller<Reply>) => void;
 
 /** `waiting` (for the connection) → `sent` → `over`; `over` at the answer, at the limit, or when abandoned. */
 type CommandState = 'waiting' | 'sent' | 'over';
@@ -67,9 +68,8 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
   readonly #context: CommandContext;
-  readonly #listener: CommandListener<Reply>;
+  readonly #handler: CommandHandler<Reply>;
   readonly #limitMs: number;
-  readonly #send: SendScript<Reply>;
   #state: CommandState = 'waiting';
   #sentMs: number;
   #offsetMs = 0;
@@ -78,16 +78,10 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   #wasEnded = false;
 
   /** Sends at once, or when the connection is ready. `onAnswer` is never called before the constructor returns. */
-  constructor(
-    context: CommandContext,
-    listener: CommandListener<Reply>,
-    limitMs: number,
-    send: SendScript<Reply>,
-  ) {
+  constructor(context: CommandContext, handler: CommandHandler<Reply>, limitMs: number) {
     this.#context = context;
-    this.#listener = listener;
+    this.#handler = handler;
     this.#limitMs = limitMs;
-    this.#send = send;
     this.#sentMs = context.clock.monoMs();
     const isOpen = context.gate.isOpen;
     // Send first, so that the bookkeeping overlaps with the round trip.
@@ -160,9 +154,8 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     this.#sentMs = nowMs;
     this.#offsetMs = this.#context.clock.wallMs() - nowMs;
     this.#sentOn = this.#context.redisRuns.current;
-    this.#listener.onSend?.(nowMs);
     this.#wasEnded = this.#context.redis.status === 'end';
-    this.#send(this.#context.sender, this);
+    this.#handler.send(this, nowMs);
   }
 
   /**
@@ -181,21 +174,10 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
 
   #settle(answer: Answer<Reply>): void {
     if (this.#state === 'over') {
-      this.#listener.onLate?.(answer);
+      this.#handler.onLate?.(answer);
       return;
     }
     this.abandon();
-    this.#listener.onAnswer(answer);
+    this.#handler.onAnswer(answer);
   }
-}
-
-/** Sends one command and resolves with its answer. Never rejects. */
-export function ask<Reply>(
-  context: CommandContext,
-  limitMs: number,
-  send: SendScript<Reply>,
-): Promise<Answer<Reply>> {
-  return new Promise((resolve) => {
-    new Command(context, { onAnswer: resolve }, limitMs, send);
-  });
 }

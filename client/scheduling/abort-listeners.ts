@@ -1,33 +1,32 @@
-/** The callbacks of one signal, and the single listener that calls them. */
-interface Waiters {
-  readonly callbacks: Set<() => void>;
-  readonly listener: () => void;
+interface AbortWaiter {
+  /** Must not throw. */
+  onAbort(): void;
 }
 
-/** With a listener for each waiter, Node would warn of a leak from the eleventh on. */
-const WAITERS = new WeakMap<AbortSignal, Waiters>();
+/** All waiters of a signal share one listener, because Node warns of a leak above ten listeners. */
+const BY_SIGNAL = new WeakMap<AbortSignal, { waiters: Set<AbortWaiter>; listener: () => void }>();
 
-/** Calls `callback` when the signal aborts. The callback must not throw. */
-export function onAbort(signal: AbortSignal, callback: () => void): void {
-  let waiters = WAITERS.get(signal);
-  if (waiters === undefined) {
-    const callbacks = new Set<() => void>();
-    waiters = { callbacks, listener: () => callAll(signal, callbacks) };
-    WAITERS.set(signal, waiters);
-    signal.addEventListener('abort', waiters.listener, { once: true });
+/** Notifies the waiter when the signal aborts. */
+export function onAbort(signal: AbortSignal, waiter: AbortWaiter): void {
+  let entry = BY_SIGNAL.get(signal);
+  if (entry === undefined) {
+    const waiters = new Set<AbortWaiter>();
+    entry = { waiters, listener: () => notifyAll(signal, waiters) };
+    BY_SIGNAL.set(signal, entry);
+    signal.addEventListener('abort', entry.listener, { once: true });
   }
-  waiters.callbacks.add(callback);
+  entry.waiters.add(waiter);
 }
 
-/** Removes a callback added by {@link onAbort}. Safe to repeat. */
-export function offAbort(signal: AbortSignal, callback: () => void): void {
-  const waiters = WAITERS.get(signal);
-  if (!waiters?.callbacks.delete(callback) || waiters.callbacks.size > 0) return;
-  WAITERS.delete(signal);
-  signal.removeEventListener('abort', waiters.listener);
+/** Removes a waiter added by {@link onAbort}. Safe to repeat. */
+export function offAbort(signal: AbortSignal, waiter: AbortWaiter): void {
+  const entry = BY_SIGNAL.get(signal);
+  if (!entry?.waiters.delete(waiter) || entry.waiters.size > 0) return;
+  BY_SIGNAL.delete(signal);
+  signal.removeEventListener('abort', entry.listener);
 }
 
-function callAll(signal: AbortSignal, callbacks: Set<() => void>): void {
-  WAITERS.delete(signal);
-  for (const callback of callbacks) callback();
+function notifyAll(signal: AbortSignal, waiters: Set<AbortWaiter>): void {
+  BY_SIGNAL.delete(signal);
+  for (const waiter of waiters) waiter.onAbort();
 }
