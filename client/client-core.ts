@@ -134,12 +134,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     redisRuns,
     deadlines: new DeadlineQueue(clock),
     gate,
-    sender: new ScriptSender(
-      redis,
-      options.scripts ?? loadLockScripts(),
-      redisRuns,
-      options.jointCommands ?? true,
-    ),
+    sender: new ScriptSender(redis, options.scripts ?? loadLockScripts(), redisRuns, options),
     ...limits,
   };
   events.open(

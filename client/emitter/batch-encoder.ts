@@ -8,7 +8,7 @@ import type { HoldsPart } from './holds-report.js';
 
 /** Reserved for the envelope, whose bounded fields need much less. */
 const ENVELOPE_BYTES = 16_384;
-const NO_EVENTS = encodeEvents([], false);
+const NO_EVENTS = encodeEvents([]);
 
 /** A serialized batch. Every attempt sends the same bytes. */
 export interface EncodedBatch {
@@ -86,8 +86,8 @@ export class BatchEncoder {
     const events = when === 'now' ? this.#takeEvents(server, freeBytes) : NO_EVENTS;
     const closing = this.#closing && this.#queue.length === 0 && (holds?.last ?? true);
     this.#seq += 1;
-    const envelope = this.#envelope(server?.id, closing).slice(0, -1);
-    const body = `${envelope}${holds ? holdsMembers(holds) : ''},"events":${events.json}}`;
+    const envelope = JSON.stringify({ ...this.#envelope(server?.id), closing: closing || undefined });
+    const body = `${envelope.slice(0, -1)}${holds ? holdsMembers(holds) : ''},"events":${events.json}}`;
     return {
       body: Buffer.from(body),
       events: events.sizes.reduce((sum, size) => sum + size, 0),
@@ -101,20 +101,20 @@ export class BatchEncoder {
   /** Halves the number of events until they fit. Only very long keys or many holds make this necessary. */
   #takeEvents(server: EventServer | undefined, freeBytes: number): EncodedEvents {
     let pending = this.#queue.peek(server, MAX_BATCH_EVENTS);
-    let encoded = encodeEvents(pending, this.readsPairs);
+    let encoded = encodeEvents(pending, { asPairs: this.readsPairs });
     while (encoded.bytes > freeBytes) {
       pending = pending.slice(0, pending.length / 2);
-      encoded = encodeEvents(pending, this.readsPairs);
+      encoded = encodeEvents(pending, { asPairs: this.readsPairs });
     }
     for (const _ of pending) this.#queue.shift();
     for (const reason of encoded.dropped) this.#tally.drop(reason);
     return encoded;
   }
 
-  #envelope(serverId: string | undefined, closing: boolean): string {
+  #envelope(serverId: string | undefined): object {
     const { producer, startedAtMs, app, instance } = this.#identity;
     const { store, commandTimeoutMs } = this.#settings;
-    return JSON.stringify({
+    return {
       v: CONTRACT_VERSION,
       producer,
       startedAtMs,
@@ -126,8 +126,7 @@ export class BatchEncoder {
       instance,
       commandTimeoutMs,
       dropped: this.#tally.dropped(),
-      closing: closing || undefined,
-    });
+    };
   }
 }
 

@@ -19,7 +19,7 @@ export interface EncodedEvents {
 }
 
 /** Builds events and serializes them as JSON. Never throws; an event that fails is dropped without affecting the others. */
-export function encodeEvents(pending: readonly PendingEvent[], asPairs: boolean): EncodedEvents {
+export function encodeEvents(pending: readonly PendingEvent[], { asPairs = false } = {}): EncodedEvents {
   const dropped: DropReason[] = [];
   const events: LockEvent[] = [];
   for (const one of pending) {

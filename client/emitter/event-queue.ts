@@ -83,7 +83,7 @@ export class EventQueue {
   /** Adds an event. @returns false if an event was dropped: the oldest ordinary one, this one, or the oldest of all */
   push(event: PendingEvent, server?: EventServer): boolean {
     const isFull = this.#isFull();
-    if (isFull && !this.#evict(event.urgent)) return false;
+    if (isFull && !this.#evictFor(event)) return false;
     if (this.#slots.length >= 2 * this.#length + SPARE_SLOTS) this.#compact();
     this.#slots.push(new QueuedEvent(event, server));
     this.#length += 1;
@@ -114,15 +114,15 @@ export class EventQueue {
   }
 
   /** @returns false when the queue has only urgent events, and the new one is not urgent */
-  #evict(forUrgent: boolean): boolean {
+  #evictFor(incoming: PendingEvent): boolean {
     for (; this.#oldestOrdinary < this.#slots.length; this.#oldestOrdinary += 1) {
       const found = this.#slots[this.#oldestOrdinary];
       if (found === undefined || found.event.urgent) continue;
       this.#remove(this.#oldestOrdinary, found);
       return true;
     }
-    if (forUrgent) this.shift();
-    return forUrgent;
+    if (incoming.urgent) this.shift();
+    return incoming.urgent;
   }
 
   #remove(slot: number, { event }: QueuedEvent): void {

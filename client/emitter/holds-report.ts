@@ -73,7 +73,7 @@ export class HoldsReport {
     // If the source throws, this set has ended, and the next batch begins another.
     this.#set = undefined;
     this.#stale = true;
-    const part = readPart(set, first);
+    const part = { ...readPart(set), first };
     this.#stale = isStale;
     if (first) this.#dropTotal = dropTotal;
     if (!part.last) this.#set = set;
@@ -107,7 +107,7 @@ export class HoldsReport {
   }
 }
 
-function readPart(holds: Iterator<Hold>, first: boolean): HoldsPart {
+function readPart(holds: Iterator<Hold>): Omit<HoldsPart, 'first'> {
   const json: string[] = [];
   let bytes = 2;
   let last = false;
@@ -121,5 +121,5 @@ function readPart(holds: Iterator<Hold>, first: boolean): HoldsPart {
     json.push(text);
     bytes += Buffer.byteLength(text) + 1;
   }
-  return { json: `[${json.join(',')}]`, bytes, first, last };
+  return { json: `[${json.join(',')}]`, bytes, last };
 }

@@ -36,7 +36,7 @@ export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHol
     case 'released':
       return { result: { outcome: 'released' }, foundLost: false, gone: undefined, needsCleanUp: false };
     case 'wrong_type':
-      return judgeWrongType(answer.mayBeResent, hold.wasLost);
+      return judgeWrongType(answer, hold);
     case 'expired':
     case 'stolen':
       return judgeNotOwned(answer, reply, hold);
@@ -46,7 +46,7 @@ export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHol
 }
 
 /** The key was replaced. After a resend this proves no loss, because the first send may have deleted the lock before. */
-function judgeWrongType(mayBeResent: boolean, wasLost: boolean): ReleaseVerdict {
+function judgeWrongType({ mayBeResent }: OkAnswer<ReleaseReply>, { wasLost }: SettledHold): ReleaseVerdict {
   const isDoubtful = mayBeResent && !wasLost;
   const result = failedResult(isDoubtful ? LOST_ANSWER : WRONG_TYPE);
   return { result, foundLost: !wasLost && !isDoubtful, gone: undefined, needsCleanUp: false };

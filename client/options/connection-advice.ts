@@ -14,7 +14,7 @@ interface Settings {
   readonly redisOptions?: Settings;
 }
 
-type Fault = (settings: Settings, isCluster: boolean) => string | undefined;
+type Fault = (settings: Settings, connection: LockConnection) => string | undefined;
 
 /** Each returns why a setting is unsafe and what to set, or undefined. */
 const FAULTS: Readonly<Record<string, Fault>> = {
@@ -34,11 +34,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     autoResendUnfulfilledCommands === false
       ? 'The connection has autoResendUnfulfilledCommands off: ioredis then never settles a command whose answer was lost with the connection, so that every lost answer costs the whole command time-out. Leave it on; the owner token makes a resend harmless.'
       : undefined,
-  no_reconnect_on_readonly: ({ reconnectOnError }, isCluster) =>
+  no_reconnect_on_readonly: ({ reconnectOnError }, { isCluster }) =>
     isCluster || reconnectsOnReadonly(reconnectOnError)
       ? undefined
       : 'The connection has no reconnectOnError for READONLY: after a failover it stays with the demoted server, and every lock fails until the process is restarted. Set reconnectOnError to (error) => error.message.includes("READONLY"); Redis 6 does not put the word first.',
-  no_reconnect: ({ retryStrategy, clusterRetryStrategy }, isCluster) =>
+  no_reconnect: ({ retryStrategy, clusterRetryStrategy }, { isCluster }) =>
     typeof (isCluster ? clusterRetryStrategy : retryStrategy) === 'function'
       ? undefined
       : 'The connection has no retry strategy: once lost, it never comes back. Set retryStrategy (clusterRetryStrategy for a Cluster) to a function that always returns a delay.',
@@ -61,7 +61,7 @@ export function judgeConnection(connection: LockConnection): LockWarning[] {
   const own = connection.options as Settings;
   const settings = connection.isCluster ? { ...own.redisOptions, ...own } : own;
   return Object.entries(FAULTS).flatMap(([code, fault]) => {
-    const message = fault(settings, connection.isCluster);
+    const message = fault(settings, connection);
     return message === undefined ? [] : [{ code, message }];
   });
 }

@@ -10,16 +10,16 @@ export class RedisRun {
    * known, and on a cluster node.
    */
   hasAllKeys = false;
-  readonly #oneServer: boolean;
+  /** In a Cluster, answers may come from several servers, so their times are never compared. */
+  readonly #isCluster: boolean;
 
-  /** @param oneServer false when answers may come from several servers (Cluster): such are never compared */
-  constructor(oneServer: boolean) {
-    this.#oneServer = oneServer;
+  constructor({ isCluster }: Pick<LockConnection, 'isCluster'>) {
+    this.#isCluster = isCluster;
   }
 
   /** True only when both are certainly the same Redis process. */
   isSameServer(other: RedisRun): boolean {
-    if (this === other) return this.#oneServer;
+    if (this === other) return !this.#isCluster;
     return this.id !== undefined && this.id === other.id;
   }
 }
@@ -35,7 +35,7 @@ export class RedisRuns {
 
   constructor(connection: LockConnection) {
     this.#connection = connection;
-    this.#current = new RedisRun(!connection.isCluster);
+    this.#current = new RedisRun(connection);
     if (connection.isCluster) {
       connection.on('-node', this.#begin);
       return;
@@ -57,7 +57,7 @@ export class RedisRuns {
   }
 
   readonly #begin = (): void => {
-    this.#current = new RedisRun(!this.#connection.isCluster);
+    this.#current = new RedisRun(this.#connection);
   };
 
   readonly #askForId = (): void => {

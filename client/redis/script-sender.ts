@@ -49,17 +49,16 @@ export class ScriptSender {
   #gathered: Gathered[] = [];
   #refusedOn: RedisRun | undefined;
 
-  /** @param joins false: each call is a command of its own */
   constructor(
     redis: LockConnection,
     scripts: LockScripts,
     redisRuns: Pick<RedisRuns, 'current'>,
-    joins: boolean,
+    options: { readonly jointCommands?: boolean },
   ) {
     this.#redis = redis;
     this.#scripts = scripts;
     this.#redisRuns = redisRuns;
-    this.#together = joins ? scripts.together : undefined;
+    this.#together = (options.jointCommands ?? true) ? scripts.together : undefined;
   }
 
   acquire(args: AcquireArgs, caller: Caller<AcquireReply>): void {

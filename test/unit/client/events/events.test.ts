@@ -25,7 +25,7 @@ const identity = fc
   });
 
 function redisRun(id: string | undefined): RedisRun {
-  return Object.assign(new RedisRun(true), { id });
+  return Object.assign(new RedisRun({ isCluster: false }), { id });
 }
 
 const AT_MS = 1_790_000_000_000;

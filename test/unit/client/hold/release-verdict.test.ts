@@ -7,7 +7,15 @@ import type { ReleaseReply } from '../../../../lua/replies.js';
 const hold: SettledHold = { fence: 41, leaseEndMs: 1000, settledUs: 500_000, wasLost: false };
 
 function answer(reply: ReleaseReply, receivedMs = 600, mayBeResent = false): Answer<ReleaseReply> {
-  return { ok: true, reply, sentMs: 500, offsetMs: 0, receivedMs, redisRun: new RedisRun(true), mayBeResent };
+  return {
+    ok: true,
+    reply,
+    sentMs: 500,
+    offsetMs: 0,
+    receivedMs,
+    redisRun: new RedisRun({ isCluster: false }),
+    mayBeResent,
+  };
 }
 
 function gone(

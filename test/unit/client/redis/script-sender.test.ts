@@ -33,7 +33,7 @@ const release = (sender: ScriptSender, key: string) =>
   send<ReleaseReply>((caller) => sender.release(argsOf(key), 0, caller));
 
 /** One connection to a server that surely has all keys. */
-const wholeRun = () => Object.assign(new RedisRun(true), { id: 'run1', hasAllKeys: true });
+const wholeRun = () => Object.assign(new RedisRun({ isCluster: false }), { id: 'run1', hasAllKeys: true });
 const turnEnd = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 function replyError(message: string): Error {
@@ -64,7 +64,7 @@ describe('the sender of scripts', () => {
     };
   };
   const make = (own: LockScripts = scripts(), joins = true) =>
-    new ScriptSender({} as Redis, own, redisRuns, joins);
+    new ScriptSender({} as Redis, own, redisRuns, { jointCommands: joins });
 
   beforeEach(() => {
     sent = [];

@@ -13,7 +13,7 @@ test('is a lower bound of the true clock at every time, before and after each an
     fc.property(fc.array(answer, { minLength: 1, maxLength: 6 }), fc.nat(20_000), (answers, askedMs) => {
       const trueUs = (atMs: number) => 5_000_000_000 + Math.floor(atMs * 1000);
       const clock = new ServerClock();
-      const redisRun = new RedisRun(true);
+      const redisRun = new RedisRun({ isCluster: false });
       for (const { sentMs, tripMs, share } of answers) {
         clock.add({ serverUs: trueUs(sentMs + tripMs * share), receivedMs: sentMs + tripMs, redisRun });
       }
@@ -27,8 +27,8 @@ test('is a lower bound of the true clock at every time, before and after each an
 
 test('answers of another server replace what was known, and are not mixed with it', () => {
   const clock = new ServerClock();
-  clock.add({ serverUs: 9_000_000, receivedMs: 10, redisRun: new RedisRun(true) });
-  const next = new RedisRun(true);
+  clock.add({ serverUs: 9_000_000, receivedMs: 10, redisRun: new RedisRun({ isCluster: false }) });
+  const next = new RedisRun({ isCluster: false });
   clock.add({ serverUs: 1_000_000, receivedMs: 20, redisRun: next });
   expect(clock.lowerBoundUs(20)).toBe(1_000_000);
   expect(clock.redisRun).toBe(next);
@@ -36,7 +36,7 @@ test('answers of another server replace what was known, and are not mixed with i
 
 test('a new connection to the same process goes on with what was known', () => {
   const clock = new ServerClock();
-  const [first, second] = [new RedisRun(true), new RedisRun(true)];
+  const [first, second] = [new RedisRun({ isCluster: false }), new RedisRun({ isCluster: false })];
   first.id = 'abc';
   second.id = 'abc';
   clock.add({ serverUs: 1_010_000, receivedMs: 10, redisRun: first });
@@ -46,7 +46,7 @@ test('a new connection to the same process goes on with what was known', () => {
 
 test('of a Cluster only the latest answer counts', () => {
   const clock = new ServerClock();
-  const redisRun = new RedisRun(false);
+  const redisRun = new RedisRun({ isCluster: true });
   clock.add({ serverUs: 9_000_000, receivedMs: 10, redisRun });
   clock.add({ serverUs: 1_000_000, receivedMs: 20, redisRun });
   expect(clock.lowerBoundUs(20)).toBe(1_000_000);
