@@ -125,8 +125,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const limits = checkClientLimits(options);
   const queue = checkQueueOptions(options.queue);
   const { redisRuns, gate } = shareConnection(redis);
-  const events = new EventSink(store, clock, redisRuns);
-  const holds = new HoldRegistry(() => events.holdsChanged());
+  const holds: HoldRegistry = new HoldRegistry(() => events.holdsChanged());
   const sleep = new SleepWatch(clock, holds);
   const commands = {
     redis,
@@ -137,21 +136,16 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     sender: new ScriptSender(redis, options.scripts ?? loadLockScripts(), redisRuns, options),
     ...limits,
   };
-  events.open(
-    emitter.open({
-      store,
-      // The contract requires an integer.
-      commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
-      server: () => redisRuns.current,
-      holds: () =>
-        holds.reports(
-          () => redisRuns.current,
-          () => clock.monoMs(),
-        ),
-      holdCount: () => holds.size,
-      shortestLeaseMs: () => holds.findShortestLeaseMs(),
-    }),
-  );
+  const channel = emitter.open({
+    store,
+    // The contract requires an integer.
+    commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
+    server: () => redisRuns.current,
+    holds: () => holds.reports(redisRuns),
+    holdCount: () => holds.size,
+    shortestLeaseMs: () => holds.findShortestLeaseMs(),
+  });
+  const events = new EventSink(store, clock, redisRuns, channel);
   const pacing = servers.connections.map((one) =>
     ReconnectPace.follow(one, () => holds.findShortestValidMs()),
   );

@@ -1,5 +1,4 @@
 import type { ClientContext } from './client-context.js';
-import type { HeldLock } from './hold/held-lock.js';
 import type { CloseOptions } from './options/options.js';
 import { leaveConnection } from './redis/shared-connection.js';
 import { forEachLimited } from './scheduling/for-each-limited.js';
@@ -32,7 +31,8 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     const left = holds.list();
     const idle = left.filter(({ grant, isSettled }) => isSettled || !grant.plan.isScoped);
     for (const hold of idle) hold.notifyClosing();
-    await withinTime(releaseAll(idle), timeoutMs, clock);
+    const releases = forEachLimited(idle, RELEASES_AT_ONCE, (hold) => hold.release());
+    await withinTime(releases, timeoutMs, clock);
     if (idle.length === left.length) {
       await endClient(context, timeoutMs);
       return;
@@ -68,8 +68,4 @@ function warnOfRunningWork({ warnings }: ClientContext, count: number): void {
     `The lock client was closed while the work of ${count} locks was on. It keeps its locks: to give them to others would ` +
     'let two work at once. Let close() wait longer, by workMs';
   warnings.give('closed_at_work', { code: 'closed_at_work', message });
-}
-
-function releaseAll(holds: readonly HeldLock[]): Promise<void> {
-  return forEachLimited(holds, RELEASES_AT_ONCE, (hold) => hold.release());
 }

@@ -15,7 +15,7 @@ export const DEFAULT_RETRY_CAP_MS = 500;
 const MAX_EXPONENT = 30;
 
 /** A number from 0 to 1, even if the application's `random` is faulty, because a pause of NaN ms would never end. */
-export function safeRandom(random: Random): number {
+function safeRandom(random: Random): number {
   const share = random();
   return share >= 0 && share <= 1 ? share : Math.random();
 }

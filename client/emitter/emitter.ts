@@ -3,6 +3,8 @@ import type { LockEvent } from '../../contract/event.js';
 
 /** Minimum time between two warnings of an emitter about the same problem. */
 export const REPEAT_WARNING_MS = 600_000;
+/** Default time limit of a channel's `close`. */
+export const DEFAULT_CLOSE_MS = 1000;
 
 /** An event that was emitted and is not built yet. */
 export interface PendingEvent {

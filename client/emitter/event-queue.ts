@@ -1,4 +1,4 @@
-import type { EventServer, PendingEvent } from './emitter.js';
+import type { EmitterSource, EventServer, PendingEvent } from './emitter.js';
 
 /** Default bound of a queue: a minute of outage at 80 locks a second. */
 export const DEFAULT_QUEUE_LIMIT = 10_000;
@@ -14,7 +14,7 @@ const SPARE_SLOTS = 1000;
  * An event that waits for a batch. A class, because V8 may allocate long-lived object literals in old space, where they
  * keep their events in memory until the next full garbage collection.
  */
-export class QueuedEvent {
+class QueuedEvent {
   readonly event: PendingEvent;
   /** The server at the time of `emit`. It applies unless the event names another. */
   readonly server: EventServer | undefined;
@@ -31,7 +31,8 @@ export class QueuedEvent {
  */
 export class EventQueue {
   readonly #limit: number;
-  readonly #holdCount: () => number;
+  /** Undefined for a fixed limit. */
+  readonly #source: Pick<EmitterSource, 'holdCount'> | undefined;
   /** Current maximum number of events. */
   #capacity: number;
   /** A slot is empty once its event was taken or evicted. */
@@ -43,14 +44,11 @@ export class EventQueue {
   #length = 0;
   #urgentCount = 0;
 
-  /**
-   * @param limit maximum number of events, at least 1
-   * @param holdCount when given, the capacity grows to `EVENTS_PER_HOLD` for each hold
-   */
-  constructor(limit: number = DEFAULT_QUEUE_LIMIT, holdCount: () => number = () => 0) {
-    this.#limit = limit;
-    this.#holdCount = holdCount;
-    this.#capacity = limit;
+  /** @param limit maximum number of events, at least 1. Undefined: the default, or `EVENTS_PER_HOLD` per hold if that is more */
+  constructor(limit: number | undefined, source?: Pick<EmitterSource, 'holdCount'>) {
+    this.#limit = limit ?? DEFAULT_QUEUE_LIMIT;
+    this.#source = limit === undefined ? source : undefined;
+    this.#capacity = this.#limit;
   }
 
   get length(): number {
@@ -109,7 +107,7 @@ export class EventQueue {
 
   /** The capacity shrinks only when the queue is empty, because the releases of ended holds are still queued. */
   #isFull(): boolean {
-    this.#capacity = Math.max(this.#capacity, EVENTS_PER_HOLD * this.#holdCount());
+    if (this.#source) this.#capacity = Math.max(this.#capacity, EVENTS_PER_HOLD * this.#source.holdCount());
     return this.#length >= this.#capacity;
   }
 

@@ -6,7 +6,7 @@ import type { EmitterSource } from './emitter.js';
  * Longest time between two heartbeats. The contract allows more for long leases, but only a heartbeat reveals a ghost
  * holder, so one should arrive no later than the next sample of held keys.
  */
-export const MAX_HEARTBEAT_MS = 5000;
+const MAX_HEARTBEAT_MS = 5000;
 
 /** Time between two batches while leases of `shortestLeaseMs` and longer are held. */
 export function heartbeatMs(shortestLeaseMs: number | undefined): number {

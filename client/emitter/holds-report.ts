@@ -3,7 +3,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { EmitterSource } from './emitter.js';
 
 /** Maximum bytes of holds in one batch. Half of the body is left for events, even if all keys are long. */
-export const MAX_HOLDS_BYTES = MAX_BODY_BYTES / 2;
+const MAX_HOLDS_BYTES = MAX_BODY_BYTES / 2;
 
 /**
  * Pause between two sets that span several batches. Holds leave less space for events, so sending a big set right after

@@ -4,7 +4,7 @@ import { withinTime } from '../scheduling/within-time.js';
 import type { Warnings } from '../warnings.js';
 import { BatchEncoder, type EncodedBatch, type ProducerIdentity } from './batch-encoder.js';
 import { BatchSender, type PostPort } from './batch-sender.js';
-import type { EmitterSource, EventChannel, PendingEvent } from './emitter.js';
+import { DEFAULT_CLOSE_MS, type EmitterSource, type EventChannel, type PendingEvent } from './emitter.js';
 import { DEFAULT_QUEUE_LIMIT, EventQueue } from './event-queue.js';
 import { type ChannelStats, EventTally } from './event-tally.js';
 import { Heartbeat } from './heartbeat.js';
@@ -13,9 +13,7 @@ import { Overflow } from './overflow.js';
 import { quote } from './verdict.js';
 
 /** Longest time that an ordinary event waits to be batched with others. */
-export const GATHER_MS = 250;
-/** Default time that `close` may take. */
-export const DEFAULT_CLOSE_MS = 1000;
+const GATHER_MS = 250;
 /** No flush keeps a process alive for longer, whatever time it was given. */
 const MAX_ALIVE_MS = 600_000;
 
@@ -75,9 +73,8 @@ export class HttpChannel implements HttpEventChannel {
 
   constructor(parts: HttpChannelParts) {
     const { identity, source, port, clock, random, queueLimit = DEFAULT_QUEUE_LIMIT } = parts;
-    const holdCount = parts.queueLimit === undefined ? () => source.holdCount() : undefined;
     this.#parts = parts;
-    this.#queue = new EventQueue(queueLimit, holdCount);
+    this.#queue = new EventQueue(parts.queueLimit, source);
     this.#dueCount = Math.min(MAX_BATCH_EVENTS, queueLimit / 2);
     this.#overflow = new Overflow(this.#tally, parts);
     this.#holds = new HoldsReport(source, clock);
@@ -93,7 +90,7 @@ export class HttpChannel implements HttpEventChannel {
       return;
     }
     const server = this.#readSource(() => this.#parts.source.server());
-    if (!this.#queue.push(event, server)) this.#overflow.drop(1, this.#queue.length);
+    if (!this.#queue.push(event, server)) this.#overflow.drop(this.#queue.length);
     if (event.urgent || this.#queue.length >= this.#dueCount) this.#wantBatch();
     else this.#gather();
   }

@@ -4,13 +4,14 @@ import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import { withinTime } from '../scheduling/within-time.js';
 import { Warnings, warnThroughNode } from '../warnings.js';
 import {
+  DEFAULT_CLOSE_MS,
   type Emitter,
   type EmitterSource,
   type EventChannel,
   type PendingEvent,
   REPEAT_WARNING_MS,
 } from './emitter.js';
-import { DEFAULT_QUEUE_LIMIT, EventQueue } from './event-queue.js';
+import { EventQueue } from './event-queue.js';
 import { type ChannelStats, EventTally } from './event-tally.js';
 
 /** Maximum events per call of the sink, because they are encoded in one turn of the event loop. */
@@ -46,13 +47,7 @@ export function createInProcessEmitter(
   const { queueLimit, clock = systemClock(), onWarning = warnThroughNode } = options;
   const warnings = new Warnings(onWarning, clock, REPEAT_WARNING_MS);
   return {
-    open: (source) => {
-      const queue =
-        queueLimit === undefined
-          ? new EventQueue(DEFAULT_QUEUE_LIMIT, () => source.holdCount())
-          : new EventQueue(queueLimit);
-      return new InProcessChannel(sink, queue, clock, warnings);
-    },
+    open: (source) => new InProcessChannel(sink, new EventQueue(queueLimit, source), clock, warnings),
   };
 }
 
@@ -91,21 +86,17 @@ class InProcessChannel implements EventChannel {
   }
 
   flush(timeoutMs: number): Promise<void> {
-    return this.#whenIdle(timeoutMs);
+    return withinTime(this.#idleWaiters.wait(this.#tally.queued), timeoutMs, this.#clock);
   }
 
-  close(timeoutMs = 1000): Promise<void> {
-    this.#closing ??= this.#whenIdle(timeoutMs).then(() => {
+  close(timeoutMs = DEFAULT_CLOSE_MS): Promise<void> {
+    this.#closing ??= this.flush(timeoutMs).then(() => {
       this.#closed = true;
       this.#queue.clear();
       this.#tally.drop('shutdown', this.#tally.queued);
       this.#idleWaiters.notify(0);
     });
     return this.#closing;
-  }
-
-  #whenIdle(timeoutMs: number): Promise<void> {
-    return withinTime(this.#idleWaiters.wait(this.#tally.queued), timeoutMs, this.#clock);
   }
 
   #schedule(): void {

@@ -51,15 +51,15 @@ export class Overflow {
   }
 
   /** @param kept number of events in the queue */
-  drop(lost: number, kept: number): void {
+  drop(kept: number): void {
     const exporter = `redis-lock-exporter at ${this.#address}`;
     const full = `the queue of ${kept} is full, and the oldest are dropped`;
     if (this.#isBehind || this.#backlog > 0) {
-      this.#tally.drop('queue_full', lost);
+      this.#tally.drop('queue_full');
       this.#warnings.give('queue_full', `${exporter} takes events too slowly or not at all: ${full}`);
       return;
     }
-    this.#tally.drop('client_busy', lost);
+    this.#tally.drop('client_busy');
     this.#warnings.give(
       'client_busy',
       `This process emits lock events faster than it can post them, though ${exporter} is not slow: ${full}. A larger queueLimit helps with bursts; a process that is always busy needs less work`,

@@ -1,6 +1,9 @@
 import { type Answer, answerSchema, refusalSchema } from '../../contract/batch.js';
 import { CONTROL_CHARACTERS } from '../../contract/text.js';
 
+/** `stale_socket`: a keep-alive connection was already closed, so the batch or its answer was lost. */
+type RetryCause = 'transient' | 'configuration' | 'stale_socket';
+
 /** Result of one attempt to post a batch. */
 export type Verdict =
   | { readonly kind: 'done'; readonly answer: Answer }
@@ -10,8 +13,7 @@ export type Verdict =
       readonly kind: 'retry';
       /** For people; never contains a token. */
       readonly text: string;
-      /** `stale_socket`: a kept-alive connection turned out to be closed, so the batch or its answer got lost. */
-      readonly cause: 'transient' | 'configuration' | 'stale_socket';
+      readonly cause: RetryCause;
       readonly retryAfterMs: number;
     };
 
@@ -35,11 +37,7 @@ export function judgeAnswer(status: number, body: string, retryAfter?: string): 
 }
 
 /** The verdict for a batch that may succeed later. */
-export function retry(
-  text: string,
-  cause: 'transient' | 'configuration' | 'stale_socket',
-  retryAfterMs = 0,
-): Verdict {
+export function retry(text: string, cause: RetryCause, retryAfterMs = 0): Verdict {
   return { kind: 'retry', text, cause, retryAfterMs };
 }
 

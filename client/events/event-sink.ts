@@ -20,16 +20,13 @@ export class EventSink {
   readonly #clock: Clock;
   readonly #redisRuns: RedisRuns;
   readonly #diagnostics: Channel = channel(DIAGNOSTICS_CHANNEL);
-  #channel: EventChannel | undefined;
+  readonly #channel: EventChannel;
 
-  constructor(store: string, clock: Clock, redisRuns: RedisRuns) {
+  constructor(store: string, clock: Clock, redisRuns: RedisRuns, eventChannel: EventChannel) {
     this.#store = store;
     this.#clock = clock;
     this.#redisRuns = redisRuns;
-  }
-
-  open(channelToUse: EventChannel): void {
-    this.#channel = channelToUse;
+    this.#channel = eventChannel;
   }
 
   /**
@@ -40,7 +37,7 @@ export class EventSink {
     try {
       const { current } = this.#redisRuns;
       const event = new ClientEvent(subject, fields, this.#clock.wallMs(), server, current);
-      this.#channel?.emit(event);
+      this.#channel.emit(event);
       if (this.#diagnostics.hasSubscribers) this.#publish(event.encode());
     } catch {
       // A faulty channel must not affect the lock.
@@ -49,7 +46,7 @@ export class EventSink {
 
   holdsChanged(): void {
     try {
-      this.#channel?.holdsChanged();
+      this.#channel.holdsChanged();
     } catch {
       // As above.
     }
@@ -58,7 +55,7 @@ export class EventSink {
   /** Sends pending events without closing the channel. */
   async flush(timeoutMs: number): Promise<void> {
     try {
-      await this.#channel?.flush?.(timeoutMs);
+      await this.#channel.flush?.(timeoutMs);
     } catch {
       // As above.
     }
@@ -66,7 +63,7 @@ export class EventSink {
 
   async close(timeoutMs: number): Promise<void> {
     try {
-      await this.#channel?.close(timeoutMs);
+      await this.#channel.close(timeoutMs);
     } catch {
       // As above.
     }

@@ -8,7 +8,7 @@ import type { LockKey } from '../options/options.js';
 /** Size of the cache in {@link LockNames}. A full cache is cleared and refills on demand. */
 const MAX_CACHED_NAMES = 2048;
 
-/** All names of one lock. Digests are computed on first use, because only events, errors and reports need them. */
+/** All names of one lock. Digests are computed on first use, because an acquire can be sent without them. */
 export class LockName implements LockLabel {
   /** As given by the caller, and as sent: ioredis puts its `keyPrefix` in front. */
   readonly key: LockKey;

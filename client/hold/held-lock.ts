@@ -6,7 +6,7 @@ import type { HoldIdentity } from '../events/hold-identity.js';
 import type { AcquirePlan } from '../options/options.js';
 import type { SendTime } from '../redis/command.js';
 import type { ServerClock, ServerTime } from '../redis/server-clock.js';
-import type { CheckResult, ReleaseResult } from '../results.js';
+import type { ReleaseResult } from '../results.js';
 import type { RosterMember } from '../roster.js';
 import type { LeaseTerm } from './lease-term.js';
 
@@ -45,7 +45,6 @@ export interface HeldLock extends RosterMember {
   isValid(): boolean;
   remainingMs(): number;
   resolveDoubt(): Promise<void>;
-  check(): Promise<CheckResult>;
   release(): Promise<ReleaseResult>;
   confirm(leftMs: number | null, sent: SendTime): void;
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void;

@@ -1,5 +1,5 @@
 import type { Hold as HoldReport } from '../../contract/batch.js';
-import type { RedisRun } from '../redis/redis-run.js';
+import type { RedisRun, RedisRuns } from '../redis/redis-run.js';
 import { NOT_LISTED, Roster } from '../roster.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { HeldLock } from './held-lock.js';
@@ -68,9 +68,9 @@ export class HoldRegistry {
   }
 
   /** All holds as heartbeats report them. Each is read when the iterator reaches it, and skipped if it has ended by then. */
-  *reports(current: () => RedisRun, nowMs: () => number): Iterable<HoldReport> {
+  *reports(redisRuns: RedisRuns): Iterable<HoldReport> {
     for (const hold of this.#holds.list()) {
-      if (hold.rosterIndex !== NOT_LISTED) yield reportOf(hold, current(), nowMs());
+      if (hold.rosterIndex !== NOT_LISTED) yield reportOf(hold, redisRuns.current, hold.now());
     }
   }
 }

@@ -224,7 +224,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
     this.#state = 'settling';
-    this.term.settle(nowMs);
+    this.term.recordUse(nowMs);
     const result = releaseHold(this.#context, this, nowMs);
     if (nowMs >= this.keepUntilMs) this.#context.lines.released(this.identity.name.lock, nowMs);
     // Bookkeeping comes after the send, so that it overlaps with the round trip.

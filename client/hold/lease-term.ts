@@ -71,7 +71,7 @@ export class LeaseTerm {
   /** Redis confirmed an extension at `receivedMs`. */
   extend(leaseMs: number, { sentMs, offsetMs }: SendTime, receivedMs: number): void {
     this.#offsetMs = offsetMs;
-    this.#use(receivedMs);
+    this.recordUse(receivedMs);
     this.renewals += 1;
     this.leaseMs = leaseMs;
     this.confirmedMs = sentMs;
@@ -85,11 +85,8 @@ export class LeaseTerm {
     return true;
   }
 
-  settle(nowMs: number): void {
-    this.#use(nowMs);
-  }
-
-  #use(untilMs: number): void {
+  /** Records that the current lease was used until `untilMs`. */
+  recordUse(untilMs: number): void {
     this.peakUse = Math.max(this.peakUse, (untilMs - this.confirmedMs) / this.leaseMs);
   }
 }

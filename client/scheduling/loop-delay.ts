@@ -30,7 +30,7 @@ export class LoopDelay {
    * @param isNeeded called at each wake-up; false stops measuring until `start()`
    * @param onWake called at each wake-up
    */
-  constructor(clock: Clock, isNeeded: () => boolean, onWake: () => void = () => {}) {
+  constructor(clock: Clock, isNeeded: () => boolean, onWake: () => void) {
     this.#onWake = onWake;
     this.#clock = clock;
     this.#isNeeded = isNeeded;

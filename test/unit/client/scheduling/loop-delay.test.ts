@@ -4,7 +4,7 @@ import { FakeClock } from '../../../support/clocks.js';
 
 function watch(isNeeded = () => true) {
   const clock = new FakeClock();
-  const delay = new LoopDelay(clock, isNeeded);
+  const delay = new LoopDelay(clock, isNeeded, () => {});
   delay.start(clock.monoMs());
   return { clock, delay };
 }
