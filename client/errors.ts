@@ -46,7 +46,7 @@ export class LockContendedError extends AcquireError {
     const lasts = failure.leftMs === null ? NO_EXPIRY : '';
     const detail = failure.isQueueFull
       ? 'The queue of the lock is full (queue.maxWaiters)'
-      : 'Another holds the lock';
+      : 'Another owner holds the lock';
     super('acquire_contended', `${detail}${lasts}`, label, failure);
     this.leftMs = failure.leftMs;
   }
@@ -208,13 +208,13 @@ function causeOf(failure: AcquireFailure): { cause?: unknown } {
 }
 
 const FOREIGN_KEY =
-  'The key, or its fence key, holds something else than a lock: choose one that nobody else uses';
+  'The key, or its fence key, holds something other than a lock: choose one that nobody else uses';
 const NO_EXPIRY = ': its key has no expiry, so it stays until somebody deletes it';
 
 const TIMEOUT_DETAILS: Readonly<Record<TimeoutReason, string>> = {
   wait_limit: 'The lock did not become free within waitMs',
   deadline: 'The lock came too late for the deadline',
-  slow_reply: 'The answer took longer than the lease, so the grant was over when it came',
+  slow_reply: 'The answer took longer than the lease, so the lease had ended when it arrived',
 };
 
 const ABORT_DETAILS: Readonly<Record<AbortReason, string>> = {
@@ -227,7 +227,7 @@ const GONE = 'its key was deleted, evicted, replaced, or lost in a failover';
 
 const LOSS_DETAILS: Readonly<Record<LostBy, string>> = {
   deadline:
-    'The lease ended while the work went on: raise leaseMs above the P99 of the work, or turn on watchdog, and where it is on, see why renewals failed',
+    'The lease ended while the work was running: raise leaseMs above the P99 of the work, or turn on watchdog, and where it is on, see why renewals failed',
   renew: `A renewal found that the lock is not owned any more: ${GONE}`,
   check: `A check found that the lock is not owned any more: ${GONE}`,
   release: `The release found that the lock was not owned any more: ${GONE}`,

@@ -79,7 +79,7 @@ const envelope = {
     .max(MAX_COMMAND_TIMEOUT_MS)
     .optional()
     .describe(
-      `Longest time that the producer waits for an answer of Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out: for so long it may report a hold whose release Redis has carried out`,
+      `Longest time that the producer waits for an answer of Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out. For this time it may report a hold whose release Redis has carried out`,
     ),
   dropped: z
     .record(z.string().regex(/^[a-z_]{1,32}$/), z.int().min(0).max(MAX_DROPPED))
@@ -96,15 +96,12 @@ const envelope = {
   holdsMore: z
     .boolean()
     .optional()
-    .describe('The set of holds is not complete yet: it goes on in the next batch'),
-  holdsContinued: z
-    .boolean()
-    .optional()
-    .describe('These holds go on with the set that the batch before began or continued'),
+    .describe('The set of holds is not complete yet: it continues in the next batch'),
+  holdsContinued: z.boolean().optional().describe('These holds continue the set of the previous batch'),
   closing: z
     .boolean()
     .optional()
-    .describe('The producer ends in order: when its last batch carries this it said goodbye and did not die'),
+    .describe('Set in the last batch of a clean shutdown, so that the producer does not look dead'),
 } as const;
 
 /** A whole batch. The exporter uses `envelopeSchema` and checks events one by one, so that it rejects only the bad ones. */
@@ -141,8 +138,10 @@ export const answerSchema = z.object({
     .describe(
       'Random name of this exporter’s run. When it changes, the exporter has forgotten everything: send holds',
     ),
-  accepted: field.count.describe('Events taken; a pair is two'),
-  rejected: z.array(rejectedSchema).describe('Entries refused, each with the reason; the others were taken'),
+  accepted: field.count.describe('Events accepted; a pair is two'),
+  rejected: z
+    .array(rejectedSchema)
+    .describe('Entries refused, each with the reason; the others were accepted'),
   duplicate: z.boolean().describe('This (producer, seq) was seen before; nothing was counted again'),
   wantsHolds: z
     .boolean()
@@ -154,7 +153,7 @@ export const answerSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      `Redis seems to have lost a lock that the producer holds by its word: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
+      `Redis seems to have lost a lock that the producer reports as held: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
     ),
   pairs: z
     .boolean()
@@ -169,7 +168,7 @@ export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat'>;
 export const refusalSchema = z.object({
   error: z
     .object({
-      id: z.string().describe('Which refusal it is. Take one that you do not know by its status'),
+      id: z.string().describe('Which refusal it is. Handle an unknown id by its status'),
       message: z.string().describe('What is wrong and what to do'),
     })
     .describe('Why the batch was refused as a whole'),

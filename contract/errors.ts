@@ -11,12 +11,12 @@ export const ERRORS = {
   },
   lease_lost: {
     meaning:
-      'The lease ended, or the key became another’s, while the work went on. What was written meanwhile is not protected.',
+      'The lease ended, or another owner got the key, while the work was running. Writes since then are not protected.',
     remedy:
       'Roll back, or refuse late writes by the fence. After withLock, error.result has the result of the work.',
   },
   acquire_contended: {
-    meaning: 'Another holds the lock.',
+    meaning: 'Another owner holds the lock.',
     remedy: 'Treat it as a normal answer, or set waitMs to wait for the lock.',
   },
   acquire_timeout: {
@@ -35,8 +35,8 @@ export const ERRORS = {
   },
   acquire_unknown: {
     meaning:
-      'It is not known whether Redis granted the lock: the reply was lost. A clean-up for the own token was started.',
-    remedy: 'Do not start the work. Try again; an orphan, should there be one, ends with its lease.',
+      'It is not known whether Redis granted the lock: the reply was lost. A clean-up for this call’s token was started.',
+    remedy: 'Do not start the work. Try again; an orphaned key expires with its lease.',
   },
   client_closed: {
     meaning: 'The lock client was closed.',

@@ -93,7 +93,7 @@ const holdCommon = {
 const latestGrant = {
   latestFence: field.fence
     .optional()
-    .describe('Fence of the latest grant. Above the own fence: somebody was granted meanwhile'),
+    .describe('Fence of the latest grant. Above this hold’s fence, it means another grant in the meantime'),
   latestGrantUs: field.redisUs.optional().describe('Redis’s clock at the latest grant'),
 } as const;
 
@@ -105,7 +105,7 @@ const failure = {
     .regex(/^[A-Z]{1,32}$/, 'must be 1 to 32 capital letters')
     .optional()
     .describe(
-      'First word of Redis’s error reply, such as MISCONF, where it is not just ERR: it tells apart what the reason other covers',
+      'First word of Redis’s error reply, such as MISCONF, where it is not just ERR. It distinguishes the errors whose reason is other',
     ),
 } as const;
 
@@ -121,7 +121,7 @@ const acquireCommon = {
   waitMs: durationMs.describe('From the call to its outcome'),
   attempts: count.describe('Commands sent to get the lock; 0 when it was given up before the first'),
   leaseMs: field.leaseMs,
-  watchdog: z.boolean().describe('The lease is renewed while the work goes on'),
+  watchdog: z.boolean().describe('The lease is renewed while the work runs'),
   traceId: field.traceId.optional().describe('Trace that the call belongs to'),
 } as const;
 
@@ -189,7 +189,9 @@ const lostEvent = z.object({
   by: z.enum(LOST_BY).describe('How the client detected it'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the discovery'),
   leaseMs: field.leaseMs,
-  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold: tells a pause from slow work'),
+  loopDelayMs: durationMs.describe(
+    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
+  ),
 });
 
 const releaseCommon = {
@@ -211,7 +213,9 @@ const releaseCommon = {
     .describe(
       'Redis’s clock when the work settled, as a lower bound: it errs by no more than one round trip. Left out when no answer came, and when another server than granted the lock may have answered and has no name; a latestGrantUs alone then proves nothing',
     ),
-  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold: tells a pause from slow work'),
+  loopDelayMs: durationMs.describe(
+    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
+  ),
 } as const;
 
 const releaseEvent = z.discriminatedUnion('outcome', [

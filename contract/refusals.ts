@@ -24,7 +24,11 @@ export const REFUSALS = {
     after: 'final',
     meaning: 'The exporter serves another store; the message names both.',
   },
-  bad_request: { status: 400, after: 'final', meaning: 'The request is no HTTP that the exporter reads.' },
+  bad_request: {
+    status: 400,
+    after: 'final',
+    meaning: 'The request is not HTTP that the exporter can read.',
+  },
   bad_query: {
     status: 400,
     after: 'final',
@@ -34,10 +38,10 @@ export const REFUSALS = {
   forbidden: {
     status: 403,
     after: 'retry',
-    meaning: 'The Host or Origin header is foreign: the exporter takes no posts from web pages.',
+    meaning: 'The Host or Origin header is foreign: the exporter accepts no posts from web pages.',
   },
   not_found: { status: 404, after: 'retry', meaning: 'There is nothing at this path.' },
-  method_not_allowed: { status: 405, after: 'final', meaning: 'The path takes another method.' },
+  method_not_allowed: { status: 405, after: 'final', meaning: 'The path requires another method.' },
   request_timeout: { status: 408, after: 'retry', meaning: 'The request came too slowly.' },
   too_large: {
     status: 413,
@@ -51,12 +55,12 @@ export const REFUSALS = {
   },
   headers_too_large: { status: 431, after: 'final', meaning: 'The headers of the request are too long.' },
   internal: { status: 500, after: 'retry', meaning: 'A fault of the exporter; its log has it.' },
-  overloaded: { status: 503, after: 'retry', meaning: 'Too many requests are under way.' },
+  overloaded: { status: 503, after: 'retry', meaning: 'Too many requests are in flight.' },
   not_ready: { status: 503, after: 'retry', meaning: 'The exporter is starting or stopping.' },
   shutting_down: {
     status: 503,
     after: 'retry',
-    meaning: 'The exporter is stopping and takes no more events.',
+    meaning: 'The exporter is stopping and accepts no more events.',
   },
 } as const satisfies Record<string, RefusalSpec>;
 

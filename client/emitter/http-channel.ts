@@ -171,7 +171,7 @@ export class HttpChannel implements HttpEventChannel {
     } catch (error) {
       this.#warn(
         `source: ${String(error)}`,
-        'is not told all: the lock client failed to list its holds, or to name its server',
+        'gets incomplete reports: the lock client failed to list its holds or to name its server',
       );
       return undefined;
     }
@@ -282,7 +282,7 @@ export class HttpChannel implements HttpEventChannel {
     const left = this.#tally.queued;
     this.#tally.drop('shutdown', left);
     if (left > 0)
-      this.#warn('shutdown', `never got the last ${left} events: what they tell of locks is lost`);
+      this.#warn('shutdown', `never got the last ${left} events, so they are missing from its metrics`);
     this.#parts.onClosed();
   }
 

@@ -110,7 +110,7 @@ function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void 
   return ({ message }) => {
     if (hasWarned) return;
     hasWarned = true;
-    process.emitWarning(`The connection to Redis failed and is tried again and again: ${message}`, {
+    process.emitWarning(`The connection to Redis failed and is being retried: ${message}`, {
       code: 'REDIS_LOCK_CONNECTION',
     });
   };
