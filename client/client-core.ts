@@ -121,9 +121,11 @@ export class ClientCore {
 }
 
 function makeContext(options: LockClientOptions, store: string, servers: Servers): ClientContext {
-  const { redis, clock = systemClock(), random = Math.random, emitter = noEmitter(), shedding } = options;
+  const { redis, clock = systemClock(), random = Math.random, emitter = noEmitter() } = options;
+  // Options are checked first, because nobody can close a client whose constructor throws.
   const limits = checkClientLimits(options);
   const queue = checkQueueOptions(options.queue);
+  const shedding = options.shedding && new LoadShedding(options.shedding);
   const { redisRuns, gate } = shareConnection(redis);
   const holds: HoldRegistry = new HoldRegistry(() => events.holdsChanged());
   const sleep = new SleepWatch(clock, holds);
@@ -165,7 +167,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     ),
     cleanUp: new CleanUp(commands),
     warnings: new Warnings(options.onWarning ?? warnThroughNode, clock),
-    shedding: shedding && new LoadShedding(shedding),
+    shedding,
     traceId: traceIdHook(options.traceId),
     detach: () => {
       for (const stop of pacing) stop();

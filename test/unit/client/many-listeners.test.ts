@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { LockClient } from '../../../client/index.js';
 import { fakeConnection } from './fake-lock-server.js';
-import { makeBench } from './lock-bench.js';
+import { EventLog, makeBench } from './lock-bench.js';
 
 test('any number of acquires under one signal has one listener, and all end with it', async () => {
   const { client, server } = makeBench();
@@ -55,3 +55,11 @@ test.each([Number.NaN, -1, 7, Number.POSITIVE_INFINITY])(
     expect((await lease).key).toBe('lock:a');
   },
 );
+
+test('a client with invalid shedding options leaves no listener and opens no channel', () => {
+  const redis = fakeConnection();
+  const emitter = new EventLog();
+  expect(() => new LockClient({ redis, emitter, shedding: { startAt: 0 } })).toThrow('shedding.startAt');
+  expect(redis.listenerCount('close')).toBe(0);
+  expect(emitter.source).toBeUndefined();
+});
