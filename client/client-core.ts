@@ -45,10 +45,10 @@ import { Warnings, warnThroughNode } from './warnings.js';
 
 /** Counters of one lock client. */
 export interface LockClientStats {
-  /** Locks held now, those included whose release waits for its answer. */
+  /** Locks held now, including those whose release is in flight. */
   readonly held: number;
   readonly acquiring: number;
-  /** Clean-ups under way, and those not begun since there were too many. */
+  /** Pending clean-ups, and clean-ups dropped because there were too many. */
   readonly cleanUps: number;
   readonly cleanUpsDropped: number;
 }
@@ -113,7 +113,7 @@ export class ClientCore {
 
   close(options: CloseOptions): Promise<void> {
     const limits = checkCloseOptions(options);
-    // First of all: a listener that closing calls may try to take a lock.
+    // Set first, because a listener called during closing may try to acquire a lock.
     this.#isClosed = true;
     this.#closing ??= closeClient(this.context, limits);
     return this.#closing;
@@ -121,12 +121,13 @@ export class ClientCore {
 }
 
 function makeContext(options: LockClientOptions, store: string, servers: Servers): ClientContext {
-  const { redis, clock = systemClock(), random = Math.random, emitter = noEmitter(), shedding } = options;
+  const { redis, clock = systemClock(), random = Math.random, emitter = noEmitter() } = options;
+  // Options are checked first, because nobody can close a client whose constructor throws.
   const limits = checkClientLimits(options);
   const queue = checkQueueOptions(options.queue);
+  const shedding = options.shedding && new LoadShedding(options.shedding);
   const { redisRuns, gate } = shareConnection(redis);
-  const events = new EventSink(store, clock, redisRuns);
-  const holds = new HoldRegistry(() => events.holdsChanged());
+  const holds: HoldRegistry = new HoldRegistry(() => events.holdsChanged());
   const sleep = new SleepWatch(clock, holds);
   const commands = {
     redis,
@@ -134,29 +135,19 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     redisRuns,
     deadlines: new DeadlineQueue(clock),
     gate,
-    sender: new ScriptSender(
-      redis,
-      options.scripts ?? loadLockScripts(),
-      redisRuns,
-      options.jointCommands ?? true,
-    ),
+    sender: new ScriptSender(redis, options.scripts ?? loadLockScripts(), redisRuns, options),
     ...limits,
   };
-  events.open(
-    emitter.open({
-      store,
-      // Whole in the contract.
-      commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
-      server: () => redisRuns.current,
-      holds: () =>
-        holds.reports(
-          () => redisRuns.current,
-          () => clock.monoMs(),
-        ),
-      holdCount: () => holds.size,
-      shortestLeaseMs: () => holds.findShortestLeaseMs(),
-    }),
-  );
+  const channel = emitter.open({
+    store,
+    // The contract requires an integer.
+    commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
+    server: () => redisRuns.current,
+    holds: () => holds.reports(redisRuns),
+    holdCount: () => holds.size,
+    shortestLeaseMs: () => holds.findShortestLeaseMs(),
+  });
+  const events = new EventSink(store, clock, redisRuns, channel);
   const pacing = servers.connections.map((one) =>
     ReconnectPace.follow(one, () => holds.findShortestValidMs()),
   );
@@ -176,7 +167,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     ),
     cleanUp: new CleanUp(commands),
     warnings: new Warnings(options.onWarning ?? warnThroughNode, clock),
-    shedding: shedding && new LoadShedding(shedding),
+    shedding,
     traceId: traceIdHook(options.traceId),
     detach: () => {
       for (const stop of pacing) stop();

@@ -5,21 +5,21 @@ import { plainTextPattern } from './text.js';
 
 /** Version of the contract. It grows only when an old exporter could misread a new batch. */
 export const CONTRACT_VERSION = 1;
-/** A producer that holds something sends a batch at least this often, or `BEATS_PER_LEASE` times in its shortest lease, whichever is longer. */
+/** A producer that holds a lock sends a batch at least this often, or `BEATS_PER_LEASE` times in its shortest lease, whichever is longer. */
 export const MIN_HEARTBEAT_MS = 1000;
-/** So that one lost heartbeat does not look like a dead holder. */
+/** Several, so that one lost heartbeat does not look like a dead holder. */
 export const BEATS_PER_LEASE = 5;
-/** How long a producer waits for the answer to one command of Redis when its batches do not say, in ms. */
+/** A producer's time limit for one Redis command, in ms, unless its batches state another. */
 export const DEFAULT_COMMAND_TIMEOUT_MS = 1000;
-/** Longest such wait, in ms. */
+/** Largest time limit for one Redis command, in ms. */
 export const MAX_COMMAND_TIMEOUT_MS = 600_000;
 /** Where batches are posted. */
 export const EVENTS_PATH = '/v1/events';
-/** Most drops that a producer may report: more than any run can have, and sums of many stay exact. */
+/** Maximum drops that a producer may report. No run reaches it, and sums over many producers stay exact. */
 const MAX_DROPPED = 1_000_000_000_000;
-/** Most entries of `events` in one batch. A pair is one entry. */
+/** Maximum entries of `events` in one batch. A pair is one entry. */
 export const MAX_BATCH_EVENTS = 1000;
-/** Most holds in one batch; a larger set goes on in the next one (`holdsMore`). */
+/** Maximum holds in one batch. A larger set continues in the next batch (`holdsMore`). */
 export const MAX_BATCH_HOLDS = 2000;
 /** Largest body, after inflation, in bytes. */
 export const MAX_BODY_BYTES = 1_048_576;
@@ -28,7 +28,7 @@ export const DEFAULT_STORE = 'default';
 /** Where the exporter listens for events when nothing else is configured, and where the client posts. */
 export const DEFAULT_INGEST_ADDRESS = '127.0.0.1:9723';
 
-/** One lock that the producer believes to hold at `sentAtMs`. */
+/** One lock that the producer believes it holds at `sentAtMs`. */
 export const holdSchema = z.object({
   lock: field.digest.describe('Lock id'),
   owner: field.digest.describe('Digest of the owner token'),
@@ -50,7 +50,7 @@ export type Hold = z.infer<typeof holdSchema>;
 
 const name = z.string().min(1).max(64).regex(plainTextPattern(), 'must hold no control characters');
 
-/** Name of a store: part of every lock's identity, so it is plain ASCII. */
+/** Name of a store. Plain ASCII, because it is part of every lock id. */
 export const storeSchema = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, 'must be 1 to 64 of A-Z a-z 0-9 _ . -');
 
 const envelope = {
@@ -79,7 +79,7 @@ const envelope = {
     .max(MAX_COMMAND_TIMEOUT_MS)
     .optional()
     .describe(
-      `Longest time that the producer waits for an answer of Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out: for so long it may report a hold whose release Redis has carried out`,
+      `Longest time that the producer waits for an answer of Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out. For this time it may report a hold whose release Redis has carried out`,
     ),
   dropped: z
     .record(z.string().regex(/^[a-z_]{1,32}$/), z.int().min(0).max(MAX_DROPPED))
@@ -96,18 +96,15 @@ const envelope = {
   holdsMore: z
     .boolean()
     .optional()
-    .describe('The set of holds is not complete yet: it goes on in the next batch'),
-  holdsContinued: z
-    .boolean()
-    .optional()
-    .describe('These holds go on with the set that the batch before began or continued'),
+    .describe('The set of holds is not complete yet: it continues in the next batch'),
+  holdsContinued: z.boolean().optional().describe('These holds continue the set of the previous batch'),
   closing: z
     .boolean()
     .optional()
-    .describe('The producer ends in order: when its last batch carries this it said goodbye and did not die'),
+    .describe('Set in the last batch of a clean shutdown, so that the producer does not look dead'),
 } as const;
 
-/** A batch as a whole. The exporter checks `events` one by one (`envelopeSchema`): a bad event costs only itself. */
+/** A whole batch. The exporter uses `envelopeSchema` and checks events one by one, so that it rejects only the bad ones. */
 export const batchSchema = z.object({
   ...envelope,
   events: z
@@ -119,7 +116,7 @@ export const batchSchema = z.object({
 });
 export type Batch = z.infer<typeof batchSchema>;
 
-/** A batch with its events unread. */
+/** A batch whose events are not validated yet. */
 export const envelopeSchema = z.object({ ...envelope, events: z.array(z.unknown()).max(MAX_BATCH_EVENTS) });
 export type Envelope = z.infer<typeof envelopeSchema>;
 
@@ -141,8 +138,10 @@ export const answerSchema = z.object({
     .describe(
       'Random name of this exporter’s run. When it changes, the exporter has forgotten everything: send holds',
     ),
-  accepted: field.count.describe('Events taken; a pair is two'),
-  rejected: z.array(rejectedSchema).describe('Entries refused, each with the reason; the others were taken'),
+  accepted: field.count.describe('Events accepted; a pair is two'),
+  rejected: z
+    .array(rejectedSchema)
+    .describe('Entries refused, each with the reason; the others were accepted'),
   duplicate: z.boolean().describe('This (producer, seq) was seen before; nothing was counted again'),
   wantsHolds: z
     .boolean()
@@ -154,7 +153,7 @@ export const answerSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      `Redis seems to have lost a lock that the producer holds by its word: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
+      `Redis seems to have lost a lock that the producer reports as held: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
     ),
   pairs: z
     .boolean()
@@ -162,14 +161,14 @@ export const answerSchema = z.object({
     .describe('This exporter reads pairs. Absent: it does not, and would reject them'),
 });
 export type Answer = z.infer<typeof answerSchema>;
-/** What an exporter asks of a producer in its answer. */
+/** Requests to the producer in an exporter's answer. */
 export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat'>;
 
 /** The answer to a batch that was refused as a whole; `REFUSALS` has the status of each id. */
 export const refusalSchema = z.object({
   error: z
     .object({
-      id: z.string().describe('Which refusal it is. Take one that you do not know by its status'),
+      id: z.string().describe('Which refusal it is. Handle an unknown id by its status'),
       message: z.string().describe('What is wrong and what to do'),
     })
     .describe('Why the batch was refused as a whole'),

@@ -23,7 +23,7 @@ export const MAX_KEY_BASE64_LENGTH = 1024;
 const MIN_WALL_MS = 1_000_000_000_000;
 const MAX_WALL_MS = 9_999_999_999_999;
 
-/** Enough for anything that one hold or one call can count; sums of many stay exact. */
+/** Large enough for any count of one hold or call, and small enough that sums stay exact. */
 const count = z.int().min(0).max(1_000_000_000);
 const durationMs = z.number().min(0).max(MAX_DURATION_MS);
 
@@ -62,7 +62,7 @@ export const field = {
   count,
 } as const;
 
-/** What every event carries. */
+/** Fields of every event. */
 const common = {
   atMs: field.wallMs.describe(
     'Wall time at which it happened, for people; never used for a duration, an order or a rate',
@@ -82,22 +82,22 @@ const common = {
     ),
 } as const;
 
-/** Of events about one hold: which one. */
-const ofHold = {
+/** Fields that identify the hold an event is about. */
+const holdCommon = {
   ...common,
   owner: field.digest.describe('First 16 hex digits of SHA-1 of the owner token'),
   fence: field.fence.optional().describe('Fencing number of the hold’s grant'),
 } as const;
 
-/** What a not-owned answer says about the latest grant of the lock. */
+/** The latest grant of the lock, from a not-owned answer. */
 const latestGrant = {
   latestFence: field.fence
     .optional()
-    .describe('Fence of the latest grant. Above the own fence: somebody was granted meanwhile'),
+    .describe('Fence of the latest grant. Above this hold’s fence, it means another grant in the meantime'),
   latestGrantUs: field.redisUs.optional().describe('Redis’s clock at the latest grant'),
 } as const;
 
-/** Of outcomes for which Redis, or the way to it, is to blame. */
+/** Fields of outcomes caused by a failure of Redis or the connection. */
 const failure = {
   reason: z.enum(REDIS_REASONS).describe('Why'),
   redisCode: z
@@ -105,11 +105,11 @@ const failure = {
     .regex(/^[A-Z]{1,32}$/, 'must be 1 to 32 capital letters')
     .optional()
     .describe(
-      'First word of Redis’s error reply, such as MISCONF, where it is not just ERR: it tells apart what the reason other covers',
+      'First word of Redis’s error reply, such as MISCONF, where it is not just ERR. It distinguishes the errors whose reason is other',
     ),
 } as const;
 
-/** The word that tells the shapes of one kind apart. */
+/** Discriminator between the shapes of one kind of event. */
 function outcome<const Word extends string>(word: Word) {
   return z.literal(word).describe('How it ended');
 }
@@ -121,7 +121,7 @@ const acquireCommon = {
   waitMs: durationMs.describe('From the call to its outcome'),
   attempts: count.describe('Commands sent to get the lock; 0 when it was given up before the first'),
   leaseMs: field.leaseMs,
-  watchdog: z.boolean().describe('The lease is renewed while the work goes on'),
+  watchdog: z.boolean().describe('The lease is renewed while the work runs'),
   traceId: field.traceId.optional().describe('Trace that the call belongs to'),
 } as const;
 
@@ -129,8 +129,8 @@ const acquireEvent = z.discriminatedUnion('outcome', [
   z.object({
     ...acquireCommon,
     outcome: outcome('acquired'),
-    owner: ofHold.owner,
-    fence: ofHold.fence,
+    owner: holdCommon.owner,
+    fence: holdCommon.fence,
     keyBase64: field.keyBase64
       .optional()
       .describe(
@@ -156,7 +156,7 @@ const acquireEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const renewCommon = {
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('renew').describe('Kind of event'),
   leaseMs: field.leaseMs,
   leftMs: durationMs.describe('Lease left when the renewal was sent, or given up unsent'),
@@ -173,7 +173,7 @@ const renewEvent = z.discriminatedUnion('outcome', [
   z.object({ ...renewCommon, outcome: outcome('unknown'), ...failure }),
 ]);
 
-const checkCommon = { ...ofHold, kind: z.literal('check').describe('Kind of event') } as const;
+const checkCommon = { ...holdCommon, kind: z.literal('check').describe('Kind of event') } as const;
 
 const checkEvent = z.discriminatedUnion('outcome', [
   z.object({ ...checkCommon, outcome: outcome('held') }),
@@ -183,17 +183,19 @@ const checkEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const lostEvent = z.object({
-  ...ofHold,
+  ...holdCommon,
   ...latestGrant,
   kind: z.literal('lost').describe('Kind of event'),
   by: z.enum(LOST_BY).describe('How the client detected it'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the discovery'),
   leaseMs: field.leaseMs,
-  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold: tells a pause from slow work'),
+  loopDelayMs: durationMs.describe(
+    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
+  ),
 });
 
 const releaseCommon = {
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('release').describe('Kind of event'),
   holdMs: durationMs.describe('From the send of the granting command until the work settled'),
   leaseMs: field.leaseMs.describe('The lease last asked for'),
@@ -211,7 +213,9 @@ const releaseCommon = {
     .describe(
       'Redis’s clock when the work settled, as a lower bound: it errs by no more than one round trip. Left out when no answer came, and when another server than granted the lock may have answered and has no name; a latestGrantUs alone then proves nothing',
     ),
-  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold: tells a pause from slow work'),
+  loopDelayMs: durationMs.describe(
+    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
+  ),
 } as const;
 
 const releaseEvent = z.discriminatedUnion('outcome', [
@@ -223,7 +227,7 @@ const releaseEvent = z.discriminatedUnion('outcome', [
 ]);
 
 const commitEvent = z.object({
-  ...ofHold,
+  ...holdCommon,
   kind: z.literal('commit').describe('Kind of event'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the mark'),
 });

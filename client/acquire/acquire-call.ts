@@ -9,7 +9,7 @@ import type { LockName } from '../events/lock-name.js';
 import { Hold } from '../hold/hold.js';
 import { type AcquireResult, Lease } from '../hold/lease.js';
 import type { AcquirePlan } from '../options/options.js';
-import { type Answer, Command, type CommandListener, type SendTime } from '../redis/command.js';
+import { type Answer, Command, type CommandHandler, type OkAnswer, type SendTime } from '../redis/command.js';
 import { isTransient, type RedisFailure, WRONG_TYPE } from '../redis/redis-errors.js';
 import type { ServerTime } from '../redis/server-clock.js';
 import { failureFacts } from '../reply-to-result.js';
@@ -28,16 +28,15 @@ import type { Waiter } from './waiting-lines.js';
 type CallState = 'new' | 'asking' | 'pausing' | 'over';
 
 type OnResult = (result: AcquireResult, name: LockName) => void;
-type OkAnswer = Answer<AcquireReply> & { ok: true };
 
 /**
- * One call to acquire a lock: all attempts under one token, from the first send to the one outcome. Whatever may have
- * been granted without becoming a lease is taken back by a clean-up.
+ * One call to acquire a lock: all attempts under one token, from the first send to the outcome. A clean-up releases any
+ * possible grant that did not become a lease.
  */
-export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandListener<AcquireReply> {
+export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandHandler<AcquireReply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
-  place = NOT_LISTED;
+  rosterIndex = NOT_LISTED;
   readonly #context: ClientContext;
   readonly #name: LockName;
   readonly #plan: AcquirePlan;
@@ -50,10 +49,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
   #attempts = 0;
   #command: Command<AcquireReply> | undefined;
   /** The first attempt that may have been granted though no answer said so. */
-  #unsettled: SendTime | undefined;
-  #unsettledFailure: RedisFailure | undefined;
+  #unconfirmed: SendTime | undefined;
+  #unconfirmedFailure: RedisFailure | undefined;
   #mustCleanUp = false;
-  /** The lock was given back while an attempt was on its way, which may have come too early. */
+  /** The lock was released while an attempt was in flight, so that attempt may have arrived too early. */
   #mustAskAgain = false;
 
   constructor(context: ClientContext, name: LockName, plan: AcquirePlan, resolve: OnResult) {
@@ -73,10 +72,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
       this.#finish(refusal);
       return;
     }
-    if (this.#mustRest(this.#times.startMs)) this.#pause(this.#times.startMs);
+    if (this.#mustCoolDown(this.#times.startMs)) this.#pause(this.#times.startMs);
     else this.#ask(this.#times.startMs);
     this.#context.calls.add(this);
-    if (this.#plan.signal) onAbort(this.#plan.signal, this.#onAbort);
+    if (this.#plan.signal) onAbort(this.#plan.signal, this);
   }
 
   /** Ends the call because the client closes. */
@@ -84,10 +83,14 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#finish({ outcome: 'aborted', reason: 'closed' });
   }
 
+  onAbort(): void {
+    this.#finish({ outcome: 'aborted', reason: 'signal', cause: this.#plan.signal?.reason });
+  }
+
   onDue(nowMs: number): void {
     if (this.#state !== 'pausing') return;
     if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
-    else if (this.#mustRest(nowMs)) this.#pause(nowMs);
+    else if (this.#mustCoolDown(nowMs)) this.#pause(nowMs);
     else this.#ask(nowMs);
   }
 
@@ -102,6 +105,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     if (this.#state === 'pausing') this.#pauseUntil(atMs);
   }
 
+  send(command: Command<AcquireReply>): void {
+    this.#context.sender.acquire(this.#args, command);
+  }
+
   onAnswer(answer: Answer<AcquireReply>): void {
     if (this.#state !== 'asking') return;
     if (!answer.ok) {
@@ -114,8 +121,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
         this.#granted(answer, reply, answer);
         return;
       case 'own':
-        // An earlier send under this token was granted, so the lease counts from the first that may have been.
-        this.#granted(answer, reply, this.#unsettled ?? answer);
+        // An earlier attempt with this token was granted, so the lease counts from the first unconfirmed attempt.
+        this.#granted(answer, reply, this.#unconfirmed ?? answer);
         return;
       case 'held':
         this.#contended(reply, answer);
@@ -128,9 +135,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     }
   }
 
-  /** The call is over, and now an answer says that the lock was granted: nobody will use it. */
+  /** Releases a grant that arrives after the call has ended, because nobody will use it. */
   onLate(answer: Answer<AcquireReply>): void {
-    // A further attempt may still make a lease of this grant, which a clean-up would delete under it.
+    // A later attempt may still turn this grant into a lease, and a clean-up would then delete a lock in use.
     if (this.#state !== 'over') return;
     const isGrant = answer.ok && (answer.reply.word === 'granted' || answer.reply.word === 'own');
     if (isGrant && this.#mustCleanUp) this.#context.cleanUp.start(this.#args);
@@ -151,12 +158,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#mustAskAgain = false;
     this.#attempts += 1;
     const limitMs = this.#times.answerLimitMs(nowMs, this.#context.commandTimeoutMs);
-    this.#command = new Command(this.#context, this, limitMs, (scripts, caller) =>
-      scripts.acquire(this.#args, caller),
-    );
+    this.#command = new Command(this.#context, this, limitMs);
   }
 
-  #granted(answer: OkAnswer, reply: Granted | Own, sent: SendTime): void {
+  #granted(answer: OkAnswer<AcquireReply>, reply: Granted | Own, sent: SendTime): void {
     const { receivedMs, redisRun } = answer;
     this.#mustCleanUp = true;
     const isOver = receivedMs >= sent.sentMs + this.#plan.leaseMs;
@@ -177,13 +182,12 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
       this.#plan.form,
     );
     const serverUs = grantUs(reply, this.#plan.leaseMs);
-    const [args, plan] = [this.#args, this.#plan];
     const grant = {
       sentMs,
       offsetMs,
       identity,
-      args,
-      plan,
+      args: this.#args,
+      plan: this.#plan,
       grantUs: serverUs,
       time,
       holders: reply.holders ?? 1,
@@ -196,10 +200,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#resolve({ outcome: 'acquired', lease: new Lease(this.#context, hold) }, this.#name);
   }
 
-  #contended(reply: Held, { receivedMs, redisRun }: OkAnswer): void {
+  #contended(reply: Held, { receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
-    // A position in the queue is given back like a grant, and so are the grants of a minority of masters.
+    // A position in the queue is released like a grant, and so are the grants of a minority of masters.
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (position)
       this.#retryCapMs = Math.min(this.#plan.retryCapMs, queuedPauseCapMs(position, this.#context.queue));
@@ -216,8 +220,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     const nowMs = answer.receivedMs;
     if (!failure.notDone || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (!failure.notDone) {
-      this.#unsettled ??= answer;
-      this.#unsettledFailure ??= failure;
+      this.#unconfirmed ??= answer;
+      this.#unconfirmedFailure ??= failure;
     }
     if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
     else if (this.#plan.waitMs === 0 || !isTransient(failure.reason) || nowMs >= this.#times.waitEndMs)
@@ -227,8 +231,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
 
   /** `unknown` as long as any attempt may have been granted. */
   #failure(last: RedisFailure): AcquireFailure {
-    if (this.#unsettledFailure !== undefined)
-      return { outcome: 'unknown', ...failureFacts(this.#unsettledFailure) };
+    if (this.#unconfirmedFailure !== undefined)
+      return { outcome: 'unknown', ...failureFacts(this.#unconfirmedFailure) };
     return { outcome: 'error', ...failureFacts(last) };
   }
 
@@ -255,15 +259,11 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#context.deadlines.set(this, Math.min(dueMs, this.#times.waitEndMs, this.#times.latestGrantMs));
   }
 
-  /** The last attempt is made all the same. A queue in Redis is fair without a rest. */
-  #mustRest(nowMs: number): boolean {
+  /** The last attempt ignores the cooldown. A queue in Redis is fair without one. */
+  #mustCoolDown(nowMs: number): boolean {
     if (isQueued(this.#plan.form)) return false;
-    return nowMs < this.#times.waitEndMs && this.#context.lines.isResting(this.#name.lock, nowMs);
+    return nowMs < this.#times.waitEndMs && this.#context.lines.isCoolingDown(this.#name.lock, nowMs);
   }
-
-  readonly #onAbort = (): void => {
-    this.#finish({ outcome: 'aborted', reason: 'signal', cause: this.#plan.signal?.reason });
-  };
 
   #finish(failure: AcquireFailure, stamp?: ServerStamp): void {
     if (this.#state === 'over') return;
@@ -288,7 +288,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandL
     this.#context.deadlines.cancel(this);
     this.#context.calls.delete(this);
     if (this.#plan.waitMs > 0) this.#context.lines.leave(this.#name.lock, this);
-    if (this.#plan.signal) offAbort(this.#plan.signal, this.#onAbort);
+    if (this.#plan.signal) offAbort(this.#plan.signal, this);
   }
 
   #eventFields(outcome: AcquireOutcome, nowMs: number): EventFields {

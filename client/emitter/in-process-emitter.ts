@@ -4,24 +4,25 @@ import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import { withinTime } from '../scheduling/within-time.js';
 import { Warnings, warnThroughNode } from '../warnings.js';
 import {
+  DEFAULT_CLOSE_MS,
   type Emitter,
   type EmitterSource,
   type EventChannel,
   type PendingEvent,
   REPEAT_WARNING_MS,
 } from './emitter.js';
-import { DEFAULT_QUEUE_LIMIT, EventQueue } from './event-queue.js';
+import { EventQueue } from './event-queue.js';
 import { type ChannelStats, EventTally } from './event-tally.js';
 
-/** Most events in one call of the sink: they are encoded in one turn of the event loop, in a millisecond or so. */
+/** Maximum events per call of the sink, because they are encoded in one turn of the event loop. */
 const CALL_EVENTS = 500;
 
-/** Takes events in the order they were emitted. While a promise that it gave is pending, it is not called again. */
+/** Receives events in the order they were emitted. It is not called again while its returned promise is pending. */
 export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 
-/** How much is kept for a slow sink, and who is notified of its failures. */
+/** The queue limit for a slow sink, and the handler for its failures. */
 export interface InProcessEmitterOptions {
-  /** Most events kept while the sink is busy. Default 10,000. Without this option, two for each held lock if that is more. */
+  /** Maximum events kept while the sink is busy. Default 10,000. Without this option, two for each held lock if that is more. */
   readonly queueLimit?: number;
   /** For tests. */
   readonly clock?: Clock;
@@ -29,13 +30,13 @@ export interface InProcessEmitterOptions {
   readonly onWarning?: (message: string) => void;
 }
 
-/** An emitter whose channels report what became of their events; `accepted` means that the sink did not fail. */
+/** An emitter whose channels report their event counts; `accepted` means that the sink did not fail. */
 export interface InProcessEmitter extends Emitter {
   open(source: EmitterSource): EventChannel & { stats(): ChannelStats };
 }
 
 /**
- * Hands events to a function of this process: for tests, logs, or a way out of one's own. The sink runs in a
+ * Hands events to a function of this process: for tests, logs, or a custom transport. The sink runs in a
  * turn of the event loop of its own, so it may be slow or fail without the lock noticing; the events of a call
  * that failed count as `refused`. Not called for heartbeats and holds.
  */
@@ -46,13 +47,7 @@ export function createInProcessEmitter(
   const { queueLimit, clock = systemClock(), onWarning = warnThroughNode } = options;
   const warnings = new Warnings(onWarning, clock, REPEAT_WARNING_MS);
   return {
-    open: (source) => {
-      const queue =
-        queueLimit === undefined
-          ? new EventQueue(DEFAULT_QUEUE_LIMIT, () => source.holdCount())
-          : new EventQueue(queueLimit);
-      return new InProcessChannel(sink, queue, clock, warnings);
-    },
+    open: (source) => new InProcessChannel(sink, new EventQueue(queueLimit, source), clock, warnings),
   };
 }
 
@@ -91,21 +86,17 @@ class InProcessChannel implements EventChannel {
   }
 
   flush(timeoutMs: number): Promise<void> {
-    return this.#whenIdle(timeoutMs);
+    return withinTime(this.#idleWaiters.wait(this.#tally.queued), timeoutMs, this.#clock);
   }
 
-  close(timeoutMs = 1000): Promise<void> {
-    this.#closing ??= this.#whenIdle(timeoutMs).then(() => {
+  close(timeoutMs = DEFAULT_CLOSE_MS): Promise<void> {
+    this.#closing ??= this.flush(timeoutMs).then(() => {
       this.#closed = true;
       this.#queue.clear();
       this.#tally.drop('shutdown', this.#tally.queued);
       this.#idleWaiters.notify(0);
     });
     return this.#closing;
-  }
-
-  #whenIdle(timeoutMs: number): Promise<void> {
-    return withinTime(this.#idleWaiters.wait(this.#tally.queued), timeoutMs, this.#clock);
   }
 
   #schedule(): void {
@@ -119,7 +110,7 @@ class InProcessChannel implements EventChannel {
     while (this.#queue.length > 0) {
       const events = this.#take();
       const taken = events.length === 0 || (await this.#call(events));
-      // After close the events in the sink are counted already.
+      // `close` has already counted these events as dropped.
       if (this.#closed) return;
       if (taken) this.#tally.accepted += events.length;
       else this.#tally.drop('refused', events.length);

@@ -6,7 +6,7 @@ import type { HoldIdentity } from '../events/hold-identity.js';
 import type { AcquirePlan } from '../options/options.js';
 import type { SendTime } from '../redis/command.js';
 import type { ServerClock, ServerTime } from '../redis/server-clock.js';
-import type { CheckResult, ReleaseResult } from '../results.js';
+import type { ReleaseResult } from '../results.js';
 import type { RosterMember } from '../roster.js';
 import type { LeaseTerm } from './lease-term.js';
 
@@ -27,7 +27,7 @@ export interface FoundLoss {
   /** Monotonic. */
   readonly nowMs: number;
   readonly loopDelayMs: number;
-  /** The answer of Redis, where it was asked. */
+  /** The answer of Redis, if an answer revealed the loss. */
   readonly answer: NotOwned | undefined;
 }
 
@@ -44,15 +44,14 @@ export interface HeldLock extends RosterMember {
   now(): number;
   isValid(): boolean;
   remainingMs(): number;
-  makeSure(): Promise<void>;
-  check(): Promise<CheckResult>;
+  resolveDoubt(): Promise<void>;
   release(): Promise<ReleaseResult>;
   confirm(leftMs: number | null, sent: SendTime): void;
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void;
   mayEndAt(endMs: number): void;
-  noticeEnd(nowMs: number): void;
+  checkDeadline(nowMs: number): void;
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void;
   reportLoss(found: FoundLoss): void;
-  tellClosing(): void;
+  notifyClosing(): void;
   ended(): void;
 }

@@ -1,7 +1,7 @@
 import type { LockConnection } from '../redis/lock-connection.js';
 import type { LockWarning, Warnings } from '../warnings.js';
 
-/** The settings that decide whether a connection is fit for locks, of `Redis` and `Cluster` alike. */
+/** The settings that decide whether a connection is safe for locks, of `Redis` and `Cluster` alike. */
 interface Settings {
   readonly commandTimeout?: unknown;
   readonly socketTimeout?: unknown;
@@ -14,7 +14,7 @@ interface Settings {
   readonly redisOptions?: Settings;
 }
 
-type Fault = (settings: Settings, isCluster: boolean) => string | undefined;
+type Fault = (settings: Settings, connection: LockConnection) => string | undefined;
 
 /** Each returns why a setting is unsafe and what to set, or undefined. */
 const FAULTS: Readonly<Record<string, Fault>> = {
@@ -34,11 +34,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     autoResendUnfulfilledCommands === false
       ? 'The connection has autoResendUnfulfilledCommands off: ioredis then never settles a command whose answer was lost with the connection, so that every lost answer costs the whole command time-out. Leave it on; the owner token makes a resend harmless.'
       : undefined,
-  no_reconnect_on_readonly: ({ reconnectOnError }, isCluster) =>
+  no_reconnect_on_readonly: ({ reconnectOnError }, { isCluster }) =>
     isCluster || reconnectsOnReadonly(reconnectOnError)
       ? undefined
       : 'The connection has no reconnectOnError for READONLY: after a failover it stays with the demoted server, and every lock fails until the process is restarted. Set reconnectOnError to (error) => error.message.includes("READONLY"); Redis 6 does not put the word first.',
-  no_reconnect: ({ retryStrategy, clusterRetryStrategy }, isCluster) =>
+  no_reconnect: ({ retryStrategy, clusterRetryStrategy }, { isCluster }) =>
     typeof (isCluster ? clusterRetryStrategy : retryStrategy) === 'function'
       ? undefined
       : 'The connection has no retry strategy: once lost, it never comes back. Set retryStrategy (clusterRetryStrategy for a Cluster) to a function that always returns a delay.',
@@ -56,12 +56,12 @@ export function adviseOnConnection(connection: LockConnection, warnings: Warning
   for (const warning of judgeConnection(connection)) warnings.give(warning.code, warning);
 }
 
-/** What is unsafe about a connection's settings. */
+/** Returns one warning for each unsafe setting of a connection. */
 export function judgeConnection(connection: LockConnection): LockWarning[] {
   const own = connection.options as Settings;
   const settings = connection.isCluster ? { ...own.redisOptions, ...own } : own;
   return Object.entries(FAULTS).flatMap(([code, fault]) => {
-    const message = fault(settings, connection.isCluster);
+    const message = fault(settings, connection);
     return message === undefined ? [] : [{ code, message }];
   });
 }
@@ -72,7 +72,7 @@ const READONLY_ERRORS = [
   "ERR Error running script (call to f_1): @user_script:1: @user_script: 1: -READONLY You can't write against a read only replica.",
 ];
 
-/** Asks the function itself: what it does is not written in its name. */
+/** Calls the function with sample errors, because its behaviour cannot be inspected otherwise. */
 function reconnectsOnReadonly(reconnectOnError: unknown): boolean {
   if (typeof reconnectOnError !== 'function') return false;
   try {

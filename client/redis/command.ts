@@ -14,35 +14,37 @@ import type { Caller, ScriptSender } from './script-sender.js';
 
 /** When a command was sent. */
 export interface SendTime {
-  /** Monotonic. That of the call for a command that was never sent. */
+  /** Monotonic. For a command that was never sent, the time of its creation. */
   readonly sentMs: number;
   /** How far the wall clock was ahead of the monotonic one; 0 for a command that was never sent. */
   readonly offsetMs: number;
 }
 
-export type Answer<Reply> =
-  | (SendTime & {
-      readonly ok: true;
-      readonly reply: Reply;
-      /** Monotonic. */
-      readonly receivedMs: number;
-      readonly redisRun: RedisRun;
-      /** The connection broke meanwhile: ioredis may have sent it twice, and this may be the answer to the second. */
-      readonly mayBeResent: boolean;
-    })
-  | (SendTime & {
-      readonly ok: false;
-      readonly failure: RedisFailure;
-      readonly receivedMs: number;
-    });
+export interface OkAnswer<Reply> extends SendTime {
+  readonly ok: true;
+  readonly reply: Reply;
+  /** Monotonic. */
+  readonly receivedMs: number;
+  readonly redisRun: RedisRun;
+  /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second answer. */
+  readonly mayBeResent: boolean;
+}
 
-export interface CommandListener<Reply> {
+interface FailedAnswer extends SendTime {
+  readonly ok: false;
+  readonly failure: RedisFailure;
+  readonly receivedMs: number;
+}
+
+export type Answer<Reply> = OkAnswer<Reply> | FailedAnswer;
+
+export interface CommandHandler<Reply> {
+  /** Passes the script call to the sender. Called at once, or when the connection is ready. */
+  send(command: Command<Reply>, sentMs: number): void;
   /** Called once: with the answer, or at the time limit. Not called after `abandon()`. */
   onAnswer(answer: Answer<Reply>): void;
   /** Called when an answer comes after the time limit or after `abandon()`: the command may have been carried out. */
   onLate?(answer: Answer<Reply>): void;
-  /** Called right before the command is handed to ioredis: at once, or when the connection is ready. */
-  onSend?(sentMs: number): void;
 }
 
 export interface CommandContext {
@@ -52,45 +54,37 @@ export interface CommandContext {
   readonly gate: ReadyGate;
   readonly redis: LockConnection;
   readonly sender: ScriptSender;
+  readonly commandTimeoutMs: number;
 }
-
-export type SendScript<Reply> = (scripts: ScriptSender, caller: Caller<Reply>) => void;
 
 /** `waiting` (for the connection) → `sent` → `over`; `over` at the answer, at the limit, or when abandoned. */
 type CommandState = 'waiting' | 'sent' | 'over';
 
 /**
- * One command under way, with a time limit of its own: ioredis may have none, and may keep a command in a queue for
- * longer than anybody cares. The limit does not take a sent command back; what it does late is reported to `onLate`.
+ * One pending command with its own time limit, because ioredis may have none and may queue a command indefinitely. The
+ * limit does not cancel a command that was sent; a late answer is passed to `onLate`.
  */
 export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
   readonly #context: CommandContext;
-  readonly #listener: CommandListener<Reply>;
+  readonly #handler: CommandHandler<Reply>;
   readonly #limitMs: number;
-  readonly #send: SendScript<Reply>;
   #state: CommandState = 'waiting';
   #sentMs: number;
   #offsetMs = 0;
   #sentOn: RedisRun | undefined;
-  /** Sent to a connection that was closed for good: surely not done. */
+  /** Sent to a permanently closed connection, so certainly not executed. */
   #wasEnded = false;
 
   /** Sends at once, or when the connection is ready. `onAnswer` is never called before the constructor returns. */
-  constructor(
-    context: CommandContext,
-    listener: CommandListener<Reply>,
-    limitMs: number,
-    send: SendScript<Reply>,
-  ) {
+  constructor(context: CommandContext, handler: CommandHandler<Reply>, limitMs: number) {
     this.#context = context;
-    this.#listener = listener;
+    this.#handler = handler;
     this.#limitMs = limitMs;
-    this.#send = send;
     this.#sentMs = context.clock.monoMs();
     const isOpen = context.gate.isOpen;
-    // Sent first: Redis is at work while the books are kept.
+    // Send first, so that the bookkeeping overlaps with the round trip.
     if (isOpen) this.#sendNow(this.#sentMs);
     context.deadlines.set(this, this.#sentMs + limitMs);
     if (!isOpen) context.gate.wait(this);
@@ -106,12 +100,12 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     return this.#state === 'over' ? undefined : this.#unanswered(nowMs - this.#sentMs);
   }
 
-  /** Not sent yet: the connection is not ready. */
+  /** Not sent yet, because the connection is not ready. */
   get isWaiting(): boolean {
     return this.#state === 'waiting';
   }
 
-  /** Nobody waits any more: what was not sent never will be. An answer still goes to `onLate`. */
+  /** Stops waiting. An unsent command is never sent, and the answer to a sent one is passed to `onLate`. */
   abandon(): void {
     if (this.#state === 'waiting') this.#context.gate.leave(this);
     this.#state = 'over';
@@ -160,14 +154,13 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     this.#sentMs = nowMs;
     this.#offsetMs = this.#context.clock.wallMs() - nowMs;
     this.#sentOn = this.#context.redisRuns.current;
-    this.#listener.onSend?.(nowMs);
     this.#wasEnded = this.#context.redis.status === 'end';
-    this.#send(this.#context.sender, this);
+    this.#handler.send(this, nowMs);
   }
 
   /**
-   * ioredis sends again what had no answer when the connection broke. Then the error may be about the second send, which
-   * says nothing of the first.
+   * ioredis resends unanswered commands after a reconnect. The error may then belong to the resend, and the first send may
+   * still have been executed.
    */
   #explain(error: unknown): RedisFailure {
     const failure = explainFailure(error);
@@ -181,21 +174,10 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
 
   #settle(answer: Answer<Reply>): void {
     if (this.#state === 'over') {
-      this.#listener.onLate?.(answer);
+      this.#handler.onLate?.(answer);
       return;
     }
     this.abandon();
-    this.#listener.onAnswer(answer);
+    this.#handler.onAnswer(answer);
   }
-}
-
-/** Sends one command and resolves with its answer. Never rejects. */
-export function ask<Reply>(
-  context: CommandContext,
-  limitMs: number,
-  send: SendScript<Reply>,
-): Promise<Answer<Reply>> {
-  return new Promise((resolve) => {
-    new Command(context, { onAnswer: resolve }, limitMs, send);
-  });
 }
