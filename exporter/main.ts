@@ -99,10 +99,10 @@ function connectParts(settings: Settings, context: ExporterContext, reportFault:
   }
   const nameResource = createResourceNamer(settings);
   const port: ReportPort = {
-    applyEvent: (reported, batch) => {
-      const event = nameResource(reported);
-      sampling?.heldKeys.applyEvent(event);
-      tracker.applyEvent(event, batch);
+    applyEvents: (reported, batch) => {
+      const events = reported.map(nameResource);
+      for (const event of events) sampling?.heldKeys.applyEvent(event);
+      tracker.applyEvents(events, batch);
     },
     applyHolds: (part, batch) => {
       const holds = part.holds.map(nameResource);

@@ -7,7 +7,6 @@ import { run } from './cli/run.js';
 import { startExporter } from './main.js';
 import { createLog } from './process/log.js';
 import { readRegularFile } from './process/read-regular-file.js';
-import { quickenStringMethods } from './process/string-methods.js';
 import { discoverSettings } from './setup/discover.js';
 import { openInspection } from './setup/inspect.js';
 
@@ -24,7 +23,6 @@ const SAME_PRESS_MS = 500;
  * @returns the exit status, when all is done
  */
 export function runProgram(): Promise<number> {
-  quickenStringMethods();
   const clock = systemClock();
   const { version } = createRequire(import.meta.url)('redis-lock-exporter/package.json');
   // A reader that goes away must not end the exporter.

@@ -60,17 +60,26 @@ export class LockTracker {
     this.#findingLog.end();
   }
 
-  applyEvent(event: LockEvent, batch: BatchFacts): void {
+  /**
+   * Each part gets the whole batch before the next part does, which keeps its tables in the CPU's cache. The ingest
+   * bench shows the difference.
+   */
+  applyEvents(events: readonly LockEvent[], batch: BatchFacts): void {
     const { metrics } = this.#options;
-    // A loss that a sample has shown before is counted already.
-    const isKnown = event.kind === 'lost' && this.#ledger.hasReportedLoss(event.owner);
-    if (!isKnown) metrics.recordEvent(event);
-    this.#timelines.note(event, batch);
-    this.#hotKeys.applyEvent(event, batch.receivedMonoMs);
-    const findings = this.#ledger.applyEvent(event, batch);
-    if (event.kind === 'lost') this.#reportLoss(event, batch, isKnown);
-    else if (event.kind === 'release' && event.lost) this.#endLoss(event, batch);
-    if (findings.length > 0) this.#report(findings);
+    const found = new Map<number, readonly Finding[]>();
+    this.#forEach(events, (event) => {
+      if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
+    });
+    this.#forEach(events, (event) => this.#hotKeys.applyEvent(event, batch.receivedMonoMs));
+    this.#forEach(events, (event, index) => {
+      const findings = this.#detect(event, batch);
+      if (findings.length > 0) found.set(index, findings);
+    });
+    this.#forEach(events, (event, index) => {
+      this.#timelines.note(event, batch);
+      const findings = found.get(index);
+      if (findings) this.#addToTimelines(findings);
+    });
   }
 
   note(event: LockEvent, batch: BatchFacts): void {
@@ -200,11 +209,35 @@ export class LockTracker {
     return this.#ledger.clientsOf(lock);
   }
 
-  #reportLoss(event: LostEvent, batch: BatchFacts, isKnown: boolean): void {
+  /** A bug that one event triggers does not lose the rest of its batch. */
+  #forEach(events: readonly LockEvent[], apply: (event: LockEvent, index: number) => void): void {
+    events.forEach((event, index) => {
+      try {
+        apply(event, index);
+      } catch (error) {
+        this.#options.reportFault(error);
+      }
+    });
+  }
+
+  /** Whether the event reports a loss that a sample found, and counted, before. */
+  #isCountedLoss(event: LockEvent): boolean {
+    return event.kind === 'lost' && this.#ledger.hasReportedLoss(event.owner);
+  }
+
+  #detect(event: LockEvent, batch: BatchFacts): readonly Finding[] {
+    const findings = this.#ledger.applyEvent(event, batch);
+    if (event.kind === 'lost') this.#reportLoss(event, batch);
+    else if (event.kind === 'release' && event.lost) this.#endLoss(event, batch);
+    if (findings.length > 0) this.#publish(findings);
+    return findings;
+  }
+
+  #reportLoss(event: LostEvent, batch: BatchFacts): void {
     const { clock } = this.#options;
     const loss = this.#ledger.describeLoss(event, batch);
     if (!loss) return;
-    if (isKnown) {
+    if (this.#isCountedLoss(event)) {
       this.#findings.complete(loss);
       return;
     }
@@ -217,11 +250,19 @@ export class LockTracker {
   }
 
   #report(findings: readonly Finding[]): void {
+    this.#publish(findings);
+    this.#addToTimelines(findings);
+  }
+
+  #addToTimelines(findings: readonly Finding[]): void {
+    for (const finding of findings) this.#timelines.noteFinding(finding, this.#options.clock.wallMs());
+  }
+
+  #publish(findings: readonly Finding[]): void {
     for (const finding of findings) {
       const { clock, metrics } = this.#options;
       metrics.recordFinding(finding);
       this.#findings.add(finding, clock.wallMs());
-      this.#timelines.noteFinding(finding, clock.wallMs());
       this.#findingLog.write(finding, clock.monoMs());
     }
   }

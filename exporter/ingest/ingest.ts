@@ -6,7 +6,7 @@ import {
   type Wishes,
 } from '../../contract/batch.js';
 import type { Clock } from '../../contract/clock.js';
-import { EVENT_KINDS, type LockEvent } from '../../contract/event.js';
+import type { EventKind, LockEvent } from '../../contract/event.js';
 import type { BatchResult, RefusalId } from '../../contract/refusals.js';
 import type { BatchFacts, HoldsPart } from '../ledger/ports.js';
 import { ProducerTable, SAME_START_MS } from '../ledger/producer-table.js';
@@ -18,7 +18,7 @@ import { SeqWindow } from './seq-window.js';
 
 /** Receives each accepted batch: its events in order, then its holds, then the heartbeat. */
 export interface ReportPort {
-  applyEvent(event: LockEvent, batch: BatchFacts): void;
+  applyEvents(events: readonly LockEvent[], batch: BatchFacts): void;
   /** Not called for a batch without `holds`. */
   applyHolds(part: HoldsPart, batch: BatchFacts): void;
   heartbeat(batch: BatchFacts): void;
@@ -139,15 +139,8 @@ export class Ingest {
   }
 
   #forward(envelope: Envelope, events: readonly LockEvent[], batch: BatchFacts): Wishes {
-    const { port, reportFault } = this.#options;
-    for (const event of events) {
-      // As #guard does, but without a function for each event.
-      try {
-        port.applyEvent(event, batch);
-      } catch (error) {
-        reportFault(error);
-      }
-    }
+    const { port } = this.#options;
+    this.#guard(() => port.applyEvents(events, batch));
     const { holds, holdsMore, holdsContinued } = envelope;
     if (holds) {
       const part = { holds, isContinued: holdsContinued === true, isLast: holdsMore !== true };
@@ -161,11 +154,9 @@ export class Ingest {
     const { count } = this.#options;
     count('exporter_batches_total', 1, 'accepted');
     count('exporter_events_received_total', accepted.length + reasons.length);
-    for (const kind of EVENT_KINDS) {
-      let ofKind = 0;
-      for (const event of accepted) if (event.kind === kind) ofKind += 1;
-      if (ofKind > 0) count('exporter_events_total', ofKind, kind);
-    }
+    const byKind = new Map<EventKind, number>();
+    for (const { kind } of accepted) byKind.set(kind, (byKind.get(kind) ?? 0) + 1);
+    for (const [kind, events] of byKind) count('exporter_events_total', events, kind);
     for (const reason of reasons) count('exporter_events_rejected_total', 1, reason);
     count('exporter_seq_gaps_total', gaps);
     for (const [reason, events] of drops) count('exporter_producer_dropped_total', events, reason);

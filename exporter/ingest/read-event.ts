@@ -46,7 +46,7 @@ function readEvent(entry: unknown): Read<LockEvent> {
   if (typeof entry !== 'object' || entry === null) {
     return { fault: { reason: 'not_an_object', path: '', message: 'must be an object' } };
   }
-  const kind = Object.hasOwn(entry, 'kind') ? Reflect.get(entry, 'kind') : undefined;
+  const kind = 'kind' in entry ? entry.kind : undefined;
   return READERS.get(kind)?.(entry) ?? { fault: describeKind(kind) };
 }
 

@@ -11,6 +11,9 @@ export class ResourceSeries<S extends Series = Series> {
   readonly #base: readonly string[];
   readonly #together: readonly SeriesSource<Series>[];
   readonly #known = new Map<string, S>();
+  /** The series that was used last. Most metrics have only one for each resource. */
+  #last: S | undefined = undefined;
+  #lastKey = '';
 
   /**
    * @param base the resource; nothing for a metric of the whole store
@@ -25,7 +28,11 @@ export class ResourceSeries<S extends Series = Series> {
   /** The series with these values of the metric's own labels, which are two at most; created when it is new. */
   get(first = '', second = ''): S {
     const key = second === '' ? first : `${first} ${second}`;
-    return this.#known.get(key) ?? this.#create(key);
+    if (this.#last === undefined || key !== this.#lastKey) {
+      this.#last = this.#known.get(key) ?? this.#create(key);
+      this.#lastKey = key;
+    }
+    return this.#last;
   }
 
   #create(key: string): S {

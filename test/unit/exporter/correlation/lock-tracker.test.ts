@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { LockTracker } from '../../../../exporter/correlation/lock-tracker.js';
 import type { BatchFacts, SweptKey } from '../../../../exporter/ledger/ports.js';
 import { FakeClock } from '../../../support/clocks.js';
@@ -8,19 +8,21 @@ import { makeMetrics, readSeries } from '../metrics/page-reader.js';
 const WINDOW_MS = 60_000;
 const SERIES = 'redis_lock_hot_attempts{store="orders",resource="stock",lock="0123456789abcdef"}';
 
-/** A watch whose ticks come when the test says so. */
-function makeWatch(sampledKeys: () => SweptKey[] = () => []) {
+function rethrow(error: unknown): void {
+  throw error;
+}
+
+/** A tracker whose ticks come when the test says so. */
+function makeTracker(sampledKeys: () => SweptKey[] = () => [], reportFault = rethrow) {
   const clock = new FakeClock();
   const metrics = makeMetrics({ clock, store: 'orders' });
   const warnings: string[] = [];
-  const watch = new LockTracker({
+  const tracker = new LockTracker({
     store: 'orders',
     clock,
     log: { debug() {}, info() {}, warn: (msg) => warnings.push(msg), error() {} },
     metrics,
-    reportFault: (error) => {
-      throw error;
-    },
+    reportFault,
     sampledKeys,
   });
   const batchOf = (closing: boolean): BatchFacts => {
@@ -38,48 +40,48 @@ function makeWatch(sampledKeys: () => SweptKey[] = () => []) {
   };
   const acquire = (attempts: number, change = {}, closing = false) => {
     const batch = batchOf(closing);
-    watch.applyEvent(acquired({ attempts, ...change }), batch);
-    watch.heartbeat(batch);
+    tracker.applyEvents([acquired({ attempts, ...change })], batch);
+    tracker.heartbeat(batch);
   };
   /** Holds that are lost in one batch. */
   const loseMany = (count: number) => {
     const batch = batchOf(false);
     for (let n = 0; n < count; n += 1) {
       const hold = { owner: String(n).padStart(16, '0'), fence: n + 1 };
-      watch.applyEvent(acquired(hold), batch);
-      watch.applyEvent(lost(hold), batch);
+      tracker.applyEvents([acquired(hold)], batch);
+      tracker.applyEvents([lost(hold)], batch);
     }
   };
   const shown = async () => (await readSeries(metrics)).get(SERIES);
-  const lose = () => watch.applyEvent(lost({}), batchOf(false));
-  return { clock, watch, acquire, lose, loseMany, shown, warnings, metrics };
+  const lose = () => tracker.applyEvents([lost({})], batchOf(false));
+  return { clock, batchOf, tracker, acquire, lose, loseMany, shown, warnings, metrics };
 }
 
 it('a window of hot locks that an event closed before the tick came is shown', async () => {
-  const { clock, watch, acquire, shown } = makeWatch();
+  const { clock, tracker, acquire, shown } = makeTracker();
   acquire(7);
   await clock.advance(WINDOW_MS + 500);
   acquire(1);
   expect(await shown()).toBeUndefined();
-  watch.tick();
+  tracker.tick();
   expect(await shown()).toBe(7);
 });
 
 it('a window of hot locks that a question closed before the tick came is shown', async () => {
-  const { clock, watch, acquire, shown } = makeWatch();
+  const { clock, tracker, acquire, shown } = makeTracker();
   acquire(7);
   await clock.advance(WINDOW_MS + 500);
-  expect(watch.hot(10)).toMatchObject({ windowComplete: true, attempts: 7 });
+  expect(tracker.hot(10)).toMatchObject({ windowComplete: true, attempts: 7 });
   expect(await shown()).toBe(7);
 });
 
 it('when the heat moves to other locks, series and answer name the same ones at once', async () => {
-  const { clock, watch, acquire, metrics } = makeWatch();
+  const { clock, tracker, acquire, metrics } = makeTracker();
   const lockOf = (n: number) => String(n).padStart(16, '0');
   for (const first of [0, 20]) {
     for (let n = first; n < first + 12; n += 1) acquire(50 + n, { lock: lockOf(n), owner: lockOf(n) });
     await clock.advance(WINDOW_MS);
-    const answer = watch.hot(10).locks.map(({ lock, attempts }) => [lock, attempts]);
+    const answer = tracker.hot(10).locks.map(({ lock, attempts }) => [lock, attempts]);
     const series = [...(await readSeries(metrics))].flatMap(([name, value]) => {
       const lock = /^redis_lock_hot_attempts{.*lock="(\w+)"}/.exec(name)?.[1];
       return lock === undefined ? [] : [[lock, value]];
@@ -91,16 +93,16 @@ it('when the heat moves to other locks, series and answer name the same ones at 
 });
 
 it('a window that nobody else closed is shown by the tick, until the next is over', async () => {
-  const { clock, watch, acquire, shown } = makeWatch();
+  const { clock, tracker, acquire, shown } = makeTracker();
   acquire(7);
   await clock.advance(WINDOW_MS);
-  watch.tick();
+  tracker.tick();
   expect(await shown()).toBe(7);
   acquire(3);
-  watch.tick();
+  tracker.tick();
   expect(await shown()).toBe(7);
   await clock.advance(WINDOW_MS);
-  watch.tick();
+  tracker.tick();
   expect(await shown()).toBe(3);
 });
 
@@ -114,7 +116,7 @@ const SAMPLE_MS = 10_000;
  */
 async function findOfLeftKey(riseMs: number, betweenSamples: (clock: FakeClock) => void): Promise<string[]> {
   let sample = 0;
-  const { clock, watch, acquire } = makeWatch(() => {
+  const { clock, tracker, acquire } = makeTracker(() => {
     const aheadMs = LEASE_MS + sample * riseMs;
     const seen = { lastSeenUs: GRANT_US + sample * SAMPLE_MS * 1000, expiresUs: GRANT_US + aheadMs * 1000 };
     return [
@@ -129,14 +131,14 @@ async function findOfLeftKey(riseMs: number, betweenSamples: (clock: FakeClock) 
   });
   acquire(1, { serverUs: GRANT_US, leaseMs: LEASE_MS }, true);
   for (sample = 0; sample < 5; sample += 1) {
-    watch.sampled();
+    tracker.sampled();
     for (let second = 0; second < SAMPLE_MS / 1000; second += 1) {
       await clock.advance(1000);
-      watch.tick();
+      tracker.tick();
     }
     betweenSamples(clock);
   }
-  return watch.findings().findings.map(({ kind }) => kind);
+  return tracker.findings().findings.map(({ kind }) => kind);
 }
 
 it('a key that was left behind is no zombie’s though this machine’s wall clock was set twice', async () => {
@@ -149,36 +151,62 @@ it('it is when its expiry rises by Redis’s clock for the second time after a l
 });
 
 it('how many findings were not logged is told by the tick after their minute', async () => {
-  const { clock, watch, loseMany, warnings } = makeWatch();
+  const { clock, tracker, loseMany, warnings } = makeTracker();
   loseMany(21);
   await clock.advance(59_000);
-  watch.tick();
+  tracker.tick();
   expect(warnings).toEqual([]);
   await clock.advance(1000);
-  watch.tick();
+  tracker.tick();
   expect(warnings).toEqual(['further findings were not logged; /api/v1/findings has them']);
 });
 
 it('how many findings were not logged is told when the exporter stops', () => {
-  const { watch, loseMany, warnings } = makeWatch();
+  const { tracker, loseMany, warnings } = makeTracker();
   loseMany(21);
-  watch.stop();
+  tracker.stop();
   expect(warnings).toEqual(['further findings were not logged, and are forgotten']);
 });
 
 it('the loss of a lock that a person freed is on the timeline, and is counted and reported nowhere', async () => {
-  const { watch, acquire, lose, loseMany, metrics, warnings } = makeWatch();
+  const { tracker, acquire, lose, loseMany, metrics, warnings } = makeTracker();
   acquire(1);
-  expect([watch.freedByPerson(HOLD.owner), watch.freedByPerson('ffffffffffffffff')]).toEqual([true, false]);
+  expect([tracker.freedByPerson(HOLD.owner), tracker.freedByPerson('ffffffffffffffff')]).toEqual([
+    true,
+    false,
+  ]);
   lose();
   const losses = async () =>
     [...(await readSeries(metrics))].filter(([name, value]) => name.includes('lost_total') && value > 0);
-  expect([await losses(), watch.findings().findings, warnings]).toEqual([[], [], []]);
-  expect(watch.timeline(HOLD.lock).entries).toMatchObject([
+  expect([await losses(), tracker.findings().findings, warnings]).toEqual([[], [], []]);
+  expect(tracker.timeline(HOLD.lock).entries).toMatchObject([
     { kind: 'acquire' },
     { kind: 'release', app: 'a person' },
     { kind: 'lost' },
   ]);
   loseMany(1);
   expect(await losses()).not.toEqual([]);
+});
+
+it('a finding follows its event in the timeline, before the rest of the batch', () => {
+  const { tracker, batchOf } = makeTracker();
+  const grant = (n: number, fence: number) =>
+    acquired({ owner: String(n).repeat(16), serverUs: n * 1000, fence });
+  tracker.applyEvents([grant(1, 5), grant(2, 4), grant(3, 6)], batchOf(false));
+  const kinds = tracker.timeline(HOLD.lock).entries.map(({ kind }) => kind);
+  expect(kinds).toEqual(['acquire', 'acquire', 'fence_regression', 'acquire']);
+});
+
+it('an event that triggers a bug does not lose the rest of its batch', () => {
+  const faults: unknown[] = [];
+  const { tracker, batchOf, metrics } = makeTracker(
+    () => [],
+    (error) => void faults.push(error),
+  );
+  const bug = new Error('bug');
+  const record = vi.spyOn(metrics, 'recordEvent').mockImplementationOnce(() => rethrow(bug));
+  tracker.applyEvents([acquired({}), acquired({ owner: '2'.repeat(16) })], batchOf(false));
+  expect(faults).toEqual([bug]);
+  expect(record).toHaveBeenCalledTimes(2);
+  expect(tracker.size().holds).toBe(2);
 });

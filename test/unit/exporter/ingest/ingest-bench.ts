@@ -111,9 +111,11 @@ function noTotals(): Totals {
 
 function recordingPort(bench: Omit<IngestBench, 'ingest'>): ReportPort {
   return {
-    applyEvent: (event, context) => {
-      bench.events.push({ event, context });
-      bench.calls.push(event.kind);
+    applyEvents: (events, context) => {
+      for (const event of events) {
+        bench.events.push({ event, context });
+        bench.calls.push(event.kind);
+      }
     },
     applyHolds: (part) => {
       bench.holds.push(part);

@@ -331,10 +331,10 @@ describe('a port that throws', () => {
   };
 
   it('loses what it was handed and nothing else', () => {
-    const { ingest, totals, faults } = makeIngest({}, { applyHolds: fail, applyEvent: fail });
+    const { ingest, totals, faults } = makeIngest({}, { applyHolds: fail, applyEvents: fail });
     const answer = answerOf(ingest.receive(batch({ events: [commit(), commit()], holds: [] })));
     expect(answer.accepted).toBe(2);
     expect(totals.accepted).toBe(2);
-    expect(faults).toEqual([boom, boom, boom]);
+    expect(faults).toEqual([boom, boom]);
   });
 });

@@ -32,7 +32,8 @@ class ReportingClient {
     const { ingest, clock } = makeIngest(
       {},
       {
-        applyEvent: (event, batch) => this.#keep(ledger.applyEvent(event, batch)),
+        applyEvents: (events, batch) =>
+          this.#keep(events.flatMap((event) => ledger.applyEvent(event, batch))),
         applyHolds: (part, batch) => this.#keep(ledger.applyHolds(part, batch)),
         heartbeat: (batch) => this.#keep(ledger.heartbeat(batch)),
         wishes: (batch) => ledger.wishes(batch),
