@@ -2,7 +2,7 @@
 --
 -- ARGV[1] contents: as in step.lua
 -- ARGV[2] maxValueBytes: longest value to read in bytes, integer, 0 to 1048576
--- REPLY queried <serverUs> <refusals> <readings>: an array; readings is an array too, in the order asked
+-- REPLY queried <serverUs> <refusals> <readings>: an array; readings is a list in JSON, in the order asked
 -- REPLY bad_argument <name>: that argument is out of its range
 -- WRITES no
 --
@@ -18,4 +18,4 @@ for i = 3, #ARGV do keys[i - 2] = ARGV[i] end
 
 local readings, refused = read_keys(keys, contents, max_value_bytes)
 if not readings then return refused end
-return { 'queried', server_us, refused, readings }
+return { 'queried', server_us, refused, cjson.encode(readings) }

@@ -2,15 +2,22 @@
 --
 -- A key has three readings in the reply:
 --   left: PTTL in milliseconds; -1 no expiry; -2 no such key; -3 another node has its slot; -4 the user may not read it
---   type: 1 for a string, which most locks are; else Redis's name of the type; nil without a life left
+--   type: true for a string, which most locks are; else Redis's name of the type; false without a life left
 --   content: the value of a string; fields and values, members, or members and scores of a hash, set or sorted set, as one list;
---   nil when it is too long, or may not be read. Of large ones it has a part.
+--   false when it is too long, or may not be read. Of large ones it has a part.
 --
+-- The readings are sent as JSON, because an array reply with several elements for each key makes a sweep miss its bar.
 -- KEYS stays empty, so that a script runs on any node of a cluster, for keys of many slots.
 
 local call, try, find, type = redis.call, redis.pcall, string.find, type
 local MOVED, UNREADABLE = -3, -4
 local STRING = 'string'
+
+-- All scripts of a server share the settings of cjson. With fewer digits, expiries would be rounded; the error makes the
+-- exporter use plain commands.
+if cjson.encode(12345678901234) ~= '12345678901234' then
+  return redis.error_reply('ERR another script has lowered the number precision of cjson')
+end
 
 local function in_range(text, smallest, largest)
   return find(text, '^%d+$') and tonumber(text) >= smallest and tonumber(text) <= largest
@@ -62,34 +69,35 @@ local function read_keys(keys, contents, max_value_bytes)
     return items
   end
 
-  -- GETRANGE distinguishes strings from other types in one command, but each miss counts as an error in the server's statistics.
-  -- So the first key is asked for its type, and from the first miss on every key: at most one such error in a script.
-  local is_first, asks_type = true, true
-  local function read_content(key)
-    if not asks_type then
-      local value = try('GETRANGE', key, '0', max_value_bytes)
-      if type(value) == STRING then return true, short(value) end
-    end
+  -- Returns type, content and a refusal, if any.
+  local function read_by_type(key)
     local name = try('TYPE', key)
-    if name.err then return nil, nil, name end
-    asks_type = not is_first or name.ok ~= STRING
-    is_first = false
+    if name.err then return false, false, name end
     if name.ok ~= STRING then return name.ok, part_of(name.ok, key) end
     return true, short(try('GETRANGE', key, '0', max_value_bytes))
   end
 
+  -- GETRANGE reads a string without a TYPE before it, but each miss counts as an error in the server's statistics.
+  -- So TYPE is sent for the first key, and for every key after one that is no string: at most one such error in a script.
+  local is_first, asks_type = true, true
   local readings, count = {}, 0
   for i = 1, #keys do
     local key = keys[i]
-    local left, name, content, refusal = try('PTTL', key), nil, nil, nil
+    local left, name, content, refusal = try('PTTL', key), false, false, nil
     if type(left) == 'table' then
-      left, refusal = left_of_refusal(left), left
+      refusal = left
     elseif left >= -1 then
-      name, content, refusal = read_content(key)
-      if refusal then left = left_of_refusal(refusal) end
+      local value = not asks_type and try('GETRANGE', key, '0', max_value_bytes)
+      if type(value) == STRING then
+        name, content = true, #value <= longest and value
+      else
+        name, content, refusal = read_by_type(key)
+        is_first, asks_type = false, not is_first or name ~= true
+      end
     end
+    if refusal then left = left_of_refusal(refusal) end
     if not left then return nil, refusal end
-    readings[count + 1], readings[count + 2], readings[count + 3] = left, name or false, content or false
+    readings[count + 1], readings[count + 2], readings[count + 3] = left, name, content
     count = count + 3
   end
   return readings, refusals

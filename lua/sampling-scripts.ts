@@ -1,7 +1,7 @@
 import { ownerDigest } from '../contract/lock-id.js';
 import { nameScript, runKeylessScript, type SampleConnection, type ScriptArgument } from './connection.js';
 import { badReply, refusalOf } from './decode.js';
-import { type ContentReply, isContentReply } from './key-content.js';
+import type { ContentReply } from './key-content.js';
 import { TEXTS } from './texts.js';
 
 /** Reading of a key that exists. */
@@ -121,9 +121,10 @@ export const QUERIED = 'queried';
 
 /** @throws RedisLockError `bad_reply`, `invalid_option` */
 export function decodeStep(reply: unknown): StepReply {
-  const [cursor, serverUs, refusals, names, readings] = fieldsOf(STEPPED, reply);
+  const [cursor, serverUs, refusals, keys, readings] = fieldsOf(STEPPED, reply);
   const next = textOf(cursor);
-  if (!/^\d{1,20}$/.test(next) || !Array.isArray(names)) throw badReply();
+  if (!/^\d{1,20}$/.test(next)) throw badReply();
+  const names = listOf(keys);
   const values = valuesOf(readings, names.length);
   return {
     cursor: next,
@@ -135,7 +136,7 @@ export function decodeStep(reply: unknown): StepReply {
 
 function* decodeKeys(names: readonly unknown[], values: readonly unknown[]): Iterable<NamedReading> {
   for (const [at, name] of names.entries()) {
-    yield { name: textOf(name), reading: decodeReading(values, at) };
+    yield { name: stringOf(name), reading: decodeReading(values, at) };
   }
 }
 
@@ -163,8 +164,6 @@ function factsOf(serverUs: unknown, refusals: unknown): ScriptFacts {
 
 const READINGS_PER_KEY = 3;
 const NO_EXPIRY = -1;
-/** Stands for the type of most locks: a text of its own for each key would be garbage. */
-const IS_STRING = 1;
 /** States that readings.lua reports instead of a remaining life. */
 const STATES = new Map<unknown, KeyReading>([
   [-2, { state: 'gone' }],
@@ -173,8 +172,21 @@ const STATES = new Map<unknown, KeyReading>([
 ]);
 
 function valuesOf(readings: unknown, count: number): readonly unknown[] {
-  if (!Array.isArray(readings) || readings.length !== count * READINGS_PER_KEY) throw badReply();
-  return readings;
+  const values = listOf(readings);
+  if (values.length !== count * READINGS_PER_KEY) throw badReply();
+  return values;
+}
+
+/** cjson leaves bytes above 127 as they are, so each string has one character for each byte. It writes an empty list as `{}`. */
+function listOf(json: unknown): readonly unknown[] {
+  const text = textOf(json);
+  if (text === '{}') return [];
+  if (!text.startsWith('[')) throw badReply();
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw badReply();
+  }
 }
 
 /** The reading of one key. @param key its index */
@@ -183,17 +195,31 @@ function decodeReading(values: readonly unknown[], key: number): KeyReading {
   return STATES.get(values[at]) ?? decodeLive(values[at], values[at + 1], values[at + 2]);
 }
 
-function decodeLive(left: unknown, type: unknown, reply: unknown): LiveKey {
+function decodeLive(left: unknown, type: unknown, content: unknown): LiveKey {
   if (typeof left !== 'number' || left < NO_EXPIRY) throw badReply();
-  const name = type === IS_STRING ? 'string' : type === null ? null : textOf(type);
-  if (reply !== null && !isContentReply(reply)) throw badReply();
+  const name = type === true ? 'string' : type === false ? null : stringOf(type);
+  const reply = contentOf(content);
   return {
     state: 'there',
     leftMs: left === NO_EXPIRY ? null : left,
     type: name,
     owner: Buffer.isBuffer(reply) ? ownerDigest(reply) : null,
-    reply: reply ?? undefined,
+    reply,
   };
+}
+
+function contentOf(content: unknown): ContentReply | undefined {
+  if (content === false) return undefined;
+  return content instanceof Object ? Object.values(content).map(bytesOf) : bytesOf(content);
+}
+
+function bytesOf(value: unknown): Buffer {
+  return Buffer.from(stringOf(value), 'latin1');
+}
+
+function stringOf(value: unknown): string {
+  if (typeof value !== 'string') throw badReply();
+  return value;
 }
 
 /** One character for each byte. */

@@ -5,7 +5,7 @@
 -- ARGV[3] count: SCAN COUNT, integer, 1 to 1000000
 -- ARGV[4] contents: all, or strings where the user may read no others
 -- ARGV[5] maxValueBytes: longest value to read in bytes, integer, 0 to 1048576
--- REPLY stepped <cursor> <serverUs> <refusals> <keys> <readings>: an array; keys and readings are arrays too
+-- REPLY stepped <cursor> <serverUs> <refusals> <keys> <readings>: an array; keys and readings are lists in JSON
 -- REPLY bad_argument <name>: that argument is out of its range
 -- WRITES no
 --
@@ -41,4 +41,4 @@ end
 
 local readings, refused = read_keys(keys, contents, max_value_bytes)
 if not readings then return refused end
-return { 'stepped', step[1], server_us, refused, keys, readings }
+return { 'stepped', step[1], server_us, refused, cjson.encode(keys), cjson.encode(readings) }

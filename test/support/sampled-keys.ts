@@ -7,16 +7,16 @@ export function stepReply(
 ) {
   const readings = keys.flatMap(([, left, type, value]) => [
     left,
-    type === 'string' ? 1 : bytesOf(type),
-    bytesOf(value),
+    type === 'string' || (type ?? false),
+    value ?? false,
   ]);
-  const names = keys.map(([name]) => bytesOf(name));
-  return [bytesOf('stepped'), bytesOf(cursor), 1_700_000_000_000_000, 0, names, readings];
+  const names = keys.map(([name]) => name.toString('latin1'));
+  return [Buffer.from('stepped'), Buffer.from(cursor), 1_700_000_000_000_000, 0, json(names), json(readings)];
 }
 
-function bytesOf(text: string | Buffer | undefined): Buffer | null {
-  if (text === undefined) return null;
-  return typeof text === 'string' ? Buffer.from(text, 'latin1') : text;
+/** A value as cjson writes it. Strings have one character for each byte. */
+export function json(value: unknown): Buffer {
+  return Buffer.from(JSON.stringify(value), 'latin1');
 }
 
 /** The reading of a key that is there, without its content. */

@@ -76,6 +76,25 @@ describe('step', () => {
     expect((await sweep({ pattern: Buffer.from([0x6c, 0x80, 0x2a]) })).keys.size).toBe(1);
   });
 
+  it('keeps every byte of names, values and fields', async () => {
+    const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
+    const name = Buffer.concat([Buffer.from('lock:锁\u2028'), bytes]);
+    await redis.set(name, name);
+    await redis.hset('lock:hash', bytes, name);
+    const { keys } = await sweep();
+    expect(keys.get(name.toString('latin1'))).toEqual({ ...live(null, ownerDigest(name)), reply: name });
+    expect(keys.get('lock:hash')).toEqual({ ...live(null, null, 'hash'), reply: [bytes, name] });
+  });
+
+  it('fails, and does not round expiries, when another script has lowered the precision of cjson', async () => {
+    await redis.eval('cjson.encode_number_precision(3)', 0);
+    try {
+      await expect(step()).rejects.toThrow('precision of cjson');
+    } finally {
+      await redis.eval('cjson.encode_number_precision(14)', 0);
+    }
+  });
+
   it('tells of several thousand keys in one step', async () => {
     const names = Array.from({ length: 3500 }, (_, at) => `lock:${'x'.repeat(at % 40)}${at}`);
     await redis.mset(names.flatMap((name) => [name, name]));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { decodeQuery, decodeStep } from '../../../lua/sampling-scripts.js';
-import { live, stepReply } from '../../support/sampled-keys.js';
+import { json, live, stepReply } from '../../support/sampled-keys.js';
 
 const US = 1_700_000_000_000_000;
 const OWNER = ownerDigest('token');
@@ -55,13 +55,15 @@ describe('the reply of a step', () => {
     [[word, cursor, bytes('now'), refusals, names, readings]],
     [[word, cursor, us, null, names, readings]],
     [[word, cursor, us, refusals, bytes('a'), readings]],
-    [[word, cursor, us, refusals, [7], readings]],
+    [[word, cursor, us, refusals, json([7]), readings]],
+    [[word, cursor, us, refusals, bytes('["a"'), readings]],
     [[word, cursor, us, refusals, names]],
-    [[word, cursor, us, refusals, names, [5, null]]],
-    [[word, cursor, us, refusals, names, [-5, null, null]]],
-    [[word, cursor, us, refusals, names, [bytes('5'), null, null]]],
-    [[word, cursor, us, refusals, names, [5, 7, null]]],
-    [[word, cursor, us, refusals, names, [5, null, 7]]],
+    [[word, cursor, us, refusals, names, json([5, false])]],
+    [[word, cursor, us, refusals, names, json([-5, false, false])]],
+    [[word, cursor, us, refusals, names, json(['5', false, false])]],
+    [[word, cursor, us, refusals, names, json([5, 7, false])]],
+    [[word, cursor, us, refusals, names, json([5, false, 7])]],
+    [[word, cursor, us, refusals, names, json([5, 'hash', [7]])]],
   ])('of another shape is refused: %j', (reply) => {
     expect(() => readStep(reply)).toThrow(expect.objectContaining({ id: 'bad_reply' }));
   });
@@ -73,7 +75,7 @@ describe('the reply of a step', () => {
 
 describe('the reply of a query', () => {
   it('has the readings in the order asked', () => {
-    const readings = [5, 1, bytes('token'), -2, null, null];
+    const readings = json([5, true, 'token', -2, false, false]);
     expect(decodeQuery([bytes('queried'), US, 0, readings], 2)).toMatchObject({
       serverUs: US,
       readings: [live(5, OWNER), { state: 'gone' }],
@@ -81,7 +83,7 @@ describe('the reply of a query', () => {
   });
 
   it('of another number of keys is refused', () => {
-    const reply = [bytes('queried'), US, 0, [5, null, null]];
+    const reply = [bytes('queried'), US, 0, json([5, false, false])];
     expect(() => decodeQuery(reply, 2)).toThrow(expect.objectContaining({ id: 'bad_reply' }));
   });
 });
