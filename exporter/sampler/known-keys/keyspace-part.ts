@@ -21,6 +21,8 @@ export class KeyspacePart {
   /** Keys last seen before this sweep belong to a previous data set, and are hidden. */
   validFrom = 1;
   end: PartEnd = { kind: 'cut' };
+  /** The server is evicting keys, so a key that is gone before its expiry may not have been released. */
+  isEvicting = false;
 
   /** Begins a sweep at the start of the part. */
   beginRound(): void {

@@ -40,8 +40,6 @@ export class KeyspaceView {
   readonly #changes = new ChangeCounts();
   readonly #lastOwners = new LastOwners();
   readonly expiries = new RecentExpiries();
-  /** The server is evicting keys, so a key that is gone before its expiry may not have been released. */
-  isEvicting = false;
 
   /**
    * @param classify names the resource of a key seen for the first time
@@ -125,7 +123,7 @@ export class KeyspaceView {
       }
       return before;
     }
-    if (before !== undefined) this.#endFollowed(before, time);
+    if (before !== undefined) this.#endFollowed(part, before, time);
     if (lock === undefined || reading.state !== 'there') return undefined;
     const resource = before?.resource ?? this.#classify(Buffer.from(name, 'latin1'));
     const key = newKey({ name, resource, part, sweep: part.sweep }, readingOf(reading, lock, time));
@@ -250,9 +248,9 @@ export class KeyspaceView {
     if (facts.reports !== 'no') this.#changes.add(resource, 'reportingHandovers');
   }
 
-  #endFollowed(key: KnownKey, time: ReadingTime): void {
+  #endFollowed(part: KeyspacePart, key: KnownKey, time: ReadingTime): void {
     const hasExpired = time.serverUs >= (expiryUs(key) ?? Number.POSITIVE_INFINITY) - ROUNDING_US;
-    if (hasExpired || !this.isEvicting) this.#end(key, hasExpired ? 'expired' : 'released', time);
+    if (hasExpired || !part.isEvicting) this.#end(key, hasExpired ? 'expired' : 'released', time);
     else this.#keys.delete(key.name);
   }
 

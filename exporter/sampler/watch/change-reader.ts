@@ -46,7 +46,7 @@ interface Change {
 export class ChangeReader {
   readonly #options: ChangeReaderOptions;
   /** Holds the locks that no sweep has found yet. */
-  readonly #part = new KeyspacePart();
+  readonly part = new KeyspacePart();
   readonly #expiries = new ExpiryQueue();
   /** Unread changes by key name. A newer change replaces an older one, whose reading in flight is then discarded. */
   readonly #unread = new Map<string, Change>();
@@ -60,7 +60,7 @@ export class ChangeReader {
 
   constructor(options: ChangeReaderOptions) {
     this.#options = options;
-    this.#part.beginRound();
+    this.part.beginRound();
     this.#serverAheadUs = (options.clock.wallMs() - options.clock.monoMs()) * US_PER_MS;
   }
 
@@ -87,7 +87,7 @@ export class ChangeReader {
     this.#unread.delete(name);
     this.#batch.delete(name);
     this.#expiries.delete(name);
-    view.endNow(this.#part, name, how, this.#timeAt(clock.monoMs()), change && this.#timeAt(change.atMs));
+    view.endNow(this.part, name, how, this.#timeAt(clock.monoMs()), change && this.#timeAt(change.atMs));
   }
 
   /** Reads the locks that should have expired by now. */
@@ -96,7 +96,7 @@ export class ChangeReader {
     for (const name of this.#expiries.take(nowMs)) {
       const key = this.#options.view.get(name);
       if (key === undefined || this.#unread.has(name)) continue;
-      if (key.part === this.#part || (expiryMonoMs(key) ?? Number.POSITIVE_INFINITY) <= nowMs)
+      if (key.part === this.part || (expiryMonoMs(key) ?? Number.POSITIVE_INFINITY) <= nowMs)
         this.#enqueue(name, nowMs);
       else this.#scheduleReading(key);
     }
@@ -105,7 +105,7 @@ export class ChangeReader {
 
   /** Drops pending changes, and the locks that no sweep has found, because their end would not be noticed. */
   close(): void {
-    this.#part.end = { kind: 'left' };
+    this.part.end = { kind: 'left' };
     this.#batchTimer?.cancel();
     this.#batchTimer = undefined;
     this.#batch.clear();
@@ -169,12 +169,12 @@ export class ChangeReader {
       known.lastSeen.monoMs < sinceMs &&
       (expiryMonoMs(known) ?? Number.POSITIVE_INFINITY) <= change.atMs + BATCH_MS;
     if (isUnexplained || isOutdated) view.forget(name);
-    const key = view.follow(this.#part, name, reading, { monoMs: change.atMs, serverUs });
+    const key = view.follow(this.part, name, reading, { monoMs: change.atMs, serverUs });
     if (key) this.#scheduleReading(key);
   }
 
   #scheduleReading(key: KnownKey): void {
-    const unsweptMs = key.part === this.#part ? key.lastSeen.monoMs + UNSWEPT_MS : Number.POSITIVE_INFINITY;
+    const unsweptMs = key.part === this.part ? key.lastSeen.monoMs + UNSWEPT_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
     const dueMs = Math.min(expiresMs ?? Number.POSITIVE_INFINITY, unsweptMs);

@@ -181,7 +181,7 @@ export class NodeWatch {
     const { replies } = await this.#node.ask([['INFO', 'stats']]);
     const stats = Buffer.isBuffer(replies[0]) ? replies[0].toString('latin1') : '';
     const evicted = Number(/^evicted_keys:(\d+)/m.exec(stats)?.[1] ?? 0);
-    this.#options.view.isEvicting = evicted > (this.#evicted ?? evicted);
+    if (this.#reader) this.#reader.part.isEvicting = evicted > (this.#evicted ?? evicted);
     this.#evicted = evicted;
   }
 

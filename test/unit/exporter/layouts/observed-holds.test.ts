@@ -51,7 +51,7 @@ it('while the server evicts keys, a lock that is gone before its expiry was not 
   const at = (monoMs: number) => ({ monoMs, serverUs: monoMs * 1000 });
   const live = { state: 'there', leftMs: 1000, type: 'string', owner: 'a'.repeat(16) } as const;
   for (const isEvicting of [false, true]) {
-    view.isEvicting = isEvicting;
+    part.isEvicting = isEvicting;
     for (const [name, goneMs] of [
       ['early', 500],
       ['late', 2000],
@@ -61,4 +61,17 @@ it('while the server evicts keys, a lock that is gone before its expiry was not 
     }
     expect(view.takeChanges()).toMatchObject([{ released: isEvicting ? 0 : 1, expired: 1 }]);
   }
+});
+
+it('evictions on one node of a cluster do not change how the locks of another node end', () => {
+  const view = new KeyspaceView((key) => key.toString());
+  const parts = { full: new KeyspacePart(), healthy: new KeyspacePart() };
+  parts.full.isEvicting = true;
+  const live = { state: 'there', leftMs: 1000, type: 'string', owner: 'a'.repeat(16) } as const;
+  for (const [name, part] of Object.entries(parts)) {
+    part.beginRound();
+    view.follow(part, name, live, { monoMs: 0, serverUs: 0 });
+    view.follow(part, name, { state: 'gone' }, { monoMs: 1, serverUs: 1000 });
+  }
+  expect(view.takeChanges()).toMatchObject([{ resource: 'healthy', released: 1 }]);
 });
