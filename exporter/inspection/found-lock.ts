@@ -3,6 +3,7 @@ import { reportsEvents } from '../../contract/token-mark.js';
 import { readContent } from '../../lua/key-content.js';
 import type { LiveKey } from '../../lua/sampling-scripts.js';
 import type { Holder, Layout } from '../layouts/layout.js';
+import { HELPER_TYPES } from '../layouts/lock-reader.js';
 import type { LockRecognizer } from '../layouts/recognizer.js';
 import type { KeyWithCompanions } from '../sampler/sweep/companion-reader.js';
 
@@ -44,7 +45,8 @@ export function readFoundLock(name: string, live: LiveKey, options: ReadLockOpti
   const lock = content && recognizer.recognise(name, content);
   const isReporting = (lock?.holders ?? []).some(({ token }) => reportsEvents(token) === 'yes');
   const isCertain = lock?.layout !== undefined || isReporting;
-  if (!isCertain && !(isSelected && (lock !== undefined || content === undefined))) return undefined;
+  const mayBeLock = content === undefined ? !HELPER_TYPES.has(type) : lock !== undefined;
+  if (!isCertain && !(isSelected && mayBeLock)) return undefined;
   return {
     name,
     resource: classify(Buffer.from(name, 'latin1')),

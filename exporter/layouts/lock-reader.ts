@@ -38,7 +38,7 @@ export const UNREAD: LockFacts = {
   companions: [],
 };
 /** Redis types that are not locks. The exception is a set whose members are recognised. */
-const HELPER_TYPES: ReadonlySet<string | null> = new Set(['list', 'set', 'stream']);
+export const HELPER_TYPES: ReadonlySet<string | null> = new Set(['list', 'set', 'stream']);
 
 /** Reads locks of all libraries. */
 export class LockReader {

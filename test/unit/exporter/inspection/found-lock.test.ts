@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { readFoundLock } from '../../../../exporter/inspection/found-lock.js';
+import { LockReader } from '../../../../exporter/layouts/lock-reader.js';
+import { LockRecognizer } from '../../../../exporter/layouts/recognizer.js';
+import { live } from '../../../support/sampled-keys.js';
+
+it.each([
+  ['string', true],
+  ['hash', true],
+  ['list', false],
+  ['stream', false],
+])('commands and sampler agree on whether an unread %s under the prefix is a lock', (type, isLock) => {
+  const recognizer = new LockRecognizer();
+  const key = live(null, null, type);
+  const options = { recognizer, classify: () => 'jobs', serverUs: 0, isSelected: true };
+  expect(readFoundLock('lock:jobs', key, options) !== undefined).toBe(isLock);
+  expect(new LockReader(recognizer).read('lock:jobs', key, 0) !== undefined).toBe(isLock);
+});
