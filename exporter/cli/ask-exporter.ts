@@ -17,10 +17,14 @@ export type AskExporter = (
 
 const TIMEOUT_MS = 5000;
 
+/** The start of the URLs of the exporter at this address. */
+export function originOf(address: string): string {
+  return address.startsWith('unix:') ? 'http://localhost' : `http://${address.replace(/^http:\/\//, '')}`;
+}
+
 /** Sends the request over HTTP, to a TCP port or a unix socket. */
 export const askExporter: AskExporter = ({ address, path, body, token }) => {
   const isSocket = address.startsWith('unix:');
-  const base = isSocket ? 'http://localhost' : `http://${address.replace(/^http:\/\//, '')}`;
   const options = {
     method: body === undefined ? 'GET' : 'POST',
     headers: {
@@ -31,7 +35,7 @@ export const askExporter: AskExporter = ({ address, path, body, token }) => {
     ...(isSocket && { socketPath: address.slice('unix:'.length) }),
   };
   return new Promise((resolve, reject) => {
-    const sent = request(new URL(path, base), options, (response) => {
+    const sent = request(new URL(path, originOf(address)), options, (response) => {
       text(response).then((answer) => resolve({ status: response.statusCode ?? 0, text: answer }), reject);
     });
     sent.setTimeout(TIMEOUT_MS, () => sent.destroy(new Error(`no answer in ${TIMEOUT_MS} ms`)));

@@ -1,4 +1,4 @@
-import { plainText, shortTime } from '../text/plain-text.js';
+import { countText, plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
 import { readFlagsOnly } from './command-line.js';
 import { ExporterClient } from './exporter-client.js';
@@ -66,7 +66,7 @@ function findingsText({ sinceAtMs, total, findings }: FindingsAnswer, nowMs: num
     { title: 'OTHER', text: ({ other }) => partyText(other), leastWidth: 8 },
     { title: 'CAUSE', text: ({ cause }) => cause ?? '' },
   ];
-  return `${[`${total} ${total === 1 ? 'finding' : 'findings'} since ${start}`, '', ...tableLines(findings, columns, width)].join('\n')}\n`;
+  return `${[`${countText(total, 'finding')} since ${start}`, '', ...tableLines(findings, columns, width)].join('\n')}\n`;
 }
 
 function partyText(party: Party | null | undefined): string {

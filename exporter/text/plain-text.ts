@@ -48,3 +48,8 @@ export function percentText(ratio: number | null): string {
   if (ratio === null) return '';
   return Number.isFinite(ratio) ? `${Number((ratio * 100).toPrecision(2))}%` : '>1000%';
 }
+
+/** `1 lock`, `2 locks`. */
+export function countText(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -1,7 +1,7 @@
 import { type HoldBar, holdBars } from '../history/hold-bars.js';
 import type { ServerEntries } from '../history/order-by-server.js';
 import { shortOwner, US_PER_MS } from '../history/shown-entry.js';
-import { measuredTime, plainText } from '../text/plain-text.js';
+import { countText, measuredTime, plainText } from '../text/plain-text.js';
 import { type Html, html } from './html.js';
 
 const WIDTH = 960;
@@ -129,6 +129,6 @@ function ticksOf(fromUs: number, toUs: number): number[] {
 }
 
 function describe(bars: readonly HoldBar[], overlaps: number): string {
-  const holds = `${bars.length} ${bars.length === 1 ? 'hold' : 'holds'} on one time axis`;
+  const holds = `${countText(bars.length, 'hold')} on one time axis`;
   return overlaps > 0 ? `${holds}; two worked at once ${overlaps} times` : holds;
 }

@@ -1,5 +1,5 @@
 import type { FoundHolder, FoundLock } from '../../inspection/found-lock.js';
-import { keyText, plainText, shortTime } from '../../text/plain-text.js';
+import { countText, keyText, plainText, shortTime } from '../../text/plain-text.js';
 import { clientOf, type KnownClient, type LockContext } from './known-locks.js';
 import { HOLDER_FIELDS, type LockRow, lockRow } from './lock-row.js';
 import { TROUBLE_TEXTS } from './locks-text.js';
@@ -21,9 +21,7 @@ export function lockDetails(lock: FoundLock, context: LockContext): string[] {
     ...(lock.holders.length === 0 ? [line('holder', 'the key names nobody')] : []),
     line('held', heldText(row)),
     line('ends', endText(row.leftMs)),
-    ...(row.waiters === null
-      ? []
-      : [line('waiting', `${row.waiters} ${row.waiters === 1 ? 'caller' : 'callers'}`)]),
+    ...(row.waiters === null ? [] : [line('waiting', countText(row.waiters, 'caller'))]),
     ...row.trouble.map((trouble) => `\n! It ${TROUBLE_TEXTS[trouble]}.`),
   ];
 }
@@ -48,7 +46,7 @@ function clientLines(client: KnownClient | undefined): string[] {
 
 function heldText({ heldMs, renewals }: LockRow): string {
   if (heldMs === null) return 'since when is not known: neither the key nor a running exporter says it';
-  const times = renewals === null ? '' : `, renewed ${renewals} ${renewals === 1 ? 'time' : 'times'}`;
+  const times = renewals === null ? '' : `, renewed ${countText(renewals, 'time')}`;
   return `for ${shortTime(heldMs)}${times}`;
 }
 

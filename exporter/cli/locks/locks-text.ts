@@ -1,4 +1,4 @@
-import { plainText, shortTime } from '../../text/plain-text.js';
+import { countText, plainText, shortTime } from '../../text/plain-text.js';
 import { type Column, tableLines } from '../text/table.js';
 import { holderText, type LockRow, type Trouble } from './lock-row.js';
 
@@ -40,7 +40,7 @@ export function shownKey({ key, keyBase64 = '' }: Pick<LockRow, 'key' | 'keyBase
 
 /** A table of locks, followed by their warning signs. */
 export function locksText({ rows, matching, width, source }: LocksPage): string {
-  const count = `${matching} ${matching === 1 ? 'lock' : 'locks'}`;
+  const count = countText(matching, 'lock');
   const head = `${count} in ${source}`;
   if (rows.length === 0) return `${head}\n`;
   const more = matching - rows.length;

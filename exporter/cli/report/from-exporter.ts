@@ -1,3 +1,4 @@
+import { originOf } from '../ask-exporter.js';
 import { CommandFault } from '../command.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { CountedSample } from './counted-series.js';
@@ -8,6 +9,7 @@ interface Status {
   readonly listeners: { readonly metrics: string };
 }
 
+const THIS_HOST = /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1?\])$/;
 const LINE = /^redis_lock_(\w+)\{(.*)\} (\S+)$/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\\\': '\\' };
@@ -16,13 +18,21 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\
 export async function readFromExporter(exporter: ExporterClient): Promise<ReportNumbers> {
   const { uptimeS, listeners } = (await exporter.ask('/api/v1/status')) as Status;
   const { locks } = (await exporter.ask('/api/v1/hot')) as { locks: readonly HotLock[] };
-  const page = await exporter.readPage(`${listeners.metrics}/metrics`);
+  const page = await exporter.readPage(metricsUrl(listeners.metrics, exporter.address));
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
     samples: parseMetrics(page),
     hotLocks: locks,
   };
+}
+
+/** A wildcard or loopback listener of a remote exporter is on that exporter's host, not on this one. */
+function metricsUrl(listener: string, exporterAddress: string): string {
+  const url = new URL(`${listener}/metrics`);
+  const { hostname } = new URL(originOf(exporterAddress));
+  if (THIS_HOST.test(url.hostname) && !THIS_HOST.test(hostname)) url.hostname = hostname;
+  return url.href;
 }
 
 /** The series of a metrics page that a report needs. @throws CommandFault when the page has no lock metrics */

@@ -1,4 +1,4 @@
-import { measuredTime } from '../../text/plain-text.js';
+import { countText, measuredTime } from '../../text/plain-text.js';
 import type { CountedSeries } from './counted-series.js';
 import { isOnlyObserved, type ResourceNumbers } from './resource-numbers.js';
 
@@ -31,9 +31,9 @@ function leaseAnswer(numbers: ResourceNumbers): string {
   if (isOnlyObserved(numbers) && lost > holds / 100) {
     const advice =
       suggestedLeaseMs === null ? '' : `: try ${measuredTime(suggestedLeaseMs)}, and review again`;
-    return `about ${measuredTime(leaseMs)}; ${lost} of ${holds} holds expired, and Redis cannot say how long their work took${advice}`;
+    return `about ${measuredTime(leaseMs)}; ${lost} of ${countText(holds, 'hold')} expired, and Redis cannot say how long their work took${advice}`;
   }
-  const now = `about ${measuredTime(leaseMs)}; 99 % of ${holds} holds were shorter than ${timeOrMore(holdP99Ms)}`;
+  const now = `about ${measuredTime(leaseMs)}; 99 % of ${countText(holds, 'hold')} were shorter than ${timeOrMore(holdP99Ms)}`;
   return suggestedLeaseMs === null ? now : `${now}, so ${measuredTime(suggestedLeaseMs)} would do`;
 }
 
@@ -41,46 +41,49 @@ function waitAnswer(counted: CountedSeries): string {
   const longest = counted.quantile(1, 'acquire_wait_seconds');
   if (longest === null) return 'not known: no client reported a wait';
   const limits = count(counted, 'acquire_failures_total', { reason: 'wait_limit' });
-  return `${Number.isFinite(longest) ? `up to ${measuredTime(longest * 1000)}` : 'over a minute'}; ${limits} calls reached their limit`;
+  return `${Number.isFinite(longest) ? `up to ${measuredTime(longest * 1000)}` : 'over a minute'}; ${countText(limits, 'call')} reached the limit`;
 }
 
 function renewalAnswer(counted: CountedSeries, { lost }: ResourceNumbers): string {
   const renewals = count(counted, 'renewals_total');
-  if (renewals > 0) return `its holders: ${renewals} renewals; ${lost} holds were lost anyway`;
-  return `nobody: the work must end within the lease. ${lost} holds did not`;
+  if (renewals > 0)
+    return `its holders: ${countText(renewals, 'renewal')}; ${countText(lost, 'hold')} lost the lock anyway`;
+  return `nobody: the work must end within the lease. ${countText(lost, 'hold')} did not`;
 }
 
 function cancelAnswer(counted: CountedSeries): string {
-  const [signals, deadlines] = ['signal', 'deadline'].map((reason) =>
+  const [signals = 0, deadlines] = ['signal', 'deadline'].map((reason) =>
     count(counted, 'acquire_failures_total', { reason }),
   );
-  return `${signals} calls were given up by their caller, ${deadlines} at their deadline`;
+  return `${countText(signals, 'call')} ended by a signal, ${deadlines} at the deadline`;
 }
 
 function crashAnswer(counted: CountedSeries, { leaseMs }: ResourceNumbers): string {
   const abandoned = count(counted, 'abandoned_total') + count(counted, 'observed_unreported_expired_total');
   const free = leaseMs === null ? 'when its lease ends' : `${measuredTime(leaseMs)} later at the latest`;
-  return `the lock is free ${free}; ${abandoned} locks were never released`;
+  return `the lock is free ${free}; ${countText(abandoned, 'hold')} ended without a release`;
 }
 
 function failoverAnswer(counted: CountedSeries, numbers: ResourceNumbers): string {
   const risk = 'not by itself: a grant that was not replicated is lost';
   if (isOnlyObserved(numbers)) return risk;
   const splits = count(counted, 'split_brains_total');
-  return `${risk}. ${splits} locks were granted by two masters, ${numbers.overlaps} holds overlapped`;
+  return `${risk}. ${countText(splits, 'lock')} had two masters, ${countText(numbers.overlaps, 'hold')} overlapped`;
 }
 
 function duplicateAnswer(counted: CountedSeries): string {
-  const [absorbed, harmful] = ['true', 'false'].map((word) =>
+  const [absorbed = 0, harmful = 0] = ['true', 'false'].map((word) =>
     count(counted, 'duplicate_executions_total', { absorbed: word }),
   );
   if (!absorbed && !harmful) return 'not known: the application reported no work that ran twice';
-  return `work ran twice ${Number(absorbed) + Number(harmful)} times; ${harmful} times it did harm`;
+  return `work ran twice ${countText(absorbed + harmful, 'time')}; it did harm ${countText(harmful, 'time')}`;
 }
 
 function fenceAnswer(counted: CountedSeries): string {
   const refused = count(counted, 'fence_rejections_total');
-  return refused > 0 ? `yes: ${refused} were refused` : 'not known: no refusal was reported';
+  return refused > 0
+    ? `yes: it refused ${countText(refused, 'write')}`
+    : 'not known: no refusal was reported';
 }
 
 function timeOrMore(ms: number): string {

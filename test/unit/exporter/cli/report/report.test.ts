@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { suggestLease } from '../../../../../exporter/cli/report/resource-numbers.js';
 import { runCli } from '../run-cli.js';
 
@@ -34,6 +34,30 @@ const tools = {
 };
 
 describe('a report of one exporter', () => {
+  it.each([
+    ['locks.example:9723', 'http://0.0.0.0:9722', 'http://locks.example:9722'],
+    ['http://[2001:db8::1]:9723', 'http://[::]:9722', 'http://[2001:db8::1]:9722'],
+    ['locks.example:9723', 'http://127.0.0.1:9722', 'http://locks.example:9722'],
+    ['locks.example:9723', 'http://192.0.2.1:9722', 'http://192.0.2.1:9722'],
+    ['localhost:9723', 'http://[::1]:9722', 'http://[::1]:9722'],
+    ['unix:/run/locks.sock', 'http://127.0.0.1:9722', 'http://127.0.0.1:9722'],
+  ])('at %s, which listens at %s, reads the metrics at %s', async (exporter, metrics, expected) => {
+    const text = JSON.stringify({ uptimeS: 1, listeners: { metrics }, locks: [] });
+    const fetchText = vi.fn(async () => PAGE);
+    await runCli(['report', '--exporter', exporter], { ask: async () => ({ status: 200, text }), fetchText });
+    expect(fetchText.mock.calls).toEqual([[`${expected}/metrics`]]);
+  });
+
+  it('uses the singular for a count of 1', async () => {
+    const page = PAGE.replace(/\} (55|45|2)$/gm, '} 1');
+    const { out } = await runCli(['report', '--resource', 'stock'], {
+      ...tools,
+      fetchText: async () => page,
+    });
+    expect(out).toContain('1 hold did not');
+    expect(out).not.toMatch(/\b1 (hold|call|lock)s/);
+  });
+
   it('has the numbers of each resource, and a lease that would fit', async () => {
     const { out } = await runCli(['report', '--json'], tools);
     const { periodMs, resources, hotLocks } = JSON.parse(out);
