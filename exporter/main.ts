@@ -3,7 +3,7 @@ import type { RequestListener } from 'node:http';
 import type { Clock, Random } from '../contract/clock.js';
 import type { ListenAddress } from '../contract/listen-address.js';
 import { BATCH_RESULTS, type RefusalId } from '../contract/refusals.js';
-import type { StopHow } from './cli/run.js';
+import type { StopMode } from './cli/run.js';
 import type { Settings } from './config/settings.js';
 import { LockTracker } from './correlation/lock-tracker.js';
 import { answerLocks, createTextDigest } from './correlation/locks-answer.js';
@@ -48,7 +48,7 @@ export interface RunningExporter {
    * @param how default `after-grace`; `after-scrape` also waits until a scrape has shown all counts, up to
    *   `finalScrapeWaitMs`; `at-once` leaves out the grace
    */
-  stop(how?: StopHow): Promise<void>;
+  stop(how?: StopMode): Promise<void>;
 }
 
 /** How long clients are asked to come back later before nobody answers them: one round of their retries. */
@@ -161,12 +161,12 @@ class Exporter implements RunningExporter {
     this.#context.log.info('listening', { metrics, local, store });
   }
 
-  stop(how: StopHow = 'after-grace'): Promise<void> {
+  stop(how: StopMode = 'after-grace'): Promise<void> {
     this.#stopped ??= this.#stop(how);
     return this.#stopped;
   }
 
-  async #stop(how: StopHow): Promise<void> {
+  async #stop(how: StopMode): Promise<void> {
     const { clock, log } = this.#context;
     const { sampling, finalScrape } = this.#parts;
     const graceMs = how === 'at-once' ? 0 : this.#settings.shutdownGraceMs;

@@ -1,5 +1,5 @@
 /** How long a client may keep handing a lock from one of its waiters to the next, in ms. */
-export const MOST_IN_A_ROW_MS = 500;
+export const MAX_HANDOVER_MS = 500;
 /** How long the client then leaves the lock free, so that other processes can get it, in ms. */
 export const COOLDOWN_MS = 50;
 
@@ -47,7 +47,7 @@ export class WaitingLines {
     if (line === undefined) return;
     const [next] = line.waiters;
     line.sinceMs ??= nowMs;
-    if (nowMs - line.sinceMs < MOST_IN_A_ROW_MS) {
+    if (nowMs - line.sinceMs < MAX_HANDOVER_MS) {
       next?.askNow(nowMs);
       return;
     }

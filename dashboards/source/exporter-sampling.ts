@@ -54,7 +54,7 @@ export function sampling(): Section {
       timeline({
         title: 'Samples cut short',
         description:
-          'Good: whole. Cut short: the sample ran into a budget and did not look at every key itself, so counts of keys lag behind. Raise the interval, or narrow the key prefixes.',
+          'Good: whole. Cut short: the sample ran into a budget and did not read every key, so counts of keys lag behind. Raise the interval, or narrow the key prefixes.',
         noData: NOTHING.sample,
         unit: 'none',
         width: 12,

@@ -65,7 +65,7 @@ export function clientTiles(size: Size): PanelSource[] {
       ...tile,
       title: 'Locks lost',
       description:
-        'Good: 0. The lease ended, or the key became another’s, while the work went on. Nobody need have entered, but somebody could. Holds that reached their own limit are not counted.',
+        'Good: 0. The lease ended, or another owner got the key, while the work ran. A second holder was possible. Holds that reached their own limit are not counted.',
       steps: ANY('stolen'),
       queries: [{ expr: ifReported(losses()) }],
     }),

@@ -66,7 +66,7 @@ export function eventsPage(): string {
     fieldTable([batch]),
     `Reasons of ${code('dropped')}: ${DROP_REASONS.map(code).join(', ')}; any other is counted as ${code('other')}.`,
     '### Hold',
-    'An item of `holds`: one lock that the producer believes to hold at `sentAtMs`.',
+    'An item of `holds`: one lock that the producer believes that it holds at `sentAtMs`.',
     fieldTable([itemsOf(batch, 'holds')]),
     '## Pair',
     ...pairSection(batch),

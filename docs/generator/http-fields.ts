@@ -108,7 +108,7 @@ export const FINDING_KINDS: Words<ShownFinding['kind']> = {
     'Two masters of the store granted the same lock, and both confirmed their holder: an old master that was not demoted yet still answers some clients. `holder` was granted it first, `other` by the other master; `certain` says whether it is proven. The times are put on the clock of `serverId`.',
   lost: 'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding.',
   ghost_holder:
-    'A client believes to hold a lock that Redis has lost: a sample on the master found the key gone or another’s, and a later batch of the client still reports the hold. Found before the client knows.',
+    'A client believes that it holds a lock that Redis has lost: a sample on the master found the key gone or another’s, and a later batch of the client still reports the hold. Found before the client knows.',
   abandoned:
     'A client fell silent and stayed silent beyond the end of its lease, without release or goodbye. A dead process, or one that cannot reach this exporter; with `takenOver` another has the lock since.',
   zombie_renewal:

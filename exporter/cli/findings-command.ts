@@ -1,3 +1,4 @@
+import type { ShownFinding } from '../correlation/findings.js';
 import { countText, plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
 import { readFlagsOnly } from './command-line.js';
@@ -5,23 +6,6 @@ import { ExporterClient } from './exporter-client.js';
 import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', resource: 'text', json: 'switch' } as const;
-
-/** A finding from the API. The exporter may be of another version. */
-interface ShownFinding {
-  readonly kind: string;
-  readonly foundAtMs: number;
-  readonly resource: string;
-  readonly lock: string;
-  readonly holder?: Party;
-  readonly other?: Party | null;
-  readonly cause?: string | null;
-}
-
-interface Party {
-  readonly owner?: string;
-  readonly app?: string;
-  readonly instance?: string;
-}
 
 interface FindingsAnswer {
   readonly sinceAtMs: number;
@@ -60,16 +44,16 @@ function findingsText({ sinceAtMs, total, findings }: FindingsAnswer, nowMs: num
   const columns: readonly Column<ShownFinding>[] = [
     { title: 'AGO', text: ({ foundAtMs }) => shortTime(nowMs - foundAtMs), align: 'right' },
     { title: 'FOUND', text: ({ kind }) => kind },
-    { title: 'RESOURCE', text: (one) => plainText(one.resource), leastWidth: 10 },
+    { title: 'RESOURCE', text: (one) => plainText(one.resource), minWidth: 10 },
     { title: 'LOCK', text: ({ lock }) => lock },
-    { title: 'HOLDER', text: ({ holder }) => partyText(holder), leastWidth: 8 },
-    { title: 'OTHER', text: ({ other }) => partyText(other), leastWidth: 8 },
+    { title: 'HOLDER', text: ({ holder }) => partyText(holder), minWidth: 8 },
+    { title: 'OTHER', text: ({ other }) => partyText(other), minWidth: 8 },
     { title: 'CAUSE', text: ({ cause }) => cause ?? '' },
   ];
   return `${[`${countText(total, 'finding')} since ${start}`, '', ...tableLines(findings, columns, width)].join('\n')}\n`;
 }
 
-function partyText(party: Party | null | undefined): string {
+function partyText(party: ShownFinding['other']): string {
   const { app, instance, owner } = party ?? {};
   return plainText([app, instance].filter(Boolean).join(' ') || (owner?.slice(0, 8) ?? ''));
 }

@@ -1,3 +1,4 @@
+import type { HotLock } from '../ledger/hot-keys/hot-keys.js';
 import { percentText, plainText, shortTime } from '../text/plain-text.js';
 import { type Command, readSettings } from './command.js';
 import { readFlagsOnly } from './command-line.js';
@@ -5,17 +6,6 @@ import { ExporterClient } from './exporter-client.js';
 import { type Column, tableLines } from './text/table.js';
 
 const FLAGS = { exporter: 'text', limit: 'text', json: 'switch' } as const;
-
-/** A hot lock from the API. The exporter may be of another version. */
-interface HotLock {
-  readonly lock: string;
-  readonly resource: string;
-  readonly attempts: number;
-  readonly contendedRatio: number;
-  readonly busyRatio: number;
-  readonly headroomRatio: number;
-  readonly meanHoldMs: number | null;
-}
 
 interface HotAnswer {
   readonly windowMs: number;
@@ -27,7 +17,7 @@ interface HotAnswer {
 
 const COLUMNS: readonly Column<HotLock>[] = [
   { title: 'LOCK', text: ({ lock }) => lock },
-  { title: 'RESOURCE', text: ({ resource }) => plainText(resource), leastWidth: 12 },
+  { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 12 },
   { title: 'ATTEMPTS', text: ({ attempts }) => attempts.toLocaleString('en'), align: 'right' },
   { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio), align: 'right' },
   { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },

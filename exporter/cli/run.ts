@@ -9,12 +9,12 @@ import { type CommandTools, runCommand } from './command.js';
 import { COMMANDS } from './commands.js';
 
 /** When an exporter may end: at once, after the grace for events, or also after a scrape of its last counts. */
-export type StopHow = 'at-once' | 'after-grace' | 'after-scrape';
+export type StopMode = 'at-once' | 'after-grace' | 'after-scrape';
 
 /** Dependencies of the command line. All I/O uses them. */
 export interface CliTools extends CommandTools {
   readonly version: string;
-  readonly start: (settings: Settings, log: Log) => Promise<{ stop(how: StopHow): Promise<void> }>;
+  readonly start: (settings: Settings, log: Log) => Promise<{ stop(how: StopMode): Promise<void> }>;
   /** The exporter runs in a terminal, where the user waits for it to exit after Ctrl-C. Default false. */
   readonly isTerminal?: boolean;
 }

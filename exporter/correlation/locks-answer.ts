@@ -3,7 +3,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { ClientHold } from '../ledger/detectors/client-holds.js';
 import type { Party } from '../ledger/finding.js';
-import type { FoundLocks, LastSample, Sampler, SamplerState } from '../sampler/sampler.js';
+import type { LastSample, SampledLocks, Sampler, SamplerState } from '../sampler/sampler.js';
 
 export interface LocksSource extends Pick<Sampler, 'find' | 'findKeys'> {
   state(): Pick<SamplerState, 'status' | 'reason'> & {
@@ -11,7 +11,7 @@ export interface LocksSource extends Pick<Sampler, 'find' | 'findKeys'> {
   };
 }
 
-type SampledLock = FoundLocks['locks'][number];
+type SampledLock = SampledLocks['locks'][number];
 type OwnerFacts = NonNullable<SampledLock['facts']['owner']>;
 
 export interface LocksOptions {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
 import type { Deployment } from '../sampler/nodes/deployment.js';
-import { ALL_KEYS } from '../sampler/queries/lock-keys.js';
+import { ALL_KEYS } from '../sampler/redis-queries/lock-keys.js';
 import { FoundLocks } from './found-locks.js';
 import { type KeysRead, readAllKeys, sleep } from './read-all-keys.js';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import type { LiveKey } from '../../lua/sampling-scripts.js';
 import type { Deployment, SampledNode } from '../sampler/nodes/deployment.js';
-import type { LockKeys } from '../sampler/queries/lock-keys.js';
+import type { LockKeys } from '../sampler/redis-queries/lock-keys.js';
 import { DutyBudget } from '../sampler/sweep/duty-budget.js';
 import { READY_MS } from '../sampler/sweep/node-sweeper.js';
 import { StepSize } from '../sampler/sweep/step-size.js';

@@ -3,8 +3,8 @@ import { decodeFree, type FreeResult, freeCommand } from '../../lua/free-lock.js
 import { type KeysRead, readAllKeys } from '../discovery/read-all-keys.js';
 import type { LockRecognizer } from '../layouts/recognizer.js';
 import type { Deployment, SampledNode } from '../sampler/nodes/deployment.js';
-import type { LockKeys } from '../sampler/queries/lock-keys.js';
-import { StepFailure } from '../sampler/queries/queries.js';
+import type { LockKeys } from '../sampler/redis-queries/lock-keys.js';
+import { StepFailure } from '../sampler/redis-queries/queries.js';
 import { CompanionReader } from '../sampler/sweep/companion-reader.js';
 import { READY_MS } from '../sampler/sweep/node-sweeper.js';
 import { type FoundHolder, type FoundLock, readFoundLock } from './found-lock.js';

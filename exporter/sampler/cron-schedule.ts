@@ -17,7 +17,7 @@ export function scheduleFault(expression: string): string | undefined {
   const { valid, errors } = validateDetailed(expression);
   if (valid) return undefined;
   const faults = errors.map(({ field, value }) => describeField(field, value, expression));
-  return `is no cron expression, such as */15 * * * * *: ${[...new Set(faults)].join('; ')}`;
+  return `is not a cron expression, such as */15 * * * * *: ${[...new Set(faults)].join('; ')}`;
 }
 
 /** Keyed by node-cron's field names. */

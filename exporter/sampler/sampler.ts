@@ -47,7 +47,7 @@ export interface SamplerState {
   readonly failedLooks: number;
 }
 
-export interface FoundLocks {
+export interface SampledLocks {
   readonly matching: number;
   readonly locks: readonly SampledLock[];
 }
@@ -138,7 +138,7 @@ export class Sampler {
    * Lists up to `limit` locks of the current sample, of one resource or of all: first those without expiry, then the
    * longest held. `matching` also counts the locks beyond the limit.
    */
-  find(resource: string | undefined, limit: number): FoundLocks {
+  find(resource: string | undefined, limit: number): SampledLocks {
     const { store, clock, source } = this.#options;
     if (this.#state.status !== 'ok') return { matching: 0, locks: [] };
     const notable = new NotableKeys(limit);
@@ -152,7 +152,7 @@ export class Sampler {
   }
 
   /** Looks up keys in the current sample. @param keys as Redis stores them */
-  findKeys(keys: readonly Buffer[]): FoundLocks {
+  findKeys(keys: readonly Buffer[]): SampledLocks {
     const { store, clock, source } = this.#options;
     if (this.#state.status !== 'ok') return { matching: 0, locks: [] };
     const locks = keys

@@ -4,6 +4,9 @@ import type { Settings } from '../config/settings.js';
 import { writeRedisAddress } from '../config/values/redis-url.js';
 import type { Log } from '../process/log.js';
 import type { ReadFile } from '../process/read-regular-file.js';
+import { ChangeListener } from '../sampler/connection/change-listener.js';
+import { SampleRedis } from '../sampler/connection/connection.js';
+import type { ServerAddress } from '../sampler/connection/connection-settings.js';
 import { ClusterDeployment } from '../sampler/nodes/cluster.js';
 import { allKeysCheck } from '../sampler/nodes/cluster-share.js';
 import {
@@ -13,10 +16,7 @@ import {
   singleServer,
 } from '../sampler/nodes/deployment.js';
 import { createNode } from '../sampler/nodes/node.js';
-import { readFailure } from '../sampler/queries/queries.js';
-import { ChangeListener } from '../sampler/redis/change-listener.js';
-import { SampleRedis } from '../sampler/redis/connection.js';
-import type { ServerAddress } from '../sampler/redis/connection-settings.js';
+import { readFailure } from '../sampler/redis-queries/queries.js';
 import { ignoredLoginLog } from './login-log.js';
 import { redisLogin } from './redis-settings.js';
 import { samplingHint } from './sampling-hint.js';

@@ -3,7 +3,7 @@ import type { Settings } from '../config/settings.js';
 import { type Inspection, Inspector } from '../inspection/inspector.js';
 import { LockRecognizer } from '../layouts/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../layouts/selection.js';
-import { ALL_KEYS, lockKeys } from '../sampler/queries/lock-keys.js';
+import { ALL_KEYS, lockKeys } from '../sampler/redis-queries/lock-keys.js';
 import { type ConnectionContext, connectRedis } from './connect-deployment.js';
 
 /**

@@ -2,7 +2,7 @@ import { OPTIONS } from '../config/options/options.js';
 import type { Settings } from '../config/settings.js';
 import { writeRedisAddress } from '../config/values/redis-url.js';
 import type { Log } from '../process/log.js';
-import type { IgnoredLogin } from '../sampler/redis/ignored-login.js';
+import type { IgnoredLogin } from '../sampler/connection/ignored-login.js';
 
 const MESSAGES: Readonly<Record<IgnoredLogin, string>> = {
   password:

@@ -1,7 +1,7 @@
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import type { Settings } from '../config/settings.js';
 import type { ReadFile } from '../process/read-regular-file.js';
-import type { ConnectionSettings } from '../sampler/redis/connection-settings.js';
+import type { ConnectionSettings } from '../sampler/connection/connection-settings.js';
 
 /** Login and TLS settings, shared by all servers of a deployment. */
 export type RedisLogin = Pick<

@@ -18,7 +18,7 @@ import type {
   WatchPort,
   WatchReason,
 } from '../sampler/ports.js';
-import { lockKeys } from '../sampler/queries/lock-keys.js';
+import { lockKeys } from '../sampler/redis-queries/lock-keys.js';
 import { type LastSample, Sampler, type SamplerState } from '../sampler/sampler.js';
 import { KeyspaceSource } from '../sampler/sweep/keyspace-source.js';
 import type { SampleSource } from '../sampler/sweep/sample-source.js';

@@ -24,9 +24,9 @@ const MAX_TROUBLES = 5;
 
 const COLUMNS: readonly Column<LockRow>[] = [
   { title: ' ', text: ({ trouble }) => (trouble.length > 0 ? '!' : ' ') },
-  { title: 'KEY', text: shownKey, leastWidth: 20 },
-  { title: 'LIBRARY', text: ({ library }) => library ?? '', leastWidth: 8 },
-  { title: 'HOLDER', text: holderText, leastWidth: 12 },
+  { title: 'KEY', text: shownKey, minWidth: 20 },
+  { title: 'LIBRARY', text: ({ library }) => library ?? '', minWidth: 8 },
+  { title: 'HOLDER', text: holderText, minWidth: 12 },
   { title: 'HELD', text: ({ heldMs }) => (heldMs === null ? '' : shortTime(heldMs)), align: 'right' },
   { title: 'LEFT', text: ({ leftMs }) => (leftMs === null ? 'forever' : shortTime(leftMs)), align: 'right' },
   { title: 'RENEWED', text: ({ renewals }) => (renewals === null ? '' : String(renewals)), align: 'right' },

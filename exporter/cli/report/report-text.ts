@@ -7,7 +7,7 @@ import type { ResourceReport } from './resource-report.js';
 const NAME: Column<ResourceReport> = {
   title: 'RESOURCE',
   text: ({ resource }) => plainText(resource),
-  leastWidth: 12,
+  minWidth: 12,
 };
 /** Maximum number of resources whose review is printed. */
 const REVIEWED = 3;
@@ -36,7 +36,7 @@ const LEASES: readonly Column<ResourceReport>[] = [
 
 const HOT: readonly Column<HotLock>[] = [
   { title: 'LOCK', text: ({ lock }) => lock },
-  { title: 'RESOURCE', text: ({ resource }) => plainText(resource), leastWidth: 12 },
+  { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 12 },
   { title: 'ATTEMPTS A MINUTE', text: ({ attempts }) => String(Math.round(attempts)), align: 'right' },
   { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },
   { title: 'HEADROOM', text: ({ busyRatio }) => percentText(Math.max(0, 1 - busyRatio)), align: 'right' },

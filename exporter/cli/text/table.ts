@@ -6,7 +6,7 @@ export interface Column<Row> {
   readonly text: (row: Row) => string;
   readonly align?: 'right';
   /** The column may be narrowed down to this width when the table is too wide. */
-  readonly leastWidth?: number;
+  readonly minWidth?: number;
 }
 
 const GAP = '  ';
@@ -38,11 +38,11 @@ export function tableLines<Row>(
 /** Shrinks the widest column that can shrink, until the table fits or all columns are at their minimum. */
 function narrow(
   widths: number[],
-  columns: readonly Pick<Column<never>, 'leastWidth'>[],
+  columns: readonly Pick<Column<never>, 'minWidth'>[],
   available: number,
 ): void {
   for (let excess = sum(widths) - available; excess > 0; excess -= 1) {
-    const spare = widths.map((width, at) => (width > (columns[at]?.leastWidth ?? width) ? width : 0));
+    const spare = widths.map((width, at) => (width > (columns[at]?.minWidth ?? width) ? width : 0));
     const widest = Math.max(...spare);
     if (widest === 0) return;
     widths[spare.indexOf(widest)] = widest - 1;

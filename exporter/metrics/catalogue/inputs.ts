@@ -1,4 +1,6 @@
 import type { LockEvent } from '../../../contract/event.js';
+import type { HolderCount } from '../../ledger/holds/holder-count.js';
+import type { HotLock } from '../../ledger/hot-keys/hot-keys.js';
 import type { ObservedChanges } from '../../sampler/known-keys/observed-changes.js';
 import type { SampledResource } from '../../sampler/ports.js';
 
@@ -20,13 +22,6 @@ export type MetricFinding = { readonly resource: string } & (
 
 export type Occurrence = LockEvent | MetricFinding;
 
-/** Holders of one resource; `unsure` is a part of `holders`. */
-export interface HolderCount {
-  readonly resource: string;
-  readonly holders: number;
-  readonly unsure: number;
-}
-
 /** Sampled keys of one resource whose owner is not a reporting client. */
 export interface KeyStandings {
   readonly resource: string;
@@ -36,16 +31,7 @@ export interface KeyStandings {
   readonly orphans: number;
 }
 
-export interface HotLockValues {
-  readonly resource: string;
-  /** Lock id. */
-  readonly lock: string;
-  readonly attempts: number;
-  readonly contendedRatio: number;
-  readonly busyRatio: number;
-  /** `null`: no hold ended. */
-  readonly meanHoldMs: number | null;
-}
+export type HotLockValues = Omit<HotLock, 'attemptsError' | 'headroomRatio'>;
 
 /** Periodic reports about one resource. Each replaces the previous one, except `changes`, which add up. */
 export interface ValueInputs {

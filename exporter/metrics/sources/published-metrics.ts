@@ -1,6 +1,7 @@
+import type { HolderCount } from '../../ledger/holds/holder-count.js';
 import type { SamplePort, WatchPort } from '../../sampler/ports.js';
 import type { SAMPLE_FAMILIES } from '../catalogue/catalogue-sample.js';
-import type { HolderCount, HotLockValues, KeyStandings, ValueInputs } from '../catalogue/inputs.js';
+import type { HotLockValues, KeyStandings, ValueInputs } from '../catalogue/inputs.js';
 import type { CounterFamily, FamiliesOf, GaugeFamily, GaugeRow } from '../storage/families.js';
 import type { ResourceNames } from '../storage/label-names.js';
 

@@ -6,7 +6,7 @@ import type { HeldKeyReading } from '../../ledger/ports.js';
 import type { ReadingTime } from '../known-keys/known-key.js';
 import type { Deployment, NodeSet, SampledNode } from '../nodes/deployment.js';
 import type { HeldSamplePort } from '../ports.js';
-import { KEYS_PER_QUERY, type QueryReply, readFailure, StepFailure } from '../queries/queries.js';
+import { KEYS_PER_QUERY, type QueryReply, readFailure, StepFailure } from '../redis-queries/queries.js';
 import type { NodeFailure } from '../sweep/failed-sample.js';
 import { READY_MS } from '../sweep/node-sweeper.js';
 import type { HeldKeys, HeldLock } from './held-keys.js';

@@ -1,5 +1,5 @@
-import type { SampleRedis } from '../redis/connection.js';
-import { serverInfoReader } from '../redis/server-info.js';
+import type { SampleRedis } from '../connection/connection.js';
+import { serverInfoReader } from '../connection/server-info.js';
 import { coversAllSlots, readSlots } from './slots.js';
 
 /** Whether a server has the whole keyspace; false for one of several masters of a cluster. Never rejects. */

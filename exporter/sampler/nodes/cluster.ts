@@ -1,8 +1,8 @@
 import type { RedisReason } from '../../../contract/outcomes.js';
 import { keySlot } from '../../../lua/key-slot.js';
-import { StepFailure } from '../queries/queries.js';
-import type { HostPort } from '../redis/connection-settings.js';
-import { redisReasonOf } from '../redis/redis-reason.js';
+import type { HostPort } from '../connection/connection-settings.js';
+import { redisReasonOf } from '../connection/redis-reason.js';
+import { StepFailure } from '../redis-queries/queries.js';
 import type { ConnectedNode, Deployment, NodeSet } from './deployment.js';
 import { coversAllSlots, readSlots, type SlotRange } from './slots.js';
 

@@ -1,7 +1,7 @@
-import { StepFailure } from '../queries/queries.js';
-import type { BatchCommand, SampleRedis } from '../redis/connection.js';
-import { redisReasonOf } from '../redis/redis-reason.js';
-import { RUN_ID } from '../redis/server-info.js';
+import type { BatchCommand, SampleRedis } from '../connection/connection.js';
+import { redisReasonOf } from '../connection/redis-reason.js';
+import { RUN_ID } from '../connection/server-info.js';
+import { StepFailure } from '../redis-queries/queries.js';
 
 export interface DataSet {
   /** Changes with a restart, a failover, a new master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */

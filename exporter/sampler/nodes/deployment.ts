@@ -1,7 +1,7 @@
-import type { Queries } from '../queries/queries.js';
-import type { ChangeHandlers, ChangeListener } from '../redis/change-listener.js';
-import type { SampleRedis } from '../redis/connection.js';
-import type { ReadServerInfo } from '../redis/server-info.js';
+import type { ChangeHandlers, ChangeListener } from '../connection/change-listener.js';
+import type { SampleRedis } from '../connection/connection.js';
+import type { ReadServerInfo } from '../connection/server-info.js';
+import type { Queries } from '../redis-queries/queries.js';
 import type { HasAllKeys } from './cluster-share.js';
 import type { ReadDataSet } from './data-set.js';
 

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SamplingScripts } from '../../../lua/sampling-scripts.js';
-import { createCommandQueries } from '../queries/command-queries.js';
-import { createFallback } from '../queries/fallback.js';
-import { createScriptQueries } from '../queries/script-queries.js';
-import type { SampleRedis } from '../redis/connection.js';
-import { refusalText } from '../redis/refusal-text.js';
-import { serverInfoReader } from '../redis/server-info.js';
+import type { SampleRedis } from '../connection/connection.js';
+import { refusalText } from '../connection/refusal-text.js';
+import { serverInfoReader } from '../connection/server-info.js';
+import { createCommandQueries } from '../redis-queries/command-queries.js';
+import { createFallback } from '../redis-queries/fallback.js';
+import { createScriptQueries } from '../redis-queries/script-queries.js';
 import { dataSetReader } from './data-set.js';
 import type { ConnectedNode, Listen } from './deployment.js';
 

@@ -1,4 +1,4 @@
-import type { HostPort } from '../redis/connection-settings.js';
+import type { HostPort } from '../connection/connection-settings.js';
 
 export interface SlotRange {
   readonly first: number;

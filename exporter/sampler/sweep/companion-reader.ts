@@ -1,7 +1,7 @@
 import type { Companion } from '../../layouts/layout.js';
 import type { KnownKey } from '../known-keys/known-key.js';
 import type { SampledNode } from '../nodes/deployment.js';
-import { ignoreFailure, KEYS_PER_QUERY } from '../queries/queries.js';
+import { ignoreFailure, KEYS_PER_QUERY } from '../redis-queries/queries.js';
 
 /** A lock whose companions are read. */
 export interface KeyWithCompanions extends Pick<KnownKey, 'name' | 'leftMs' | 'waiters'> {

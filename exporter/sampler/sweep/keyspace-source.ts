@@ -1,7 +1,7 @@
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { Deployment, SampledNode } from '../nodes/deployment.js';
 import type { IncompleteReason } from '../ports.js';
-import { readFailure } from '../queries/queries.js';
+import { readFailure } from '../redis-queries/queries.js';
 import { failedSample, type NodeFailure } from './failed-sample.js';
 import { NodeSweeper, type SweeperOptions } from './node-sweeper.js';
 import type { SampleOutcome, SampleSource } from './sample-source.js';

@@ -4,8 +4,8 @@ import type { NamedReading } from '../../../lua/sampling-scripts.js';
 import type { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { ReadingTime } from '../known-keys/known-key.js';
-import type { LockKeys } from '../queries/lock-keys.js';
-import { type Queries, readFailure, type StepReply } from '../queries/queries.js';
+import type { LockKeys } from '../redis-queries/lock-keys.js';
+import { type Queries, readFailure, type StepReply } from '../redis-queries/queries.js';
 import type { StepSize } from './step-size.js';
 
 export interface SweepLimits {

@@ -9,7 +9,7 @@ import {
   type ReadingTime,
 } from '../known-keys/known-key.js';
 import type { SampledNode } from '../nodes/deployment.js';
-import { ignoreFailure, KEYS_PER_QUERY } from '../queries/queries.js';
+import { ignoreFailure, KEYS_PER_QUERY } from '../redis-queries/queries.js';
 import { ExpiryQueue } from './expiry-queue.js';
 
 export interface ChangeReaderOptions {

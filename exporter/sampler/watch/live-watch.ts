@@ -3,7 +3,7 @@ import type { KeyPattern } from '../../layouts/key-pattern.js';
 import { choosePrefixes, type Prefixes } from '../../layouts/watched-prefixes.js';
 import type { Deployment } from '../nodes/deployment.js';
 import type { WatchPort, WatchReason } from '../ports.js';
-import { readFailure } from '../queries/queries.js';
+import { readFailure } from '../redis-queries/queries.js';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.js';
 
 export interface LiveWatchOptions extends Omit<NodeWatchOptions, 'prefixes' | 'onChange'> {

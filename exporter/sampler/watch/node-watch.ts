@@ -1,11 +1,11 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
 import { toScanPattern } from '../../layouts/key-pattern.js';
+import type { ChangeListener } from '../connection/change-listener.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { SampledNode } from '../nodes/deployment.js';
 import type { WatchReason } from '../ports.js';
-import type { LockKeys } from '../queries/lock-keys.js';
-import { ignoreFailure } from '../queries/queries.js';
-import type { ChangeListener } from '../redis/change-listener.js';
+import type { LockKeys } from '../redis-queries/lock-keys.js';
+import { ignoreFailure } from '../redis-queries/queries.js';
 import { ChangeRate } from './change-rate.js';
 import { ChangeReader } from './change-reader.js';
 import { END_EVENTS, publishesAll } from './notifications.js';

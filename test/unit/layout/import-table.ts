@@ -40,6 +40,8 @@ export const ROOMS: readonly Room[] = [
       'exporter/history/',
       'exporter/inspection/',
       'exporter/layouts/layout.ts',
+      'exporter/correlation/findings.ts',
+      'exporter/ledger/hot-keys/hot-keys.ts',
       'exporter/text/',
       'exporter/process/',
     ],
@@ -96,6 +98,8 @@ export const ROOMS: readonly Room[] = [
     rooms: [
       'contract/',
       'exporter/config/values/resource-policy.ts',
+      'exporter/ledger/holds/holder-count.ts',
+      'exporter/ledger/hot-keys/hot-keys.ts',
       'exporter/process/',
       'exporter/sampler/ports.ts',
       'exporter/sampler/known-keys/observed-changes.ts',

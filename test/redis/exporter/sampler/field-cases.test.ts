@@ -2,7 +2,7 @@ import type { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { singleServer } from '../../../../exporter/sampler/nodes/deployment.js';
-import type { Queries } from '../../../../exporter/sampler/queries/queries.js';
+import type { Queries } from '../../../../exporter/sampler/redis-queries/queries.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { redisErrors } from '../../../support/resp-reply.js';
 import { startRespStub } from '../../../support/resp-stub.js';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
-import { SampleRedis } from '../../../../exporter/sampler/redis/connection.js';
-import { ReconnectPauses } from '../../../../exporter/sampler/redis/reconnect-pauses.js';
+import { SampleRedis } from '../../../../exporter/sampler/connection/connection.js';
+import { ReconnectPauses } from '../../../../exporter/sampler/connection/reconnect-pauses.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { waitFor } from '../../../support/wait-for.js';
 

@@ -6,6 +6,10 @@ import {
   type SelectionSettings,
   selectedPatterns,
 } from '../../../../exporter/layouts/selection.js';
+import { ChangeListener } from '../../../../exporter/sampler/connection/change-listener.js';
+import { SampleRedis } from '../../../../exporter/sampler/connection/connection.js';
+import type { ConnectionSettings } from '../../../../exporter/sampler/connection/connection-settings.js';
+import { serverInfoReader } from '../../../../exporter/sampler/connection/server-info.js';
 import { HeldKeys } from '../../../../exporter/sampler/held/held-keys.js';
 import { HeldSource } from '../../../../exporter/sampler/held/held-source.js';
 import { watchHeldKeys } from '../../../../exporter/sampler/held/held-watches.js';
@@ -17,12 +21,8 @@ import {
 } from '../../../../exporter/sampler/nodes/deployment.js';
 import { createNode } from '../../../../exporter/sampler/nodes/node.js';
 import type { Schedule } from '../../../../exporter/sampler/ports.js';
-import { lockKeys } from '../../../../exporter/sampler/queries/lock-keys.js';
-import { createScriptQueries } from '../../../../exporter/sampler/queries/script-queries.js';
-import { ChangeListener } from '../../../../exporter/sampler/redis/change-listener.js';
-import { SampleRedis } from '../../../../exporter/sampler/redis/connection.js';
-import type { ConnectionSettings } from '../../../../exporter/sampler/redis/connection-settings.js';
-import { serverInfoReader } from '../../../../exporter/sampler/redis/server-info.js';
+import { lockKeys } from '../../../../exporter/sampler/redis-queries/lock-keys.js';
+import { createScriptQueries } from '../../../../exporter/sampler/redis-queries/script-queries.js';
 import type { RepeatedSample } from '../../../../exporter/sampler/repeated-sample.js';
 import { Sampler, type SamplerOptions } from '../../../../exporter/sampler/sampler.js';
 import { KeyspaceSource } from '../../../../exporter/sampler/sweep/keyspace-source.js';

@@ -12,7 +12,7 @@ import type {
   WatchPort,
   WatchReason,
 } from '../../../../exporter/sampler/ports.js';
-import { lockKeys } from '../../../../exporter/sampler/queries/lock-keys.js';
+import { lockKeys } from '../../../../exporter/sampler/redis-queries/lock-keys.js';
 import { LiveWatch } from '../../../../exporter/sampler/watch/live-watch.js';
 import { waitFor } from '../../../support/wait-for.js';
 

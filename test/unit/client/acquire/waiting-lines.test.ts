@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { COOLDOWN_MS, MOST_IN_A_ROW_MS } from '../../../../client/acquire/waiting-lines.js';
+import { COOLDOWN_MS, MAX_HANDOVER_MS } from '../../../../client/acquire/waiting-lines.js';
 import { makeBench } from '../lock-bench.js';
 
 const WAITING = { leaseMs: 10_000, waitMs: 60_000 } as const;
@@ -48,9 +48,9 @@ test('who takes the lock again and again does not overtake who waits', async () 
 test('after a while the lock is left free for other processes, and then asked for again', async () => {
   const bench = makeBench();
   const { clock, server } = bench;
-  const { order, held } = await queueUp(bench, ['a', 'b', 'c'], MOST_IN_A_ROW_MS / 2);
+  const { order, held } = await queueUp(bench, ['a', 'b', 'c'], MAX_HANDOVER_MS / 2);
   void held.release();
-  await clock.advance(MOST_IN_A_ROW_MS);
+  await clock.advance(MAX_HANDOVER_MS);
   expect(order).toEqual(['a', 'b']);
   expect(server.leftMs('lock:a')).toBeUndefined();
   await clock.advance(COOLDOWN_MS - 1);

@@ -184,7 +184,7 @@ describe('faults', () => {
     [['--sample-mode', 'all'], 'must be watch, sweep, held or off'],
     [['--sample-from', 'replica'], 'needs a --redis-url with redis+sentinel:// or redis+cluster://'],
     [['--redis-sentinel-password-file', 'ca.pem'], 'needs a --redis-url with redis+sentinel://'],
-    [['--sample-schedule', 'x'], 'is no cron expression'],
+    [['--sample-schedule', 'x'], 'is not a cron expression'],
     [['--resource-rule', 'abc'], 'it has no "=" between'],
     [['--key-prefix='], 'must not be empty'],
     [['--key-prefix', '"lock:'], 'drop the quotes'],

@@ -5,9 +5,9 @@ import {
   type LocksSource,
 } from '../../../../exporter/correlation/locks-answer.js';
 import { UNREAD } from '../../../../exporter/layouts/lock-reader.js';
-import type { FoundLocks } from '../../../../exporter/sampler/sampler.js';
+import type { SampledLocks } from '../../../../exporter/sampler/sampler.js';
 
-type Lock = FoundLocks['locks'][number];
+type Lock = SampledLocks['locks'][number];
 
 const KNOWN = { app: 'shop', instance: 'shop-1', fence: 7, producer: 'p' };
 const LOCK: Lock = {

@@ -16,8 +16,8 @@ describe('cron expressions', () => {
     expect(scheduleFault(expression)).toBeUndefined(),
   );
   it.each(['', 'x', '61 * * * * *', '* * *', '* * * * * * *', '15s'])(
-    '%j is no cron expression',
-    (expression) => expect(scheduleFault(expression)).toContain('is no cron expression'),
+    '%j is not a cron expression',
+    (expression) => expect(scheduleFault(expression)).toContain('is not a cron expression'),
   );
 });
 

@@ -1,12 +1,16 @@
 import { expect, it } from 'vitest';
 import type { RedisReason } from '../../../../contract/outcomes.js';
 import { prefixPattern } from '../../../../exporter/layouts/key-pattern.js';
+import type { SampleRedis } from '../../../../exporter/sampler/connection/connection.js';
 import { KeyspaceView } from '../../../../exporter/sampler/known-keys/keyspace-view.js';
 import { singleServer } from '../../../../exporter/sampler/nodes/deployment.js';
 import type { Schedule } from '../../../../exporter/sampler/ports.js';
-import { lockKeys } from '../../../../exporter/sampler/queries/lock-keys.js';
-import { type Queries, StepFailure, type StepReply } from '../../../../exporter/sampler/queries/queries.js';
-import type { SampleRedis } from '../../../../exporter/sampler/redis/connection.js';
+import { lockKeys } from '../../../../exporter/sampler/redis-queries/lock-keys.js';
+import {
+  type Queries,
+  StepFailure,
+  type StepReply,
+} from '../../../../exporter/sampler/redis-queries/queries.js';
 import { Sampler, type SamplerOptions } from '../../../../exporter/sampler/sampler.js';
 import { KeyspaceSource } from '../../../../exporter/sampler/sweep/keyspace-source.js';
 import { RecordedSamples } from '../../../redis/exporter/sampler/recorded-samples.js';

@@ -4,7 +4,7 @@ import { HeldKeys } from '../../../../../exporter/sampler/held/held-keys.js';
 import { HeldSource } from '../../../../../exporter/sampler/held/held-source.js';
 import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';
 import type { SampledNode } from '../../../../../exporter/sampler/nodes/deployment.js';
-import { StepFailure } from '../../../../../exporter/sampler/queries/queries.js';
+import { StepFailure } from '../../../../../exporter/sampler/redis-queries/queries.js';
 import { holdKey } from '../../../../redis/exporter/sampler/held.js';
 import { FakeClock } from '../../../../support/clocks.js';
 

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { HeldKeys } from '../../../../../exporter/sampler/held/held-keys.js';
 import { watchLeaseEnds } from '../../../../../exporter/sampler/held/held-watches.js';
 import type { SampledNode } from '../../../../../exporter/sampler/nodes/deployment.js';
-import { StepFailure } from '../../../../../exporter/sampler/queries/queries.js';
+import { StepFailure } from '../../../../../exporter/sampler/redis-queries/queries.js';
 import { holdKey } from '../../../../redis/exporter/sampler/held.js';
 import { FakeClock } from '../../../../support/clocks.js';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';
 import type { SampledNode } from '../../../../../exporter/sampler/nodes/deployment.js';
-import { ALL_KEYS } from '../../../../../exporter/sampler/queries/lock-keys.js';
-import { StepFailure } from '../../../../../exporter/sampler/queries/queries.js';
+import { ALL_KEYS } from '../../../../../exporter/sampler/redis-queries/lock-keys.js';
+import { StepFailure } from '../../../../../exporter/sampler/redis-queries/queries.js';
 import { NodeWatch } from '../../../../../exporter/sampler/watch/node-watch.js';
 import { FakeClock } from '../../../../support/clocks.js';
 

@@ -1,4 +1,4 @@
-import { isTransient } from '../redis/redis-reason.js';
+import { isTransient } from '../connection/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 export interface FallbackOptions<Request> {

@@ -1,4 +1,4 @@
-import { isTransient, redisReasonOf } from '../redis/redis-reason.js';
+import { isTransient, redisReasonOf } from '../connection/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 /** Errors about the command and not its key: the user may not run it, or the server does not have it. */

@@ -1,7 +1,7 @@
 import type { RedisReason } from '../../../contract/outcomes.js';
 import type { KeyReading, NamedReading } from '../../../lua/sampling-scripts.js';
-import type { BatchCommand } from '../redis/connection.js';
-import { redisReasonOf } from '../redis/redis-reason.js';
+import type { BatchCommand } from '../connection/connection.js';
+import { redisReasonOf } from '../connection/redis-reason.js';
 import type { LockKeys } from './lock-keys.js';
 
 export interface StepRequest {

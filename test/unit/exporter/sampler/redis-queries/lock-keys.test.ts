@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { prefixPattern } from '../../../../../exporter/layouts/key-pattern.js';
-import { lockKeys } from '../../../../../exporter/sampler/queries/lock-keys.js';
+import { lockKeys } from '../../../../../exporter/sampler/redis-queries/lock-keys.js';
 
 describe('the pattern', () => {
   it.each([

@@ -1,5 +1,5 @@
 import type { Contents } from '../../../lua/sampling-scripts.js';
-import type { SampleRedis } from '../redis/connection.js';
+import type { SampleRedis } from '../connection/connection.js';
 
 /**
  * Tracks which key types the Redis user may read. An older ACL may lack HSCAN, SSCAN and ZRANGE, and retrying them

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SampleConnection } from '../../../lua/connection.js';
 import type { NamedReading, SamplingScripts, ScriptFacts } from '../../../lua/sampling-scripts.js';
-import type { SampleRedis } from '../redis/connection.js';
-import type { ReadServerInfo } from '../redis/server-info.js';
+import type { SampleRedis } from '../connection/connection.js';
+import type { ReadServerInfo } from '../connection/server-info.js';
 import { ContentRights } from './content-rights.js';
 import { MeteredCommands } from './metered-commands.js';
 import { MAX_VALUE_BYTES, type Queries, StepFailure } from './queries.js';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SampleConnection } from '../../../lua/connection.js';
-import type { BatchCommand, SampleRedis } from '../redis/connection.js';
-import { isTransient, redisReasonOf } from '../redis/redis-reason.js';
+import type { BatchCommand, SampleRedis } from '../connection/connection.js';
+import { isTransient, redisReasonOf } from '../connection/redis-reason.js';
 import { StepFailure } from './queries.js';
 
 /** Replies to a batch of commands, strings as Buffers, with their time. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RedisLockError } from '../../../../../contract/errors.js';
-import { redisReasonOf } from '../../../../../exporter/sampler/redis/redis-reason.js';
+import { redisReasonOf } from '../../../../../exporter/sampler/connection/redis-reason.js';
 
 it.each([
   ['LOADING Redis is loading the dataset in memory', 'loading'],

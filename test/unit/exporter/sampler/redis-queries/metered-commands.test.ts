@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MeteredCommands } from '../../../../../exporter/sampler/queries/metered-commands.js';
+import { MeteredCommands } from '../../../../../exporter/sampler/redis-queries/metered-commands.js';
 import { FakeClock } from '../../../../support/clocks.js';
 
 const COMMAND_US = 400;

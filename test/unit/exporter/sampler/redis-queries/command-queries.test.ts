@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { ownerDigest } from '../../../../../contract/lock-id.js';
 import { prefixPattern } from '../../../../../exporter/layouts/key-pattern.js';
-import { createCommandQueries } from '../../../../../exporter/sampler/queries/command-queries.js';
-import { lockKeys } from '../../../../../exporter/sampler/queries/lock-keys.js';
-import type { BatchCommand } from '../../../../../exporter/sampler/redis/connection.js';
+import type { BatchCommand } from '../../../../../exporter/sampler/connection/connection.js';
+import { createCommandQueries } from '../../../../../exporter/sampler/redis-queries/command-queries.js';
+import { lockKeys } from '../../../../../exporter/sampler/redis-queries/lock-keys.js';
 import { FakeClock } from '../../../../support/clocks.js';
 
 /** A server with one lock, 50 ms away, whose clock moves by 7 µs with each command. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { refusalText } from '../../../../../exporter/sampler/redis/refusal-text.js';
+import { refusalText } from '../../../../../exporter/sampler/connection/refusal-text.js';
 
 const LONG = `lock:${'customer-4711:'.repeat(20)}`;
 
