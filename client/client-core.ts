@@ -1,8 +1,8 @@
-import { DEFAULT_STORE, storeSchema } from '../contract/batch.js';
 import { systemClock } from '../contract/clock.js';
 import type { LockForm } from '../contract/forms.js';
 import { createResourceClassifier } from '../contract/resource.js';
 import { REPORTING_MARK } from '../contract/token-mark.js';
+import { DEFAULT_STORE, storeSchema } from '../contract/wire/batch.js';
 import { loadLockScripts } from '../lua/scripts.js';
 import { AcquireCall } from './acquire/acquire-call.js';
 import { LoadShedding } from './acquire/load-shedding.js';

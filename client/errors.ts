@@ -6,7 +6,7 @@ import type {
   LostBy,
   RedisReason,
   TimeoutReason,
-} from '../contract/outcomes.js';
+} from '../contract/wire/outcomes.js';
 import type { AcquireFailure, FailureFacts, ReleaseResult } from './results.js';
 
 /** How a lock is named in an error: its resource and its lock id, never its key. */

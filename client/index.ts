@@ -1,11 +1,11 @@
-export { DEFAULT_COMMAND_TIMEOUT_MS } from '../contract/batch.js';
 export type { Clock, Random, Timer } from '../contract/clock.js';
 export { ERRORS, type ErrorId, RedisLockError } from '../contract/errors.js';
-export type { LockEvent } from '../contract/event.js';
 export type { LockForm } from '../contract/forms.js';
 export { lockId, ownerDigest } from '../contract/lock-id.js';
-export type * from '../contract/outcomes.js';
 export { parseResourceRule, type ResourceRule } from '../contract/resource.js';
+export { DEFAULT_COMMAND_TIMEOUT_MS } from '../contract/wire/batch.js';
+export type { LockEvent } from '../contract/wire/event.js';
+export type * from '../contract/wire/outcomes.js';
 export { REPLY_GRACE_MS } from './acquire/grant-times.js';
 export type { SheddingOptions } from './acquire/load-shedding.js';
 export type { QueueOptions } from './acquire/queue.js';
@@ -21,7 +21,7 @@ export {
   noEmitter,
   type PendingEvent,
 } from './emitter/emitter.js';
-export { createHttpEmitter, type HttpEmitter, type HttpEmitterOptions } from './emitter/http-emitter.js';
+export { createHttpEmitter, type HttpEmitter, type HttpEmitterOptions } from './emitter/http/http-emitter.js';
 export {
   createInProcessEmitter,
   type InProcessEmitter,

@@ -1,4 +1,4 @@
-import type { AbortReason, NotOwnedOutcome, RedisReason, TimeoutReason } from '../contract/outcomes.js';
+import type { AbortReason, NotOwnedOutcome, RedisReason, TimeoutReason } from '../contract/wire/outcomes.js';
 
 /** Why Redis or the connection failed. */
 export interface FailureFacts {

@@ -1,4 +1,4 @@
-import type { RedisReason } from './outcomes.js';
+import type { RedisReason } from './wire/outcomes.js';
 
 /** First words of Redis's error replies. */
 const BY_CODE: ReadonlyMap<string, RedisReason> = new Map([

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
 import type { Clock, Random } from '../contract/clock.js';
 import type { ListenAddress } from '../contract/listen-address.js';
-import { BATCH_RESULTS, type RefusalId } from '../contract/refusals.js';
+import { BATCH_RESULTS, type RefusalId } from '../contract/wire/refusals.js';
 import type { StopMode } from './cli/run.js';
 import type { Settings } from './config/settings.js';
 import { LockTracker } from './correlation/lock-tracker.js';

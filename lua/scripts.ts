@@ -2,8 +2,8 @@ import type { AcquireArgs, LockArgs, RenewArgs } from './arguments.js';
 import { BINDINGS, keysOf } from './bindings.js';
 import { nameScript, runScript, type ScriptArgument, type ScriptConnection } from './connection.js';
 import { FORM_SCRIPTS, type Operation } from './forms/form-scripts.js';
+import { type JointCall, type JointReply, makeJointScript } from './joint-script.js';
 import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from './replies.js';
-import { makeTogether, type TogetherCall, type TogetherReply } from './together.js';
 
 /**
  * The lock scripts. Each call is one round trip (two when the server does not know the script yet).
@@ -24,7 +24,7 @@ export interface LockScripts {
    * Carries out several acquires and releases in their order, as one command: all keys must be on one server, and of
    * one slot where the server is part of a cluster. Optional: without it each call is a command of its own.
    */
-  together?(connection: ScriptConnection, calls: readonly TogetherCall[]): Promise<TogetherReply[]>;
+  together?(connection: ScriptConnection, calls: readonly JointCall[]): Promise<JointReply[]>;
   /** Never called by a client. */
   sample?(...args: never[]): Promise<unknown>;
 }
@@ -36,7 +36,7 @@ export function loadLockScripts(): LockScripts {
     renew: bind(BINDINGS.renew, FORM_SCRIPTS.renew),
     release: bind(BINDINGS.release, FORM_SCRIPTS.release),
     check: bind(BINDINGS.check, FORM_SCRIPTS.check),
-    together: makeTogether(),
+    together: makeJointScript(),
   };
 }
 

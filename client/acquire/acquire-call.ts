@@ -1,5 +1,5 @@
 import { isQueued } from '../../contract/forms.js';
-import type { AcquireOutcome } from '../../contract/outcomes.js';
+import type { AcquireOutcome } from '../../contract/wire/outcomes.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import type { AcquireReply, Granted, Held, Own } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';

@@ -1,4 +1,4 @@
-import type { AcquireOutcome } from '../../contract/outcomes.js';
+import type { AcquireOutcome } from '../../contract/wire/outcomes.js';
 import { duration, type EventFields } from '../events/client-event.js';
 import type { AcquirePlan } from '../options/options.js';
 

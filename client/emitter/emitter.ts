@@ -1,5 +1,5 @@
-import type { Hold } from '../../contract/batch.js';
-import type { LockEvent } from '../../contract/event.js';
+import type { Hold } from '../../contract/wire/batch.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 
 /** Minimum time between two warnings of an emitter about the same problem. */
 export const REPEAT_WARNING_MS = 600_000;

@@ -1,4 +1,4 @@
-import type { DropReason } from '../../contract/outcomes.js';
+import type { DropReason } from '../../contract/wire/outcomes.js';
 
 /**
  * Event counts of one channel since it was opened. At every moment

@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from '../../contract/clock.js';
-import type { LockEvent } from '../../contract/event.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import { withinTime } from '../scheduling/within-time.js';
 import { Warnings, warnThroughNode } from '../warnings.js';

@@ -1,5 +1,5 @@
-import { type LockEvent, MAX_DURATION_MS } from '../../contract/event.js';
 import type { LockForm } from '../../contract/forms.js';
+import { type LockEvent, MAX_DURATION_MS } from '../../contract/wire/event.js';
 import type { PendingEvent } from '../emitter/emitter.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import type { LockName } from './lock-name.js';

@@ -1,6 +1,6 @@
 import { type Channel, channel } from 'node:diagnostics_channel';
 import type { Clock } from '../../contract/clock.js';
-import type { LockEvent } from '../../contract/event.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import type { EventChannel } from '../emitter/emitter.js';
 import type { RedisRuns } from '../redis/redis-run.js';
 import { ClientEvent, type EventFields, type EventSubject, type ServerStamp } from './client-event.js';

@@ -1,6 +1,6 @@
-import { MAX_KEY_BASE64_LENGTH } from '../../contract/event.js';
 import { lockId } from '../../contract/lock-id.js';
 import { cleanResourceName, DEFAULT_RESOURCE, type ResourceClassifier } from '../../contract/resource.js';
+import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/event.js';
 import { fenceKey } from '../../lua/fence-key.js';
 import type { LockLabel } from '../errors.js';
 import type { LockKey } from '../options/options.js';

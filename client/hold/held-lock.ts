@@ -1,4 +1,4 @@
-import type { LostBy } from '../../contract/outcomes.js';
+import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { LeaseLostError } from '../errors.js';

@@ -1,4 +1,4 @@
-import type { Hold as HoldReport } from '../../contract/batch.js';
+import type { Hold as HoldReport } from '../../contract/wire/batch.js';
 import type { RedisRun, RedisRuns } from '../redis/redis-run.js';
 import { NOT_LISTED, Roster } from '../roster.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';

@@ -1,5 +1,5 @@
 import { RedisLockError } from '../../contract/errors.js';
-import type { LostBy } from '../../contract/outcomes.js';
+import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { LeaseLostError } from '../errors.js';

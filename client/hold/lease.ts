@@ -1,4 +1,4 @@
-import type { DuplicateOutcome, FenceOutcome } from '../../contract/outcomes.js';
+import type { DuplicateOutcome, FenceOutcome } from '../../contract/wire/outcomes.js';
 import type { ClientContext } from '../client-context.js';
 import type { LeaseLostError } from '../errors.js';
 import { duration } from '../events/client-event.js';

@@ -1,9 +1,9 @@
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from 'ioredis';
-import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/batch.js';
 import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
+import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/batch.js';
 import { ReconnectPace } from './reconnect-pace.js';
 
 /** A host and a port. */

@@ -1,7 +1,7 @@
 import { RedisLockError } from '../../contract/errors.js';
 import { withoutSecrets } from '../../contract/hide-secrets.js';
-import type { RedisReason } from '../../contract/outcomes.js';
 import { codeOfReply, reasonOfReply } from '../../contract/redis-reason.js';
+import type { RedisReason } from '../../contract/wire/outcomes.js';
 
 export interface RedisFailure {
   readonly reason: RedisReason;

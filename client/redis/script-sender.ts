@@ -1,7 +1,7 @@
 import type { AcquireArgs, LockArgs, RenewArgs } from '../../lua/arguments.js';
+import type { JointCall, JointReply } from '../../lua/joint-script.js';
 import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from '../../lua/replies.js';
 import type { LockScripts } from '../../lua/scripts.js';
-import type { TogetherCall, TogetherReply } from '../../lua/together.js';
 import type { LockConnection } from './lock-connection.js';
 import type { RedisRun, RedisRuns } from './redis-run.js';
 
@@ -24,7 +24,7 @@ export interface Caller<Reply> {
 
 /** A call that waits for the end of the turn. */
 interface Gathered {
-  readonly call: TogetherCall;
+  readonly call: JointCall;
   readonly caller: Caller<AcquireReply | ReleaseReply>;
 }
 
@@ -88,7 +88,7 @@ export class ScriptSender {
     return this.#together !== undefined && current.hasAllKeys && this.#refusedOn !== current;
   }
 
-  #gather(call: TogetherCall, caller: Gathered['caller']): void {
+  #gather(call: JointCall, caller: Gathered['caller']): void {
     if (this.#pendingCalls === 0 || !this.#mayJoin || call.args.form !== undefined) {
       this.#sendNow(caller, () => this.#run(call));
       return;
@@ -98,7 +98,7 @@ export class ScriptSender {
     if (this.#gathered.push({ call, caller }) >= MAX_JOINT_CALLS) this.#sendGathered();
   }
 
-  #run(call: TogetherCall): Promise<AcquireReply | ReleaseReply> {
+  #run(call: JointCall): Promise<AcquireReply | ReleaseReply> {
     return call.script === 'acquire'
       ? this.#scripts.acquire(this.#redis, call.args)
       : this.#scripts.release(this.#redis, call.args);
@@ -143,7 +143,7 @@ export class ScriptSender {
     );
   }
 
-  #answer(gathered: readonly Gathered[], replyTo: (at: number) => TogetherReply): void {
+  #answer(gathered: readonly Gathered[], replyTo: (at: number) => JointReply): void {
     // Decrement first, so that a single caller who sends again from its callback is not delayed.
     this.#pendingCalls -= gathered.length;
     for (const [at, { caller }] of gathered.entries()) {

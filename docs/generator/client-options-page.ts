@@ -12,7 +12,7 @@ const CLIENT_OPTIONS = {
   ReentrantOptions: 'client/forms/reentrant.ts',
   RedlockOptions: 'client/forms/redlock.ts',
   CloseOptions: 'client/options/options.ts',
-  HttpEmitterOptions: 'client/emitter/http-emitter.ts',
+  HttpEmitterOptions: 'client/emitter/http/http-emitter.ts',
   InProcessEmitterOptions: 'client/emitter/in-process-emitter.ts',
   CommonConnectionOptions: 'client/redis/connection.ts',
   ServerConnectionOptions: 'client/redis/connection.ts',

@@ -1,7 +1,7 @@
-import type { Wishes } from '../../contract/batch.js';
 import type { Timer } from '../../contract/clock.js';
-import type { LockEvent, LostEvent, ReleaseEvent } from '../../contract/event.js';
 import { lockId } from '../../contract/lock-id.js';
+import type { Wishes } from '../../contract/wire/batch.js';
+import type { LockEvent, LostEvent, ReleaseEvent } from '../../contract/wire/event.js';
 import type { ClientHold } from '../ledger/detectors/client-holds.js';
 import type { Finding, Party } from '../ledger/finding.js';
 import { HotKeys, type HotReport } from '../ledger/hot-keys/hot-keys.js';

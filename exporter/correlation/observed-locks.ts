@@ -1,6 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
-import type { LockEvent } from '../../contract/event.js';
 import { lockId } from '../../contract/lock-id.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import type { Metrics } from '../metrics/recorder.js';
 import type { FollowedEnd, FollowedLock, FollowPort } from '../sampler/ports.js';
 import { localBatch } from './local-batch.js';

@@ -1,5 +1,5 @@
-import { readContent } from '../../lua/key-content.js';
-import type { LiveKey } from '../../lua/sampling-scripts.js';
+import { readContent } from '../../lua/exporter/key-content.js';
+import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { Layout } from '../layouts/layout.js';
 import { LAYOUTS } from '../layouts/layouts.js';
 import { LockRecognizer } from '../layouts/recognizer.js';

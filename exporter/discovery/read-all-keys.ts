@@ -1,5 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import type { LiveKey } from '../../lua/sampling-scripts.js';
+import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { Deployment, SampledNode } from '../sampler/nodes/deployment.js';
 import type { LockKeys } from '../sampler/redis-queries/lock-keys.js';
 import { DutyBudget } from '../sampler/sweep/duty-budget.js';

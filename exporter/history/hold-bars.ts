@@ -1,4 +1,4 @@
-import { EARLY_END_US } from '../../contract/outcomes.js';
+import { EARLY_END_US } from '../../contract/wire/outcomes.js';
 import type { ServerEntries } from './order-by-server.js';
 import { isGrant, type ShownEntry, US_PER_MS } from './shown-entry.js';
 

@@ -1,4 +1,4 @@
-import { EVENT_KINDS } from '../../contract/event.js';
+import { EVENT_KINDS } from '../../contract/wire/event.js';
 import type { TimelineEntry } from '../ledger/timeline/timeline-entry.js';
 
 /** One entry of the answer of `/api/v1/timeline`; the exporter may be of another version. */

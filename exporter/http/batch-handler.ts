@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Answer, Refusal } from '../../contract/batch.js';
 import type { Clock } from '../../contract/clock.js';
-import type { RefusalId } from '../../contract/refusals.js';
+import type { Answer, Refusal } from '../../contract/wire/batch.js';
+import type { RefusalId } from '../../contract/wire/refusals.js';
 import { type AccessRules, checkAccess, checkOpen } from './requests/guard.js';
 import { type BodyReading, readJsonBody } from './requests/read-body.js';
 import { noteOf, sendJson, sendRefusal } from './requests/refusal.js';

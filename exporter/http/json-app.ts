@@ -1,6 +1,6 @@
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import type { Clock } from '../../contract/clock.js';
-import type { RefusalId } from '../../contract/refusals.js';
+import type { RefusalId } from '../../contract/wire/refusals.js';
 import { noteOf, RequestRefused, sendRefusal } from './requests/refusal.js';
 
 export interface AppContext {

@@ -1,6 +1,6 @@
 import type { RequestListener } from 'node:http';
 import type { Express } from 'express';
-import { EVENTS_PATH, MAX_BODY_BYTES } from '../../contract/batch.js';
+import { EVENTS_PATH, MAX_BODY_BYTES } from '../../contract/wire/batch.js';
 import { type ApiOptions, addApiRoutes } from './api-routes.js';
 import { type BatchHandlerOptions, createBatchHandler } from './batch-handler.js';
 import { type AppContext, closeApp, createBareApp, refuseMethod } from './json-app.js';

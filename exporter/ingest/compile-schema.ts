@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { toJsonSchema } from '../../contract/json-schema.js';
+import { toJsonSchema } from '../../contract/wire/json-schema.js';
 
 /** Whether a value is valid, without fields that the schema does not know. */
 export type Check<T> = (value: unknown) => value is T;

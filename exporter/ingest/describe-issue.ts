@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { RejectReason } from '../../contract/refusals.js';
+import type { RejectReason } from '../../contract/wire/refusals.js';
 
 /** A validation error. Names the expected value and never the sent one, which may be a secret. */
 export interface Fault {

@@ -1,4 +1,4 @@
-import { DROP_REASONS } from '../../contract/outcomes.js';
+import { DROP_REASONS } from '../../contract/wire/outcomes.js';
 
 /** Growth of one reason's count. A reason that this version does not know is `other`. */
 export type DropIncrement = readonly [reason: string, events: number];

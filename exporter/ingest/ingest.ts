@@ -1,13 +1,13 @@
+import type { Clock } from '../../contract/clock.js';
 import {
   type Answer,
   DEFAULT_COMMAND_TIMEOUT_MS,
   type Envelope,
   type Refusal,
   type Wishes,
-} from '../../contract/batch.js';
-import type { Clock } from '../../contract/clock.js';
-import type { EventKind, LockEvent } from '../../contract/event.js';
-import type { BatchResult, RefusalId } from '../../contract/refusals.js';
+} from '../../contract/wire/batch.js';
+import type { EventKind, LockEvent } from '../../contract/wire/event.js';
+import type { BatchResult, RefusalId } from '../../contract/wire/refusals.js';
 import type { BatchFacts, HoldsPart } from '../ledger/ports.js';
 import { ProducerTable, SAME_START_MS } from '../ledger/producer-table.js';
 import type { CountOwn } from '../metrics/recorder.js';

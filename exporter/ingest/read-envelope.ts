@@ -5,7 +5,7 @@ import {
   holdSchema,
   MAX_BATCH_EVENTS,
   MAX_BATCH_HOLDS,
-} from '../../contract/batch.js';
+} from '../../contract/wire/batch.js';
 import { compileSchema } from './compile-schema.js';
 import { describeIssue } from './describe-issue.js';
 

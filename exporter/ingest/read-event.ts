@@ -1,7 +1,7 @@
-import type { RejectedEvent } from '../../contract/batch.js';
-import { EVENT_KINDS, EVENT_SCHEMAS, type EventKind, type LockEvent } from '../../contract/event.js';
-import { EVENTS_PER_PAIR } from '../../contract/pair.js';
-import type { RejectReason } from '../../contract/refusals.js';
+import type { RejectedEvent } from '../../contract/wire/batch.js';
+import { EVENT_KINDS, EVENT_SCHEMAS, type EventKind, type LockEvent } from '../../contract/wire/event.js';
+import { EVENTS_PER_PAIR } from '../../contract/wire/pair.js';
+import type { RejectReason } from '../../contract/wire/refusals.js';
 import type { Fault } from './describe-issue.js';
 import { readPair } from './read-pair.js';
 import { createReader, type Read, type Reader } from './schema-reader.js';

@@ -1,5 +1,5 @@
-import type { AcquireEvent, ReleaseEvent } from '../../contract/event.js';
-import { PAIR_COLUMNS, type Pair, pairSchema } from '../../contract/pair.js';
+import type { AcquireEvent, ReleaseEvent } from '../../contract/wire/event.js';
+import { PAIR_COLUMNS, type Pair, pairSchema } from '../../contract/wire/pair.js';
 import { createReader, type Read } from './schema-reader.js';
 
 type Granted = Extract<AcquireEvent, { outcome: 'acquired' }>;

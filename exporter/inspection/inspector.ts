@@ -1,5 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import { decodeFree, type FreeResult, freeCommand } from '../../lua/free-lock.js';
+import { decodeFree, type FreeResult, freeCommand } from '../../lua/exporter/free-lock.js';
 import { type KeysRead, readAllKeys } from '../discovery/read-all-keys.js';
 import type { LockRecognizer } from '../layouts/recognizer.js';
 import type { Deployment, SampledNode } from '../sampler/nodes/deployment.js';

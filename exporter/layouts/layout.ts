@@ -1,4 +1,4 @@
-import type { KeyContent } from '../../lua/key-content.js';
+import type { KeyContent } from '../../lua/exporter/key-content.js';
 
 /** Text fields that describe a holder. */
 export const HOLDER_TEXTS = ['host', 'process', 'thread', 'job', 'name'] as const;

@@ -1,7 +1,7 @@
 import { ownerDigest } from '../../contract/lock-id.js';
 import { reportsEvents } from '../../contract/token-mark.js';
-import { readContent } from '../../lua/key-content.js';
-import type { LiveKey } from '../../lua/sampling-scripts.js';
+import { readContent } from '../../lua/exporter/key-content.js';
+import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { Companion, Holder } from './layout.js';
 import type { LockRecognizer } from './recognizer.js';
 

@@ -1,4 +1,4 @@
-import type { KeyContent } from '../../lua/key-content.js';
+import type { KeyContent } from '../../lua/exporter/key-content.js';
 import { readPattern, toRegExp } from './key-pattern.js';
 import type { HelperKeys, Holder, Layout } from './layout.js';
 import { LAYOUTS } from './layouts.js';

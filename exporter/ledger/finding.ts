@@ -1,4 +1,4 @@
-import type { LockEvent, LostEvent } from '../../contract/event.js';
+import type { LockEvent, LostEvent } from '../../contract/wire/event.js';
 
 /** The kinds of event whose answer can say that a lock is not owned. */
 export type NotOwnedKind = Extract<LockEvent['kind'], 'renew' | 'check' | 'lost' | 'release'>;

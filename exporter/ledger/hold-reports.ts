@@ -1,5 +1,11 @@
-import type { Hold as ReportedHold } from '../../contract/batch.js';
-import type { AcquireEvent, LockEvent, LostEvent, ReleaseEvent, RenewEvent } from '../../contract/event.js';
+import type { Hold as ReportedHold } from '../../contract/wire/batch.js';
+import type {
+  AcquireEvent,
+  LockEvent,
+  LostEvent,
+  ReleaseEvent,
+  RenewEvent,
+} from '../../contract/wire/event.js';
 import type { Ghosts } from './detectors/ghosts.js';
 import { type NotOwnedEvent, readNotOwned } from './detectors/not-owned.js';
 import type { Overlaps } from './detectors/overlaps.js';

@@ -1,5 +1,5 @@
-import type { Wishes } from '../../contract/batch.js';
-import type { LockEvent, LostEvent } from '../../contract/event.js';
+import type { Wishes } from '../../contract/wire/batch.js';
+import type { LockEvent, LostEvent } from '../../contract/wire/event.js';
 import { AwakeTime } from './clocks/awake-time.js';
 import { EmittedUntil } from './clocks/emitted-until.js';
 import { ServerClocks } from './clocks/server-clocks.js';

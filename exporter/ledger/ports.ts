@@ -1,4 +1,4 @@
-import type { Hold } from '../../contract/batch.js';
+import type { Hold } from '../../contract/wire/batch.js';
 
 /** Metadata of a batch, shared by its events, holds and heartbeat. */
 export interface BatchFacts {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
-import type { LockEvent } from '../../contract/event.js';
 import { DEFAULT_RESOURCE_CAP } from '../../contract/resource.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import { EVENT_FAMILIES } from './catalogue/catalogue-events.js';
 import { EXPORTER_FAMILIES } from './catalogue/catalogue-exporter.js';
 import { LEDGER_FAMILIES } from './catalogue/catalogue-ledger.js';

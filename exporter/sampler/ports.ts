@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../contract/outcomes.js';
+import type { RedisReason } from '../../contract/wire/outcomes.js';
 import type { HeldKeyReading } from '../ledger/ports.js';
 import type { ObservedChanges } from './known-keys/observed-changes.js';
 

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Timer } from '../../contract/clock.js';
-import type { RedisReason } from '../../contract/outcomes.js';
+import type { RedisReason } from '../../contract/wire/outcomes.js';
 import type { SweptKey } from '../ledger/ports.js';
 import { type SampledLock, sampledLock, sweptKey } from './known-keys/known-key.js';
 import { NotableKeys } from './known-keys/notable-keys.js';

@@ -1,5 +1,5 @@
 import type { Clock, Random } from '../../contract/clock.js';
-import { loadSamplingScripts } from '../../lua/sampling-scripts.js';
+import { loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import type { Settings } from '../config/settings.js';
 import { writeRedisAddress } from '../config/values/redis-url.js';
 import type { Log } from '../process/log.js';

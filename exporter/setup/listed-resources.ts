@@ -1,6 +1,6 @@
-import type { LockEvent } from '../../contract/event.js';
 import { lockId } from '../../contract/lock-id.js';
 import { createResourceClassifier, DEFAULT_RESOURCE } from '../../contract/resource.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import type { Settings } from '../config/settings.js';
 
 type NamingSettings = Pick<Settings, 'store' | 'keyPrefixes' | 'resourceRules' | 'policies'>;

@@ -1,6 +1,6 @@
 import { Agent, request } from 'node:http';
-import type { Batch } from '../../contract/batch.js';
-import type { LockEvent } from '../../contract/event.js';
+import type { Batch } from '../../contract/wire/batch.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 
 const BEGAN_MS = 1_796_000_000_000;
 

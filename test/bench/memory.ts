@@ -1,5 +1,5 @@
-import { DEFAULT_STORE, type Hold } from '../../contract/batch.js';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
+import { DEFAULT_STORE, type Hold } from '../../contract/wire/batch.js';
 import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';

@@ -11,7 +11,7 @@ import { createNode } from '../../exporter/sampler/nodes/node.js';
 import { lockKeys } from '../../exporter/sampler/redis-queries/lock-keys.js';
 import type { Queries } from '../../exporter/sampler/redis-queries/queries.js';
 import { KeyspaceSource } from '../../exporter/sampler/sweep/keyspace-source.js';
-import { loadSamplingScripts } from '../../lua/sampling-scripts.js';
+import { loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import { freePort } from '../support/free-port.js';
 import { httpGet } from '../support/http.js';
 import { spawnChild } from '../support/processes.js';

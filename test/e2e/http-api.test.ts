@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
-import type { LockEvent } from '../../contract/event.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import {
   ENTRY_FIELDS,
   FINDING_FIELDS,

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { LockEvent } from '../../contract/event.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import { EXAMPLE_EVENTS } from '../contract/examples.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { httpPost } from '../support/http.js';

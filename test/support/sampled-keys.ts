@@ -1,4 +1,4 @@
-import type { KeyReading } from '../../lua/sampling-scripts.js';
+import type { KeyReading } from '../../lua/exporter/sampling-scripts.js';
 
 /** A reply of step.lua with these keys, each with its readings, as the connection gives it. */
 export function stepReply(

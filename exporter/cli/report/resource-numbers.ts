@@ -1,4 +1,4 @@
-import { ABORT_REASONS } from '../../../contract/outcomes.js';
+import { ABORT_REASONS } from '../../../contract/wire/outcomes.js';
 import type { CountedSeries } from './counted-series.js';
 
 /** Capacity figures of one resource. Times are in ms; `null` means that nothing was observed. */

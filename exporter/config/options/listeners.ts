@@ -1,5 +1,5 @@
-import { DEFAULT_INGEST_ADDRESS } from '../../../contract/batch.js';
 import { type ListenAddress, writeListenAddress } from '../../../contract/listen-address.js';
+import { DEFAULT_INGEST_ADDRESS } from '../../../contract/wire/batch.js';
 import { count, path, SWITCH } from '../values/common-types.js';
 import { readListenAddress, readTcpAddress } from '../values/listen-address.js';
 import type { ValueType } from '../values/value-type.js';

@@ -1,4 +1,4 @@
-import { DEFAULT_STORE, storeSchema } from '../../../contract/batch.js';
+import { DEFAULT_STORE, storeSchema } from '../../../contract/wire/batch.js';
 import { path, text } from '../values/common-types.js';
 import { REDIS_URL_FORMS, readRedisUrl, writeRedisTarget } from '../values/redis-url.js';
 import { MASK, Secret } from '../values/secret.js';

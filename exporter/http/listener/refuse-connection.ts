@@ -1,7 +1,7 @@
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { Refusal } from '../../../contract/batch.js';
-import { REFUSALS } from '../../../contract/refusals.js';
+import type { Refusal } from '../../../contract/wire/batch.js';
+import { REFUSALS } from '../../../contract/wire/refusals.js';
 
 export type ConnectionRefusal =
   | 'headers_too_large'

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Refusal } from '../../../contract/batch.js';
 import type { Clock } from '../../../contract/clock.js';
-import { REFUSALS, type RefusalId } from '../../../contract/refusals.js';
+import type { Refusal } from '../../../contract/wire/batch.js';
+import { REFUSALS, type RefusalId } from '../../../contract/wire/refusals.js';
 
 export interface RefusalNote {
   readonly id: RefusalId;

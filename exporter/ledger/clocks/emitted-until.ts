@@ -1,4 +1,4 @@
-import type { LockEvent } from '../../../contract/event.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
 
 /**
  * Tracks up to which time the current batch is complete. A client sends its events in order, and not always all: a long

@@ -1,4 +1,4 @@
-import type { AcquireEvent } from '../../../contract/event.js';
+import type { AcquireEvent } from '../../../contract/wire/event.js';
 import type { BatchFacts } from '../ports.js';
 
 /** Bounds of what must be added to a time of another clock to get this process's monotonic one, in ms. */

@@ -1,5 +1,5 @@
-import type { LostEvent } from '../../../contract/event.js';
-import { EARLY_END_US } from '../../../contract/outcomes.js';
+import type { LostEvent } from '../../../contract/wire/event.js';
+import { EARLY_END_US } from '../../../contract/wire/outcomes.js';
 import type { Cause } from '../finding.js';
 import type { Hold } from '../holds/hold.js';
 

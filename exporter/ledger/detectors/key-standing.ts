@@ -1,4 +1,4 @@
-import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/batch.js';
+import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/wire/batch.js';
 import type { Hold } from '../holds/hold.js';
 import type { HoldTable } from '../holds/hold-table.js';
 import type { Producer } from '../holds/producers.js';

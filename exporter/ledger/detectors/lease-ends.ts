@@ -1,4 +1,4 @@
-import { EARLY_END_US } from '../../../contract/outcomes.js';
+import { EARLY_END_US } from '../../../contract/wire/outcomes.js';
 import type { Hold } from '../holds/hold.js';
 import type { HoldTable } from '../holds/hold-table.js';
 import type { Producer } from '../holds/producers.js';

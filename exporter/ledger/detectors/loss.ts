@@ -1,4 +1,4 @@
-import type { LostEvent } from '../../../contract/event.js';
+import type { LostEvent } from '../../../contract/wire/event.js';
 import type { Loss } from '../finding.js';
 import type { Hold } from '../holds/hold.js';
 import { partyOf } from '../holds/party.js';

@@ -1,5 +1,5 @@
-import type { LockEvent, LostEvent } from '../../../contract/event.js';
 import { wasGrantedBeforeEnd } from '../../../contract/later-grant.js';
+import type { LockEvent, LostEvent } from '../../../contract/wire/event.js';
 
 type Ending<Kind> = Extract<LockEvent, { kind: Kind; outcome: 'expired' | 'stolen' }>;
 

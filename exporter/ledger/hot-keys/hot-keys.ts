@@ -1,4 +1,4 @@
-import type { LockEvent } from '../../../contract/event.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
 import type { HeldKeyReading } from '../ports.js';
 import { type CountedLock, HotWindow } from './hot-window.js';
 

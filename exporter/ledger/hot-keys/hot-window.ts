@@ -1,5 +1,5 @@
-import type { AcquireEvent, LockEvent, ReleaseEvent, RenewEvent } from '../../../contract/event.js';
 import { isShared } from '../../../contract/forms.js';
+import type { AcquireEvent, LockEvent, ReleaseEvent, RenewEvent } from '../../../contract/wire/event.js';
 import { type Counter, SpaceSaving } from './space-saving.js';
 
 /** The counts of one lock over a window. They may change with the next event. */

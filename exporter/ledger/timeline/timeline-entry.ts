@@ -1,4 +1,4 @@
-import type { LockEvent } from '../../../contract/event.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Finding, OverlapOther } from '../finding.js';
 import type { BatchFacts } from '../ports.js';
 

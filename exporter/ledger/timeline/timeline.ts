@@ -1,4 +1,4 @@
-import type { LockEvent } from '../../../contract/event.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Finding, OverlapEnd, OverlapOther, SplitBrain } from '../finding.js';
 import { LinkedList } from '../linked-list.js';
 import type { BatchFacts } from '../ports.js';

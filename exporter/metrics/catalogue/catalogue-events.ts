@@ -1,4 +1,4 @@
-import { CHECK_OUTCOMES, LOST_BY, NOT_OWNED_OUTCOMES } from '../../../contract/outcomes.js';
+import { CHECK_OUTCOMES, LOST_BY, NOT_OWNED_OUTCOMES } from '../../../contract/wire/outcomes.js';
 import {
   HOLD_SECONDS,
   LATENESS_SECONDS,

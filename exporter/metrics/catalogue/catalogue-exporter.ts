@@ -1,6 +1,6 @@
-import { EVENT_KINDS } from '../../../contract/event.js';
-import { DROP_REASONS } from '../../../contract/outcomes.js';
-import { BATCH_RESULTS, REJECT_REASONS } from '../../../contract/refusals.js';
+import { EVENT_KINDS } from '../../../contract/wire/event.js';
+import { DROP_REASONS } from '../../../contract/wire/outcomes.js';
+import { BATCH_RESULTS, REJECT_REASONS } from '../../../contract/wire/refusals.js';
 import type { FamilyTable } from './family-spec.js';
 
 const OWN = { source: 'exporter', created: 'eager' } as const;

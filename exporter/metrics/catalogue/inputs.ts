@@ -1,4 +1,4 @@
-import type { LockEvent } from '../../../contract/event.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
 import type { HolderCount } from '../../ledger/holds/holder-count.js';
 import type { HotLock } from '../../ledger/hot-keys/hot-keys.js';
 import type { ObservedChanges } from '../../sampler/known-keys/observed-changes.js';

@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import type { Clock } from '../../../contract/clock.js';
 import { hideSecrets } from '../../../contract/hide-secrets.js';
-import type { RedisReason } from '../../../contract/outcomes.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import { accessOptions, type ConnectionSettings, connectionOptions } from './connection-settings.js';
 import { reportIgnoredLogin } from './ignored-login.js';
 import { ReconnectPauses } from './reconnect-pauses.js';

@@ -1,6 +1,6 @@
 import { RedisLockError } from '../../../contract/errors.js';
-import type { RedisReason } from '../../../contract/outcomes.js';
 import { reasonOfReply } from '../../../contract/redis-reason.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 
 /** Messages of ioredis for a command that had no connection, or lost it. */
 const CONNECTION_LOST =

@@ -1,7 +1,7 @@
-import type { Hold } from '../../../contract/batch.js';
-import type { LockEvent } from '../../../contract/event.js';
 import { lockId } from '../../../contract/lock-id.js';
-import type { KeyReading } from '../../../lua/sampling-scripts.js';
+import type { Hold } from '../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
+import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import { ReportingResources } from '../known-keys/reporting-resources.js';
 
 export interface HeldKeysSize {

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../../contract/clock.js';
-import type { RedisReason } from '../../../contract/outcomes.js';
-import type { KeyReading } from '../../../lua/sampling-scripts.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
+import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import type { HeldKeyReading } from '../../ledger/ports.js';
 import type { ReadingTime } from '../known-keys/known-key.js';
 import type { Deployment, NodeSet, SampledNode } from '../nodes/deployment.js';

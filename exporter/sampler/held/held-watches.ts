@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../../contract/outcomes.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { HeldKeyReading } from '../../ledger/ports.js';
 import type { Deployment } from '../nodes/deployment.js';
 import type { LeaseEndPort, SamplePort } from '../ports.js';

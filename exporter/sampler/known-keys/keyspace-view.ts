@@ -1,4 +1,4 @@
-import type { KeyReading, LiveKey } from '../../../lua/sampling-scripts.js';
+import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { LockReader, type ReadLock, UNREAD } from '../../layouts/lock-reader.js';
 import { LockRecognizer } from '../../layouts/recognizer.js';
 import type { FollowPort, OwnersPort } from '../ports.js';

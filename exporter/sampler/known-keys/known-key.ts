@@ -1,5 +1,5 @@
 import { lockId } from '../../../contract/lock-id.js';
-import type { LiveKey } from '../../../lua/sampling-scripts.js';
+import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import type { LockFacts, ReadLock } from '../../layouts/lock-reader.js';
 import type { SweptKey } from '../../ledger/ports.js';
 import type { KeyspacePart } from './keyspace-part.js';

@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../../contract/outcomes.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import { keySlot } from '../../../lua/key-slot.js';
 import type { HostPort } from '../connection/connection-settings.js';
 import { redisReasonOf } from '../connection/redis-reason.js';

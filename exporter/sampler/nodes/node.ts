@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { SamplingScripts } from '../../../lua/sampling-scripts.js';
+import type { SamplingScripts } from '../../../lua/exporter/sampling-scripts.js';
 import type { SampleRedis } from '../connection/connection.js';
 import { refusalText } from '../connection/refusal-text.js';
 import { serverInfoReader } from '../connection/server-info.js';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { ownerDigest } from '../../../contract/lock-id.js';
-import { type ContentReply, isContentReply } from '../../../lua/key-content.js';
-import type { KeyReading, NamedReading } from '../../../lua/sampling-scripts.js';
+import { type ContentReply, isContentReply } from '../../../lua/exporter/key-content.js';
+import type { KeyReading, NamedReading } from '../../../lua/exporter/sampling-scripts.js';
 import type { BatchCommand, SampleRedis } from '../connection/connection.js';
 import type { ReadServerInfo } from '../connection/server-info.js';
 import { ContentRights } from './content-rights.js';

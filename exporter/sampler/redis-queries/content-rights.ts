@@ -1,4 +1,4 @@
-import type { Contents } from '../../../lua/sampling-scripts.js';
+import type { Contents } from '../../../lua/exporter/sampling-scripts.js';
 import type { SampleRedis } from '../connection/connection.js';
 
 /**

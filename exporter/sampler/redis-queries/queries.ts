@@ -1,5 +1,5 @@
-import type { RedisReason } from '../../../contract/outcomes.js';
-import type { KeyReading, NamedReading } from '../../../lua/sampling-scripts.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
+import type { KeyReading, NamedReading } from '../../../lua/exporter/sampling-scripts.js';
 import type { BatchCommand } from '../connection/connection.js';
 import { redisReasonOf } from '../connection/redis-reason.js';
 import type { LockKeys } from './lock-keys.js';

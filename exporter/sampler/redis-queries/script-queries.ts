@@ -1,6 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SampleConnection } from '../../../lua/connection.js';
-import type { NamedReading, SamplingScripts, ScriptFacts } from '../../../lua/sampling-scripts.js';
+import type { NamedReading, SamplingScripts, ScriptFacts } from '../../../lua/exporter/sampling-scripts.js';
 import type { SampleRedis } from '../connection/connection.js';
 import type { ReadServerInfo } from '../connection/server-info.js';
 import { ContentRights } from './content-rights.js';

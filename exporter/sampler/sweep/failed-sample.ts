@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../../contract/outcomes.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { SampleOutcome } from './sample-source.js';
 
 export interface NodeFailure {

@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../../contract/outcomes.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { IncompleteReason } from '../ports.js';
 import type { SweepCounts } from './sweep.js';

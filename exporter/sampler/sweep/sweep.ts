@@ -1,6 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { RedisReason } from '../../../contract/outcomes.js';
-import type { NamedReading } from '../../../lua/sampling-scripts.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
+import type { NamedReading } from '../../../lua/exporter/sampling-scripts.js';
 import type { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import type { ReadingTime } from '../known-keys/known-key.js';

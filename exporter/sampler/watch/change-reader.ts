@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
-import type { KeyReading } from '../../../lua/sampling-scripts.js';
+import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import { KeyspacePart } from '../known-keys/keyspace-part.js';
 import type { KeyspaceView } from '../known-keys/keyspace-view.js';
 import {

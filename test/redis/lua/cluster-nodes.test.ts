@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { loadSamplingScripts, type StepArgs } from '../../../lua/exporter/sampling-scripts.js';
 import { FENCE_MARKER, fenceKey } from '../../../lua/fence-key.js';
 import { keySlot } from '../../../lua/key-slot.js';
-import { loadSamplingScripts, type StepArgs } from '../../../lua/sampling-scripts.js';
 import { type RedisCluster, startCluster } from '../../support/redis-cluster.js';
 import type { RedisServer } from '../../support/redis-server.js';
 import { bindScripts, makeLock } from './lock-store.js';

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster, Redis } from 'ioredis';
 import { expect } from 'vitest';
-import type { RedisReason } from '../../../contract/outcomes.js';
 import { reasonOfReply } from '../../../contract/redis-reason.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import { fenceKey } from '../../../lua/fence-key.js';
+import type { JointCall, JointReply } from '../../../lua/joint-script.js';
 import type { AcquireReply, ReleaseReply } from '../../../lua/replies.js';
 import { type LockScripts, loadLockScripts } from '../../../lua/scripts.js';
-import type { TogetherCall, TogetherReply } from '../../../lua/together.js';
 
 /** A connection to whatever kind of Redis a suite runs against. */
 export type Connection = Redis | Cluster;
@@ -66,9 +66,9 @@ export function bindScripts(connection: Connection) {
 /** As {@link bindScripts}, but every acquire and release goes in one command with those of two other locks. */
 export function bindTogether(connection: Connection): ReturnType<typeof bindScripts> {
   const scripts: LockScripts = loadLockScripts();
-  const run = async (call: TogetherCall): Promise<TogetherReply> => {
+  const run = async (call: JointCall): Promise<JointReply> => {
     const [before, after] = [makeLock(), makeLock()];
-    const calls: TogetherCall[] = [
+    const calls: JointCall[] = [
       { script: 'acquire', args: before.mine },
       { script: 'release', args: { ...before.mine, fenceKey: null } },
       call,

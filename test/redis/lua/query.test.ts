@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../contract/lock-id.js';
-import { loadSamplingScripts } from '../../../lua/sampling-scripts.js';
+import { loadSamplingScripts } from '../../../lua/exporter/sampling-scripts.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { live } from '../../support/sampled-keys.js';
 

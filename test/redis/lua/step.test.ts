@@ -3,7 +3,11 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { prefixPattern, toLuaPattern } from '../../../exporter/layouts/key-pattern.js';
-import { type KeyReading, loadSamplingScripts, type StepArgs } from '../../../lua/sampling-scripts.js';
+import {
+  type KeyReading,
+  loadSamplingScripts,
+  type StepArgs,
+} from '../../../lua/exporter/sampling-scripts.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { live } from '../../support/sampled-keys.js';
 import { bindScripts, isRefusal, makeLock } from './lock-store.js';

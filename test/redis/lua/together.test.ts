@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import type { JointCall } from '../../../lua/joint-script.js';
 import { loadLockScripts } from '../../../lua/scripts.js';
-import type { TogetherCall } from '../../../lua/together.js';
 import { startCluster } from '../../support/redis-cluster.js';
 import { type RedisServer, type RedisServerOptions, startRedis } from '../../support/redis-server.js';
 import { type Connection, isRefusal, makeLock } from './lock-store.js';
 
 const scripts = loadLockScripts();
-const together = async (connection: Connection, calls: readonly TogetherCall[]) =>
+const together = async (connection: Connection, calls: readonly JointCall[]) =>
   (await scripts.together?.(connection, calls)) ?? [];
-const acquire = (lock = makeLock()): TogetherCall => ({ script: 'acquire', args: lock.mine });
+const acquire = (lock = makeLock()): JointCall => ({ script: 'acquire', args: lock.mine });
 
 describe('several calls in one command', () => {
   let server: RedisServer | undefined;
@@ -21,7 +21,7 @@ describe('several calls in one command', () => {
   it('cost the server one command, and are carried out in their order', async () => {
     const redis = (await start()).client();
     const lock = makeLock();
-    const calls: TogetherCall[] = [
+    const calls: JointCall[] = [
       { script: 'acquire', args: lock.mine },
       { script: 'acquire', args: lock.theirs },
       { script: 'release', args: lock.mine },
@@ -75,7 +75,7 @@ describe('several calls in one command', () => {
     await expect(together(redis, [acquire(), { script: 'release', args: lock.mine }])).rejects.toThrow(
       /^READONLY/,
     );
-    const theirs: TogetherCall = { script: 'acquire', args: lock.theirs };
+    const theirs: JointCall = { script: 'acquire', args: lock.theirs };
     expect(await together(redis, [theirs, theirs])).toMatchObject([{ word: 'held' }, { word: 'held' }]);
     await redis.replicaof('NO', 'ONE');
     expect(await together(redis, [{ script: 'release', args: lock.mine }])).toMatchObject([
@@ -100,7 +100,7 @@ describe('several calls in one command', () => {
 
   it('an argument out of range is refused alone', async () => {
     const redis = (await start()).client();
-    const wrong: TogetherCall = { script: 'acquire', args: { ...makeLock().mine, leaseMs: 0 } };
+    const wrong: JointCall = { script: 'acquire', args: { ...makeLock().mine, leaseMs: 0 } };
     expect(await together(redis, [acquire(), wrong, acquire()])).toMatchObject([
       { word: 'granted' },
       { id: 'invalid_option' },

@@ -6,7 +6,7 @@ import {
   type LockClientOptions,
   type LockWarning,
 } from '../../../client/index.js';
-import { EVENT_SCHEMAS, type LockEvent } from '../../../contract/event.js';
+import { EVENT_SCHEMAS, type LockEvent } from '../../../contract/wire/event.js';
 import type { LockScripts } from '../../../lua/scripts.js';
 import { FakeClock, seededRandom } from '../../support/clocks.js';
 import { FakeLockServer, fakeConnection } from './fake-lock-server.js';

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { field } from '../../../contract/event.js';
 import {
   cleanResourceName,
   createResourceClassifier,
@@ -10,6 +9,7 @@ import {
   RedisLockError,
   ResourceCap,
 } from '../../../contract/index.js';
+import { field } from '../../../contract/wire/event.js';
 
 describe('resource of a key', () => {
   it.each([

@@ -26,3 +26,20 @@ it('exporter/ itself has only what starts the program', () => {
   const files = readdirSync(join(ROOT, 'exporter')).filter((name) => name.endsWith('.ts'));
   expect(files).toEqual(['main.ts', 'program.ts']);
 });
+
+describe.each(['client', 'contract', 'exporter', 'lua'])('%s/', (top) => {
+  const files = readdirSync(join(ROOT, top), { recursive: true, withFileTypes: true }).filter((entry) =>
+    /\.(ts|lua)$/.test(entry.name),
+  );
+
+  it('has no file of more than 300 lines', () => {
+    const paths = files.map(({ parentPath, name }) => join(parentPath, name));
+    expect(paths.filter((path) => readFileSync(path, 'utf8').trimEnd().split('\n').length > 300)).toEqual([]);
+  });
+
+  it('has no folder of more than 15 files', () => {
+    const folders = files.map(({ parentPath }) => parentPath);
+    const sizeOf = (folder: string) => folders.filter((one) => one === folder).length;
+    expect([...new Set(folders)].filter((folder) => sizeOf(folder) > 15)).toEqual([]);
+  });
+});

@@ -11,8 +11,8 @@ import {
   RELEASE_DECODERS,
   RENEW_DECODERS,
 } from '../../../lua/decode.js';
-import { decodeFree, FREE_RESULTS, freeCommand } from '../../../lua/free-lock.js';
-import { QUERIED, queryArgv, STEPPED, stepArgv } from '../../../lua/sampling-scripts.js';
+import { decodeFree, FREE_RESULTS, freeCommand } from '../../../lua/exporter/free-lock.js';
+import { QUERIED, queryArgv, STEPPED, stepArgv } from '../../../lua/exporter/sampling-scripts.js';
 import { type Binding, findFaults } from './script-gate.js';
 
 /** Each argument is a value of its own, so that ARGV can be turned back into names. */
@@ -74,9 +74,16 @@ const bindings: Record<string, Binding> = {
   },
 };
 
-const folder = new URL('../../../lua/', import.meta.url);
-const readFile = (name: string) => readFileSync(new URL(`${name}.lua`, folder), 'utf8');
-/** What stands before a script. */
+/** Texts by file name. */
+const TEXTS = new Map(
+  ['lua', 'lua/exporter'].flatMap((path) => {
+    const folder = new URL(`../../../${path}/`, import.meta.url);
+    const files = readdirSync(folder).filter((file) => file.endsWith('.lua'));
+    return files.map((file) => [file, readFileSync(new URL(file, folder), 'utf8')] as const);
+  }),
+);
+const readFile = (name: string) => TEXTS.get(`${name}.lua`);
+/** The shared part that comes before a script. */
 const BEGINNINGS: Readonly<Record<string, string>> = {
   step: 'readings',
   query: 'readings',
@@ -92,8 +99,8 @@ const bind = (name: string): Binding => {
 };
 
 describe('a script’s header, body and binding agree', () => {
-  const files = readdirSync(folder).filter(
-    (file) => file.endsWith('.lua') && !Object.values(BEGINNINGS).includes(file.replace('.lua', '')),
+  const files = [...TEXTS.keys()].filter(
+    (file) => !Object.values(BEGINNINGS).includes(file.replace('.lua', '')),
   );
 
   it('for as many scripts as there are bindings', () => {

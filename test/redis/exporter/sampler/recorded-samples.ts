@@ -1,4 +1,4 @@
-import type { RedisReason } from '../../../../contract/outcomes.js';
+import type { RedisReason } from '../../../../contract/wire/outcomes.js';
 import type { HeldKeyReading } from '../../../../exporter/ledger/ports.js';
 import type { ObservedChanges } from '../../../../exporter/sampler/known-keys/observed-changes.js';
 import type {

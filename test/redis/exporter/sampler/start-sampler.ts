@@ -27,7 +27,7 @@ import type { RepeatedSample } from '../../../../exporter/sampler/repeated-sampl
 import { Sampler, type SamplerOptions } from '../../../../exporter/sampler/sampler.js';
 import { KeyspaceSource } from '../../../../exporter/sampler/sweep/keyspace-source.js';
 import type { SweepLimits } from '../../../../exporter/sampler/sweep/sweep.js';
-import { loadSamplingScripts } from '../../../../lua/sampling-scripts.js';
+import { loadSamplingScripts } from '../../../../lua/exporter/sampling-scripts.js';
 import { RecordedSamples } from './recorded-samples.js';
 
 /** A sampler on real connections, ticked by the test. */

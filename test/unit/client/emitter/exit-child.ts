@@ -1,4 +1,4 @@
-import { createHttpEmitter } from '../../../../client/emitter/http-emitter.js';
+import { createHttpEmitter } from '../../../../client/emitter/http/http-emitter.js';
 import { hold, pending, TestSource } from './test-events.js';
 
 /**

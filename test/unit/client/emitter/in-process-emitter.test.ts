@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { EventHandler } from '../../../../client/emitter/in-process-emitter.js';
 import { createInProcessEmitter } from '../../../../client/emitter/in-process-emitter.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { expectBalanced, hold, numbersOf, pending, range, TestSource } from './test-events.js';
 

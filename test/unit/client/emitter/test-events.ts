@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import type { EmitterSource, EventServer, PendingEvent } from '../../../../client/emitter/emitter.js';
 import type { ChannelStats } from '../../../../client/emitter/event-tally.js';
-import type { Hold } from '../../../../contract/batch.js';
-import type { CommitEvent, LockEvent } from '../../../../contract/event.js';
+import type { Hold } from '../../../../contract/wire/batch.js';
+import type { CommitEvent, LockEvent } from '../../../../contract/wire/event.js';
 
 const WALL_MS = 1_704_067_200_000;
 

@@ -5,8 +5,8 @@ import { HoldIdentity } from '../../../../client/events/hold-identity.js';
 import { LockName } from '../../../../client/events/lock-name.js';
 import { RedisRun } from '../../../../client/redis/redis-run.js';
 import type { ReleaseResult } from '../../../../client/results.js';
-import { EVENT_SCHEMAS } from '../../../../contract/event.js';
 import { cleanResourceName } from '../../../../contract/resource.js';
+import { EVENT_SCHEMAS } from '../../../../contract/wire/event.js';
 
 const text = fc.string({ unit: 'binary', minLength: 1, maxLength: 40 });
 const ms = fc.double({ min: -5, max: 1e12, noNaN: true });

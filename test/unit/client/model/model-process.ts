@@ -1,9 +1,9 @@
 import { TokenSource } from '../../../../client/acquire/tokens.js';
 import type { EmitterSource, EventChannel, PendingEvent } from '../../../../client/emitter/emitter.js';
 import { type Lease, LockClient } from '../../../../client/index.js';
-import { EVENT_SCHEMAS } from '../../../../contract/event.js';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
+import { EVENT_SCHEMAS } from '../../../../contract/wire/event.js';
 import { type FakeClock, seededRandom } from '../../../support/clocks.js';
 import type { AcquireStep, ProcessPlan } from './history.js';
 import type { Mutation } from './mutants.js';

@@ -1,6 +1,6 @@
 import type { EventChannel } from '../../../../client/emitter/emitter.js';
 import type { Clock } from '../../../../contract/clock.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { AcquireArgs, LockArgs, RenewArgs } from '../../../../lua/arguments.js';
 import type { AcquireReply, ReleaseReply, RenewReply } from '../../../../lua/replies.js';
 import type { LockScripts } from '../../../../lua/scripts.js';

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Redis } from 'ioredis';
+import type { JointReply } from '../../../../lua/joint-script.js';
 import type { LockScripts } from '../../../../lua/scripts.js';
-import type { TogetherReply } from '../../../../lua/together.js';
 import type { FakeClock } from '../../../support/clocks.js';
 import type { ModelRedis, ScriptCall, ScriptReply } from './model-redis.js';
 import type { ProcessClock } from './process-clock.js';
@@ -255,7 +255,7 @@ export function withTogether(scripts: LockScripts): LockScripts {
     ...scripts,
     together: (connection, calls) =>
       Promise.all(
-        calls.map((call): Promise<TogetherReply> => {
+        calls.map((call): Promise<JointReply> => {
           const reply =
             call.script === 'acquire'
               ? scripts.acquire(connection, call.args)

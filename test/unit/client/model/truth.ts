@@ -1,5 +1,5 @@
 import type { Lease } from '../../../../client/index.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { NotOwned } from '../../../../lua/replies.js';
 import type { ModelRedis, ScriptReply } from './model-redis.js';
 import type { Request } from './network.js';

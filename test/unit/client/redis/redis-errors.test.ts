@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { explainFailure, isTransient } from '../../../../client/redis/redis-errors.js';
 import { RedisLockError } from '../../../../contract/errors.js';
-import { REDIS_REASONS } from '../../../../contract/outcomes.js';
+import { REDIS_REASONS } from '../../../../contract/wire/outcomes.js';
 
 function named(name: string, message: string, fields: object = {}): Error {
   return Object.assign(new Error(message), { name, ...fields });

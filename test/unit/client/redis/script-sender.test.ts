@@ -2,9 +2,9 @@ import type { Redis } from 'ioredis';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RedisRun } from '../../../../client/redis/redis-run.js';
 import { type Caller, MAX_JOINT_CALLS, ScriptSender } from '../../../../client/redis/script-sender.js';
+import type { JointReply } from '../../../../lua/joint-script.js';
 import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from '../../../../lua/replies.js';
 import type { LockScripts } from '../../../../lua/scripts.js';
-import type { TogetherReply } from '../../../../lua/together.js';
 
 const released = { word: 'released', serverUs: 1 } as const;
 const argsOf = (key: string) => ({
@@ -43,7 +43,7 @@ function replyError(message: string): Error {
 describe('the sender of scripts', () => {
   let sent: string[];
   /** Answers to joint commands, in turn; the default grants and releases everything. */
-  let answers: (() => Promise<TogetherReply[]>)[];
+  let answers: (() => Promise<JointReply[]>)[];
   let redisRuns: { current: RedisRun; stop: () => void };
 
   const scripts = (): LockScripts => {

@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EVENTS_PATH } from '../../../../contract/batch.js';
 import { systemClock } from '../../../../contract/clock.js';
+import { EVENTS_PATH } from '../../../../contract/wire/batch.js';
 import { exampleBatch } from '../../../contract/examples.js';
 import { httpSend } from '../../../support/http.js';
 import { makeIngest } from '../ingest/ingest-bench.js';

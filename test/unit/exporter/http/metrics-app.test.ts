@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { refusalSchema } from '../../../../contract/batch.js';
+import { refusalSchema } from '../../../../contract/wire/batch.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { httpGet, httpSend } from '../../../support/http.js';
 import { waitFor } from '../../../support/wait-for.js';

@@ -1,5 +1,5 @@
-import type { Batch } from '../../../../contract/batch.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { Batch } from '../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import {
   Ingest,
   type IngestOptions,

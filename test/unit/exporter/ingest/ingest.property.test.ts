@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { answerSchema, refusalSchema } from '../../../../contract/batch.js';
+import { answerSchema, refusalSchema } from '../../../../contract/wire/batch.js';
 import { SEQ_WINDOW } from '../../../../exporter/ingest/seq-window.js';
 import { exampleBatch, examplePair } from '../../../contract/examples.js';
 import { answerOf, batch, commit, type IngestBench, makeIngest } from './ingest-bench.js';

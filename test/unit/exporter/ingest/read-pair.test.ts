@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { eventSchema, type LockEvent, MAX_DURATION_MS } from '../../../../contract/event.js';
-import { MAX_LEASE_MS } from '../../../../contract/outcomes.js';
-import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair } from '../../../../contract/pair.js';
+import { eventSchema, type LockEvent, MAX_DURATION_MS } from '../../../../contract/wire/event.js';
+import { MAX_LEASE_MS } from '../../../../contract/wire/outcomes.js';
+import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair } from '../../../../contract/wire/pair.js';
 import { LockTracker } from '../../../../exporter/correlation/lock-tracker.js';
 import { readEvents } from '../../../../exporter/ingest/read-event.js';
 import { EXAMPLE_EVENTS, eventsOfPair, examplePair } from '../../../contract/examples.js';

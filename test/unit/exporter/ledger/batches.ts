@@ -1,5 +1,5 @@
-import type { Hold, Wishes } from '../../../../contract/batch.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { Hold, Wishes } from '../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { Finding } from '../../../../exporter/ledger/finding.js';
 import type { LedgerLimits } from '../../../../exporter/ledger/holds/hold-table.js';
 import { Ledger } from '../../../../exporter/ledger/ledger.js';

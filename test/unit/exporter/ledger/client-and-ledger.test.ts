@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { HttpChannel } from '../../../../client/emitter/http-channel.js';
-import { judgeAnswer, retry } from '../../../../client/emitter/verdict.js';
+import { HttpChannel } from '../../../../client/emitter/http/http-channel.js';
+import { judgeAnswer, retry } from '../../../../client/emitter/http/verdict.js';
 import { Warnings } from '../../../../client/warnings.js';
-import { type Batch, type Hold, MAX_BATCH_HOLDS } from '../../../../contract/batch.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import { type Batch, type Hold, MAX_BATCH_HOLDS } from '../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { Ingest } from '../../../../exporter/ingest/ingest.js';
 import type { Finding } from '../../../../exporter/ledger/finding.js';
 import { Ledger } from '../../../../exporter/ledger/ledger.js';

@@ -1,4 +1,4 @@
-import type { AcquireEvent, LockEvent, LostEvent } from '../../../../contract/event.js';
+import type { AcquireEvent, LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 
 /** Any field of any outcome: what does not belong to an outcome is there to be ignored. */
 type Change = Record<string, unknown>;

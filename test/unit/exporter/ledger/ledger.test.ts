@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Hold as ReportedHold } from '../../../../contract/batch.js';
-import type { LockEvent, LostEvent } from '../../../../contract/event.js';
+import type { Hold as ReportedHold } from '../../../../contract/wire/batch.js';
+import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 import { EmittedUntil } from '../../../../exporter/ledger/clocks/emitted-until.js';
 import { HOLDS_PER_LOCK } from '../../../../exporter/ledger/holds/hold-table.js';
 import type { HeldKeyReading } from '../../../../exporter/ledger/ports.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { Finding } from '../../../../exporter/ledger/finding.js';
 import { LockHistory } from '../../../../exporter/ledger/holds/hold.js';
 import { LedgerBench } from './batches.js';

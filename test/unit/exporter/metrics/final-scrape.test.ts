@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import { FinalScrape } from '../../../../exporter/metrics/final-scrape.js';
 import { createLog } from '../../../../exporter/process/log.js';
 import { EXAMPLE_EVENTS } from '../../../contract/examples.js';

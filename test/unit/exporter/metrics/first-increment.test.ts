@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { Metrics } from '../../../../exporter/metrics/recorder.js';
 import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
 import { type PrometheusServer, startPrometheus } from '../../../support/prometheus-server.js';

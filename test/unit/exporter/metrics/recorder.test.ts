@@ -1,6 +1,6 @@
 import { collectDefaultMetrics, Registry, register } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import type { Metrics } from '../../../../exporter/metrics/recorder.js';
 import { EXAMPLE_EVENTS, exampleBatch } from '../../../contract/examples.js';
 import { FakeClock } from '../../../support/clocks.js';

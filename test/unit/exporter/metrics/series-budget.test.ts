@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LockEvent } from '../../../../contract/event.js';
+import type { LockEvent } from '../../../../contract/wire/event.js';
 import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
 import { makeMetrics, readSeries, sampleReport } from './page-reader.js';
 

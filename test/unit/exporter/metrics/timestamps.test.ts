@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AcquireEvent } from '../../../../contract/event.js';
+import type { AcquireEvent } from '../../../../contract/wire/event.js';
 import type { Metrics } from '../../../../exporter/metrics/recorder.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { makeMetrics, readSeries, sampleReport } from './page-reader.js';

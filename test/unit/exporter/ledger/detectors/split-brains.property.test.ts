@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { LockEvent } from '../../../../../contract/event.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
 import type { SplitBrain, SplitBrainEnd } from '../../../../../exporter/ledger/finding.js';
 import { LedgerBench, WALL_MS } from '../batches.js';
 import { acquired, release } from '../events.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LockEvent } from '../../../../../contract/event.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
 import type { Finding, SplitBrain, SplitBrainEnd } from '../../../../../exporter/ledger/finding.js';
 import { LedgerBench, WALL_MS } from '../batches.js';
 import { acquired, release, renewal } from '../events.js';

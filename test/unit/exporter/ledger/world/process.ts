@@ -1,6 +1,6 @@
-import type { Hold } from '../../../../../contract/batch.js';
 import type { Random } from '../../../../../contract/clock.js';
-import type { LockEvent } from '../../../../../contract/event.js';
+import type { Hold } from '../../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
 import type { Agenda } from './agenda.js';
 import { Emitter, type Source } from './emitter.js';
 import type { Exporter, Records } from './exporter.js';

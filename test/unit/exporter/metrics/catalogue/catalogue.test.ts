@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { ACQUIRE_FAILURE_REASONS, ACQUIRE_MODES, REDIS_REASONS } from '../../../../../contract/outcomes.js';
-import { BATCH_RESULTS, REJECT_REASONS } from '../../../../../contract/refusals.js';
+import {
+  ACQUIRE_FAILURE_REASONS,
+  ACQUIRE_MODES,
+  REDIS_REASONS,
+} from '../../../../../contract/wire/outcomes.js';
+import { BATCH_RESULTS, REJECT_REASONS } from '../../../../../contract/wire/refusals.js';
 import { CATALOGUE } from '../../../../../exporter/metrics/catalogue/catalogue.js';
 import { EVENT_FAMILIES } from '../../../../../exporter/metrics/catalogue/catalogue-events.js';
 import { EXPORTER_FAMILIES } from '../../../../../exporter/metrics/catalogue/catalogue-exporter.js';

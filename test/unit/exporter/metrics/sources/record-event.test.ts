@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LockEvent } from '../../../../../contract/event.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
 import { EVENT_FAMILIES } from '../../../../../exporter/metrics/catalogue/catalogue-events.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { makeMetrics, movedBy, readSeries } from '../page-reader.js';

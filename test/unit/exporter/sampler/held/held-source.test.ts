@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RedisReason } from '../../../../../contract/outcomes.js';
+import type { RedisReason } from '../../../../../contract/wire/outcomes.js';
 import { HeldKeys } from '../../../../../exporter/sampler/held/held-keys.js';
 import { HeldSource } from '../../../../../exporter/sampler/held/held-source.js';
 import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';

@@ -9,7 +9,7 @@ import {
   type ReadingTime,
 } from '../../../../../exporter/sampler/known-keys/known-key.js';
 import { SnapshotBuilder } from '../../../../../exporter/sampler/known-keys/snapshot.js';
-import type { LiveKey } from '../../../../../lua/sampling-scripts.js';
+import type { LiveKey } from '../../../../../lua/exporter/sampling-scripts.js';
 import { live } from '../../../../support/sampled-keys.js';
 
 const NO_LIMIT = 1000;

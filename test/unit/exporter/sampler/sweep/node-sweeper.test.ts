@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RedisReason } from '../../../../../contract/outcomes.js';
+import type { RedisReason } from '../../../../../contract/wire/outcomes.js';
 import { prefixPattern } from '../../../../../exporter/layouts/key-pattern.js';
 import { KeyspaceView } from '../../../../../exporter/sampler/known-keys/keyspace-view.js';
 import type { DataSet } from '../../../../../exporter/sampler/nodes/data-set.js';

@@ -1,9 +1,9 @@
-import { CONTRACT_VERSION, MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../contract/batch.js';
-import type { Clock } from '../../contract/clock.js';
-import type { EmitterSource, EventServer } from './emitter.js';
+import type { Clock } from '../../../contract/clock.js';
+import { CONTRACT_VERSION, MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
+import type { EmitterSource, EventServer } from '../emitter.js';
+import type { EventQueue } from '../event-queue.js';
+import type { EventTally } from '../event-tally.js';
 import { type EncodedEvents, encodeEvents } from './encode-events.js';
-import type { EventQueue } from './event-queue.js';
-import type { EventTally } from './event-tally.js';
 import type { HoldsPart } from './holds-report.js';
 
 /** Reserved for the envelope, whose bounded fields need much less. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeError } from '../../../../client/emitter/http-transport.js';
+import { describeError } from '../../../../../client/emitter/http/http-transport.js';
 
 describe('describeError', () => {
   it('names every address tried, of which the joint error of localhost says nothing', () => {

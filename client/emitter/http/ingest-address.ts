@@ -1,5 +1,5 @@
-import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../contract/batch.js';
-import { RedisLockError } from '../../contract/errors.js';
+import { RedisLockError } from '../../../contract/errors.js';
+import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../../contract/wire/batch.js';
 
 const UNIX_PREFIX = 'unix:';
 

@@ -6,12 +6,12 @@ import { badReply } from './decode.js';
 import type { AcquireReply, ReleaseReply } from './replies.js';
 
 /** One acquire or release, to be carried out together with others. */
-export type TogetherCall =
+export type JointCall =
   | { readonly script: 'acquire'; readonly args: AcquireArgs }
   | { readonly script: 'release'; readonly args: LockArgs };
 
 /** Result of one call: its script's reply, or its own error. */
-export type TogetherReply = AcquireReply | ReleaseReply | Error;
+export type JointReply = AcquireReply | ReleaseReply | Error;
 
 /** Stands before the text of an error in a joint answer: no status word begins with it. */
 const ERROR_MARK = '-';
@@ -72,14 +72,14 @@ return table.concat(replies, '\\n')
 `;
 
 /** Makes the call of the joint script. It rejects with `bad_reply` when the answer as a whole is none of the script's. */
-export function makeTogether() {
+export function makeJointScript() {
   const script = nameScript(SOURCE);
-  return (connection: ScriptConnection, calls: readonly TogetherCall[]): Promise<TogetherReply[]> =>
+  return (connection: ScriptConnection, calls: readonly JointCall[]): Promise<JointReply[]> =>
     runScript(connection, script, keysOfAll(calls), argvOfAll(calls), (reply) => decode(calls, reply));
 }
 
 /** KEYS of the joint script. */
-function keysOfAll(calls: readonly TogetherCall[]): (string | Buffer)[] {
+function keysOfAll(calls: readonly JointCall[]): (string | Buffer)[] {
   const keys: (string | Buffer)[] = [];
   for (const { args } of calls) {
     keys.push(args.key);
@@ -89,7 +89,7 @@ function keysOfAll(calls: readonly TogetherCall[]): (string | Buffer)[] {
 }
 
 /** ARGV of the joint script. */
-function argvOfAll(calls: readonly TogetherCall[]): ScriptArgument[] {
+function argvOfAll(calls: readonly JointCall[]): ScriptArgument[] {
   let plan = '';
   let tokens = '';
   let [tokenBytes, leaseMs, fenceTtlMs] = [0, 0, 0];
@@ -120,14 +120,14 @@ function argvOfAll(calls: readonly TogetherCall[]): ScriptArgument[] {
   return argv;
 }
 
-function decode(calls: readonly TogetherCall[], reply: unknown): TogetherReply[] {
+function decode(calls: readonly JointCall[], reply: unknown): JointReply[] {
   const lines = typeof reply === 'string' ? reply.split('\n') : [];
   if (lines.length !== calls.length) throw badReply();
   return calls.map(({ script }, at) => decodeOne(script, lines[at] ?? ''));
 }
 
 /** Never throws, so that one call's error does not affect the others. */
-function decodeOne(script: TogetherCall['script'], line: string): TogetherReply {
+function decodeOne(script: JointCall['script'], line: string): JointReply {
   if (line.startsWith(ERROR_MARK)) return replyError(line.slice(ERROR_MARK.length));
   try {
     return BINDINGS[script].decode(line);

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { PendingEvent } from '../../../../client/emitter/emitter.js';
-import { createHttpEmitter } from '../../../../client/emitter/http-emitter.js';
-import { MAX_BATCH_EVENTS } from '../../../../contract/batch.js';
-import type { LockEvent } from '../../../../contract/event.js';
-import { eventsOfPair, examplePair } from '../../../contract/examples.js';
-import { FakeClock } from '../../../support/clocks.js';
-import { expectBalanced, pending, range, TestSource } from './test-events.js';
-import { TestExporter } from './test-exporter.js';
+import type { PendingEvent } from '../../../../../client/emitter/emitter.js';
+import { createHttpEmitter } from '../../../../../client/emitter/http/http-emitter.js';
+import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
+import { eventsOfPair, examplePair } from '../../../../contract/examples.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { expectBalanced, pending, range, TestSource } from '../test-events.js';
+import { TestExporter } from '../test-exporter.js';
 
 const cleanUps: (() => Promise<void> | void)[] = [];
 

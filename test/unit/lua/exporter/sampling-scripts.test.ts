@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ownerDigest } from '../../../contract/lock-id.js';
-import { decodeQuery, decodeStep } from '../../../lua/sampling-scripts.js';
-import { json, live, stepReply } from '../../support/sampled-keys.js';
+import { ownerDigest } from '../../../../contract/lock-id.js';
+import { decodeQuery, decodeStep } from '../../../../lua/exporter/sampling-scripts.js';
+import { json, live, stepReply } from '../../../support/sampled-keys.js';
 
 const US = 1_700_000_000_000_000;
 const OWNER = ownerDigest('token');

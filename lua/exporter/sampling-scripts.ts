@@ -1,8 +1,8 @@
-import { ownerDigest } from '../contract/lock-id.js';
-import { nameScript, runKeylessScript, type SampleConnection, type ScriptArgument } from './connection.js';
-import { badReply, refusalOf } from './decode.js';
+import { ownerDigest } from '../../contract/lock-id.js';
+import { nameScript, runKeylessScript, type SampleConnection, type ScriptArgument } from '../connection.js';
+import { badReply, refusalOf } from '../decode.js';
+import { TEXTS } from '../texts.js';
 import type { ContentReply } from './key-content.js';
-import { TEXTS } from './texts.js';
 
 /** Reading of a key that exists. */
 export interface LiveKey {
@@ -95,8 +95,8 @@ export interface SamplingScripts {
 
 /** Makes the calls of the sampler's scripts. Hashes their texts: call it once, at start. */
 export function loadSamplingScripts(): SamplingScripts {
-  const step = nameScript(TEXTS.readings + TEXTS.step);
-  const query = nameScript(TEXTS.readings + TEXTS.query);
+  const step = nameScript(TEXTS['exporter/readings'] + TEXTS['exporter/step']);
+  const query = nameScript(TEXTS['exporter/readings'] + TEXTS['exporter/query']);
   return {
     step: (connection, args) => runKeylessScript(connection, step, stepArgv(args), decodeStep),
     query: (connection, args) =>

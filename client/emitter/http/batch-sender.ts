@@ -1,5 +1,5 @@
-import type { Clock, Random } from '../../contract/clock.js';
-import { fullJitterMs } from '../acquire/retry.js';
+import type { Clock, Random } from '../../../contract/clock.js';
+import { fullJitterMs } from '../../acquire/retry.js';
 import type { Verdict } from './verdict.js';
 
 /** The transport to the exporter. */

@@ -1,6 +1,8 @@
 import { z } from 'zod';
-import { LOCK_FORMS } from './forms.js';
-import { DIGEST_DIGITS } from './lock-id.js';
+import { LOCK_FORMS } from '../forms.js';
+import { DIGEST_DIGITS } from '../lock-id.js';
+import { MAX_RESOURCE_LENGTH } from '../resource.js';
+import { plainTextPattern } from '../text.js';
 import {
   ABORT_REASONS,
   ACQUIRE_MODES,
@@ -11,8 +13,6 @@ import {
   REDIS_REASONS,
   TIMEOUT_REASONS,
 } from './outcomes.js';
-import { MAX_RESOURCE_LENGTH } from './resource.js';
-import { plainTextPattern } from './text.js';
 
 /** Longest duration that an event may report: about 115 days. */
 export const MAX_DURATION_MS = 10_000_000_000;

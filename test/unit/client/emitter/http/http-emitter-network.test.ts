@@ -1,15 +1,18 @@
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { TRANSIENT_BACKOFF } from '../../../../client/emitter/batch-sender.js';
-import { createHttpEmitter, type HttpEmitterOptions } from '../../../../client/emitter/http-emitter.js';
-import { MAX_BATCH_EVENTS } from '../../../../contract/batch.js';
-import { systemClock } from '../../../../contract/clock.js';
-import { FakeClock, seededRandom } from '../../../support/clocks.js';
-import { freePort } from '../../../support/free-port.js';
-import { startTcpProxy } from '../../../support/tcp-proxy.js';
-import { waitFor } from '../../../support/wait-for.js';
-import { expectBalanced, numbersOf, pending, range, TestSource } from './test-events.js';
-import { TestExporter } from './test-exporter.js';
+import { TRANSIENT_BACKOFF } from '../../../../../client/emitter/http/batch-sender.js';
+import {
+  createHttpEmitter,
+  type HttpEmitterOptions,
+} from '../../../../../client/emitter/http/http-emitter.js';
+import { systemClock } from '../../../../../contract/clock.js';
+import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/batch.js';
+import { FakeClock, seededRandom } from '../../../../support/clocks.js';
+import { freePort } from '../../../../support/free-port.js';
+import { startTcpProxy } from '../../../../support/tcp-proxy.js';
+import { waitFor } from '../../../../support/wait-for.js';
+import { expectBalanced, numbersOf, pending, range, TestSource } from '../test-events.js';
+import { TestExporter } from '../test-exporter.js';
 
 const REQUEST_TIMEOUT_MS = 5000;
 const cleanUps: (() => Promise<void>)[] = [];

@@ -1,6 +1,6 @@
-import { type Answer, type Hold, MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../contract/batch.js';
-import type { Clock } from '../../contract/clock.js';
-import type { EmitterSource } from './emitter.js';
+import type { Clock } from '../../../contract/clock.js';
+import { type Answer, type Hold, MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
+import type { EmitterSource } from '../emitter.js';
 
 /** Maximum bytes of holds in one batch. Half of the body is left for events, even if all keys are long. */
 const MAX_HOLDS_BYTES = MAX_BODY_BYTES / 2;

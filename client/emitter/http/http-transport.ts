@@ -1,7 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
-import { MAX_BODY_BYTES } from '../../contract/batch.js';
-import type { Clock } from '../../contract/clock.js';
+import type { Clock } from '../../../contract/clock.js';
+import { MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
 import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
 import { judgeAnswer, retry, type Verdict } from './verdict.js';

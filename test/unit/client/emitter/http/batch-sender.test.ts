@@ -7,9 +7,9 @@ import {
   MAX_RETRY_AFTER_MS,
   type PostPort,
   TRANSIENT_BACKOFF,
-} from '../../../../client/emitter/batch-sender.js';
-import { judgeAnswer, retry, type Verdict } from '../../../../client/emitter/verdict.js';
-import { FakeClock } from '../../../support/clocks.js';
+} from '../../../../../client/emitter/http/batch-sender.js';
+import { judgeAnswer, retry, type Verdict } from '../../../../../client/emitter/http/verdict.js';
+import { FakeClock } from '../../../../support/clocks.js';
 
 const DONE: Verdict = { kind: 'done', answer: { epoch: 'e', accepted: 1, rejected: [], duplicate: false } };
 const DOWN = retry('connect ECONNREFUSED', 'transient');

@@ -1,5 +1,5 @@
-import type { AcquireEvent, LockEvent } from '../../contract/event.js';
-import { fitsPair, isPairGrantUs, type Pair } from '../../contract/pair.js';
+import type { AcquireEvent, LockEvent } from '../../../contract/wire/event.js';
+import { fitsPair, isPairGrantUs, type Pair } from '../../../contract/wire/pair.js';
 
 type Grant = Extract<AcquireEvent, { outcome: 'acquired' }>;
 

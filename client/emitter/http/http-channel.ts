@@ -1,15 +1,15 @@
-import { type Answer, MAX_BATCH_EVENTS } from '../../contract/batch.js';
-import type { Clock, Random, Timer } from '../../contract/clock.js';
-import { withinTime } from '../scheduling/within-time.js';
-import type { Warnings } from '../warnings.js';
+import type { Clock, Random, Timer } from '../../../contract/clock.js';
+import { type Answer, MAX_BATCH_EVENTS } from '../../../contract/wire/batch.js';
+import { withinTime } from '../../scheduling/within-time.js';
+import type { Warnings } from '../../warnings.js';
+import { DEFAULT_CLOSE_MS, type EmitterSource, type EventChannel, type PendingEvent } from '../emitter.js';
+import { DEFAULT_QUEUE_LIMIT, EventQueue } from '../event-queue.js';
+import { type ChannelStats, EventTally } from '../event-tally.js';
+import { Overflow } from '../overflow.js';
 import { BatchEncoder, type EncodedBatch, type ProducerIdentity } from './batch-encoder.js';
 import { BatchSender, type PostPort } from './batch-sender.js';
-import { DEFAULT_CLOSE_MS, type EmitterSource, type EventChannel, type PendingEvent } from './emitter.js';
-import { DEFAULT_QUEUE_LIMIT, EventQueue } from './event-queue.js';
-import { type ChannelStats, EventTally } from './event-tally.js';
 import { Heartbeat } from './heartbeat.js';
 import { HoldsReport } from './holds-report.js';
-import { Overflow } from './overflow.js';
 import { quote } from './verdict.js';
 
 /** Longest time that an ordinary event waits to be batched with others. */

@@ -1,14 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { type BatchContent, BatchEncoder } from '../../../../client/emitter/batch-encoder.js';
-import type { PendingEvent } from '../../../../client/emitter/emitter.js';
-import { MAX_EVENT_LENGTH } from '../../../../client/emitter/encode-events.js';
-import { EventQueue } from '../../../../client/emitter/event-queue.js';
-import { EventTally } from '../../../../client/emitter/event-tally.js';
-import { HoldsReport } from '../../../../client/emitter/holds-report.js';
-import { type Batch, batchSchema, MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../../../contract/batch.js';
-import type { LockEvent } from '../../../../contract/event.js';
-import { FakeClock } from '../../../support/clocks.js';
-import { hold, numberedEvent, numbersOf, pending, range, TestSource } from './test-events.js';
+import type { PendingEvent } from '../../../../../client/emitter/emitter.js';
+import { EventQueue } from '../../../../../client/emitter/event-queue.js';
+import { EventTally } from '../../../../../client/emitter/event-tally.js';
+import { type BatchContent, BatchEncoder } from '../../../../../client/emitter/http/batch-encoder.js';
+import { MAX_EVENT_LENGTH } from '../../../../../client/emitter/http/encode-events.js';
+import { HoldsReport } from '../../../../../client/emitter/http/holds-report.js';
+import {
+  type Batch,
+  batchSchema,
+  MAX_BATCH_EVENTS,
+  MAX_BODY_BYTES,
+} from '../../../../../contract/wire/batch.js';
+import type { LockEvent } from '../../../../../contract/wire/event.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { hold, numberedEvent, numbersOf, pending, range, TestSource } from '../test-events.js';
 
 function setUp() {
   const source = new TestSource();

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type Clock, type Random, systemClock } from '../../contract/clock.js';
-import { RedisLockError } from '../../contract/errors.js';
-import { plainTextPattern } from '../../contract/text.js';
-import { Warnings, warnThroughNode } from '../warnings.js';
-import { type Emitter, type EmitterSource, REPEAT_WARNING_MS } from './emitter.js';
+import { type Clock, type Random, systemClock } from '../../../contract/clock.js';
+import { RedisLockError } from '../../../contract/errors.js';
+import { plainTextPattern } from '../../../contract/text.js';
+import { Warnings, warnThroughNode } from '../../warnings.js';
+import { type Emitter, type EmitterSource, REPEAT_WARNING_MS } from '../emitter.js';
 import { flushAtExit, forgetAtExit } from './exit-flush.js';
 import { HttpChannel, type HttpEventChannel } from './http-channel.js';
 import { HttpTransport, type Token } from './http-transport.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Heartbeat, heartbeatMs } from '../../../../client/emitter/heartbeat.js';
-import { FakeClock } from '../../../support/clocks.js';
-import { hold, TestSource } from './test-events.js';
+import { Heartbeat, heartbeatMs } from '../../../../../client/emitter/http/heartbeat.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { hold, TestSource } from '../test-events.js';
 
 function setUp() {
   const clock = new FakeClock();

@@ -1,5 +1,5 @@
-import { type Answer, answerSchema, refusalSchema } from '../../contract/batch.js';
-import { CONTROL_CHARACTERS } from '../../contract/text.js';
+import { CONTROL_CHARACTERS } from '../../../contract/text.js';
+import { type Answer, answerSchema, refusalSchema } from '../../../contract/wire/batch.js';
 
 /** `stale_socket`: a keep-alive connection was already closed, so the batch or its answer was lost. */
 type RetryCause = 'transient' | 'configuration' | 'stale_socket';

@@ -1,12 +1,15 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { CONFIGURATION_BACKOFF, TRANSIENT_BACKOFF } from '../../../../client/emitter/batch-sender.js';
-import type { ChannelStats } from '../../../../client/emitter/event-tally.js';
-import type { HttpEventChannel } from '../../../../client/emitter/http-channel.js';
-import { createHttpEmitter, type HttpEmitterOptions } from '../../../../client/emitter/http-emitter.js';
-import { MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../contract/batch.js';
-import { FakeClock } from '../../../support/clocks.js';
-import { makeTempDir } from '../../../support/temp-dir.js';
-import { waitFor } from '../../../support/wait-for.js';
+import type { ChannelStats } from '../../../../../client/emitter/event-tally.js';
+import { CONFIGURATION_BACKOFF, TRANSIENT_BACKOFF } from '../../../../../client/emitter/http/batch-sender.js';
+import type { HttpEventChannel } from '../../../../../client/emitter/http/http-channel.js';
+import {
+  createHttpEmitter,
+  type HttpEmitterOptions,
+} from '../../../../../client/emitter/http/http-emitter.js';
+import { MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../../contract/wire/batch.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { makeTempDir } from '../../../../support/temp-dir.js';
+import { waitFor } from '../../../../support/wait-for.js';
 import {
   expectBalanced,
   hold,
@@ -16,8 +19,8 @@ import {
   pending,
   range,
   TestSource,
-} from './test-events.js';
-import { TestExporter } from './test-exporter.js';
+} from '../test-events.js';
+import { TestExporter } from '../test-exporter.js';
 
 const cleanUps: (() => Promise<void> | void)[] = [];
 

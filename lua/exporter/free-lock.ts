@@ -1,5 +1,5 @@
-import { refusalOf } from './decode.js';
-import { TEXTS } from './texts.js';
+import { refusalOf } from '../decode.js';
+import { TEXTS } from '../texts.js';
 
 /** `others`: this owner is gone, and others still hold the lock. `not_owner`: somebody else has it, or nobody. */
 export const FREE_RESULTS = ['free', 'others', 'not_owner'] as const;
@@ -7,7 +7,7 @@ export type FreeResult = (typeof FREE_RESULTS)[number];
 
 /** The command that frees a lock of any library, if this owner has it. Texts have one character for each byte. */
 export function freeCommand(key: string, token: string): ['EVAL', string, number, Buffer, Buffer] {
-  return ['EVAL', TEXTS.free, 1, Buffer.from(key, 'latin1'), Buffer.from(token, 'latin1')];
+  return ['EVAL', TEXTS['exporter/free'], 1, Buffer.from(key, 'latin1'), Buffer.from(token, 'latin1')];
 }
 
 /** Reads the reply, a Buffer. @throws RedisLockError `bad_reply`, `invalid_option` */

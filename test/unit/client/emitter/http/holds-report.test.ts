@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { HoldsReport } from '../../../../client/emitter/holds-report.js';
-import { type Hold, MAX_BATCH_HOLDS } from '../../../../contract/batch.js';
-import { FakeClock } from '../../../support/clocks.js';
-import { hold, LiveSource, range } from './test-events.js';
+import { HoldsReport } from '../../../../../client/emitter/http/holds-report.js';
+import { type Hold, MAX_BATCH_HOLDS } from '../../../../../contract/wire/batch.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { hold, LiveSource, range } from '../test-events.js';
 
 function setUp(held = 0) {
   const source = new LiveSource();

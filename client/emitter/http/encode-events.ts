@@ -1,7 +1,7 @@
-import type { LockEvent } from '../../contract/event.js';
-import type { DropReason } from '../../contract/outcomes.js';
-import { EVENTS_PER_PAIR } from '../../contract/pair.js';
-import type { PendingEvent } from './emitter.js';
+import type { LockEvent } from '../../../contract/wire/event.js';
+import type { DropReason } from '../../../contract/wire/outcomes.js';
+import { EVENTS_PER_PAIR } from '../../../contract/wire/pair.js';
+import type { PendingEvent } from '../emitter.js';
 import { joinPairs } from './join-pairs.js';
 
 /** Longest entry in characters (UTF-16). The contract's bounds on single fields keep every valid entry below half of it. */

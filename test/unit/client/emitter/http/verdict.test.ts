@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeAnswer, quote } from '../../../../client/emitter/verdict.js';
+import { judgeAnswer, quote } from '../../../../../client/emitter/http/verdict.js';
 
 const answer = { epoch: 'e', accepted: 1, rejected: [], duplicate: false };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseIngestAddress } from '../../../../client/emitter/ingest-address.js';
+import { parseIngestAddress } from '../../../../../client/emitter/http/ingest-address.js';
 
 describe('parseIngestAddress', () => {
   it('is where the exporter listens by default', () => {

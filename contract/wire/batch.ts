@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { plainTextPattern } from '../text.js';
 import { eventSchema, field } from './event.js';
 import { pairSchema } from './pair.js';
-import { plainTextPattern } from './text.js';
 
 /** Version of the contract. It grows only when an old exporter could misread a new batch. */
 export const CONTRACT_VERSION = 1;

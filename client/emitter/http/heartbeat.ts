@@ -1,6 +1,6 @@
-import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../contract/batch.js';
-import type { Clock, Timer } from '../../contract/clock.js';
-import type { EmitterSource } from './emitter.js';
+import type { Clock, Timer } from '../../../contract/clock.js';
+import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/wire/batch.js';
+import type { EmitterSource } from '../emitter.js';
 
 /**
  * Longest time between two heartbeats. The contract allows more for long leases, but only a heartbeat reveals a ghost
