@@ -16,7 +16,7 @@ export function barLines(server: ServerEntries, startUs: number): string[] {
   const ends = bars.map((bar) => Math.max(bar.endUs ?? bar.leaseEndUs, bar.grantUs));
   const endUs = Math.max(...ends, ...server.timed.map(({ us }) => us ?? startUs), startUs + 1);
   const end = `${((endUs - startUs) / US_PER_MS).toFixed(3)} ms`;
-  const doubt = bars.some(({ isGoneEarly }) => isGoneEarly) ? ' ? the lock went at some time in it,' : '';
+  const doubt = bars.some(({ isGoneEarly }) => isGoneEarly) ? ' ? lock lost at an unknown moment,' : '';
   return [
     '',
     `Holds on one scale: # work under the lease,${doubt} ! work without it, > not known to have ended`,
