@@ -16,7 +16,7 @@ interface Line {
 /** More patterns are rare, and the user can then widen one of them. */
 const MAX_PATTERNS = 50;
 const NO_LOCKS =
-  ' No lock was found beyond those that begin with lock:, which are watched by default. Locks that live for a moment only are found while the application works.';
+  ' No lock was found beyond those that begin with lock:, which are watched by default. To find short-lived locks, run this while the application is busy.';
 
 /** Formats the result as a file for `--config`. @param redis address of Redis, without a password */
 export function settingsText(discovery: Discovery, redis: string): string {

@@ -6,7 +6,7 @@ import { ExporterClient } from '../exporter-client.js';
 import { csvText } from '../text/csv.js';
 import { readFromExporter } from './from-exporter.js';
 import { readFromPrometheus } from './from-prometheus.js';
-import { reportText } from './report-text.js';
+import { reportText, unknownResourceText } from './report-text.js';
 import { resourceReports, withUnknowns } from './resource-report.js';
 
 const FLAGS = {
@@ -43,9 +43,8 @@ export const REPORT: Command = {
       prometheus === undefined
         ? await readFromExporter(new ExporterClient(exporter, settings, tools))
         : await readFromPrometheus(prometheus, days ?? DEFAULT_DAYS, tools.fetchText);
-    const reports = resourceReports(numbers).filter(
-      (one) => resource === undefined || one.resource === resource,
-    );
+    const all = resourceReports(numbers);
+    const reports = all.filter((one) => resource === undefined || one.resource === resource);
     const { source, periodMs, hotLocks } = numbers;
     const resources = reports.map(withUnknowns);
     if (json) tools.writeOut(`${JSON.stringify({ source, periodMs, resources, hotLocks }, null, 2)}\n`);
@@ -57,6 +56,8 @@ export const REPORT: Command = {
           rows.map((row) => Object.values(row)),
         ),
       );
+    } else if (resource !== undefined && reports.length === 0 && all.length > 0) {
+      tools.writeOut(unknownResourceText(resource, all));
     } else tools.writeOut(reportText(reports, numbers, tools.width));
   },
 };

@@ -48,14 +48,16 @@ export function reportText(
   { source, periodMs, hotLocks }: ReportNumbers,
   width: number | undefined,
 ): string {
-  const head = `Redis locks of ${shortTime(periodMs)}, from ${source}`;
+  const head = `Redis locks in the last ${shortTime(periodMs)}, from ${source}`;
   if (reports.length === 0) return `${head}: no lock was used.\n`;
   const lines = [
     head,
     ...section('How much they are used', tableLines(reports, DEMAND, width)),
     ...section('Whether the leases fit', tableLines(reports, LEASES, width)),
     '',
-    'SUGGESTED is twice the P99 of at least 100 holds: it needs no watchdog,',
+    'USED is the share of the lease, estimated from histogram buckets.',
+    'BEYOND counts the holds that outlasted their lease.',
+    'After 100 holds, SUGGESTED shows twice their P99: such a lease needs no watchdog,',
     'and a crash blocks others no longer than that.',
     ...(hotLocks.length > 0
       ? section(
@@ -67,6 +69,12 @@ export function reportText(
   ];
   if (reports.length > REVIEWED) lines.push('', 'The review of another resource: --resource NAME');
   return `${lines.join('\n')}\n`;
+}
+
+/** The answer when `--resource` matches none of the resources that were used. */
+export function unknownResourceText(wanted: string, reports: readonly ResourceReport[]): string {
+  const names = [...new Set(reports.map(({ resource }) => plainText(resource)))];
+  return `No lock of resource "${plainText(wanted)}" was used. Resources in use: ${names.join(', ')}\n`;
 }
 
 function section(title: string, lines: readonly string[]): string[] {

@@ -48,6 +48,11 @@ describe('a report of one exporter', () => {
     expect(fetchText.mock.calls).toEqual([[`${expected}/metrics`]]);
   });
 
+  it('names the resources in use when --resource matches none', async () => {
+    const { out } = await runCli(['report', '--resource', 'stok'], tools);
+    expect(out).toBe('No lock of resource "stok" was used. Resources in use: stock, =a "b"\n');
+  });
+
   it('uses the singular for a count of 1', async () => {
     const page = PAGE.replace(/\} (55|45|2)$/gm, '} 1');
     const { out } = await runCli(['report', '--resource', 'stock'], {
