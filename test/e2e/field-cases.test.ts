@@ -5,6 +5,7 @@ import { httpGet, httpPost } from '../support/http.js';
 import { startPrometheus } from '../support/prometheus-server.js';
 import { promtoolCheckMetrics } from '../support/promtool.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { MEASURED_EXPORTER, retainedBytes } from '../support/retained-memory.js';
 import { waitFor } from '../support/wait-for.js';
 
 const undo: (() => unknown)[] = [];
@@ -180,10 +181,13 @@ describe('200,000 different keys (B11)', () => {
 
   // prometheus/client_js#543, wippyai/runtime#426: a label with unbounded values grows without limit.
   it('of one resource: a page of less than 100 kB, and memory that another 200,000 do not raise', async () => {
-    const exporter = await start('--sample-mode=off');
-    const rss = async () => (await exporter.value('process_resident_memory_bytes')) ?? 0;
+    const exporter = await startExporterProcess(
+      ['--first-increment-hold=0s', '--sample-mode=off'],
+      MEASURED_EXPORTER,
+    );
+    undo.push(() => exporter.process.kill('SIGKILL'));
     await flood(exporter, () => 'flood', 0);
-    const before = await rss();
+    const before = await retainedBytes(exporter);
     await flood(exporter, () => 'flood', 1);
     expect(await exporter.value('redis_lock_acquire_total', { mode: 'try' })).toBe(2 * BATCHES * 1000);
     expect((await exporter.metrics()).length).toBeLessThan(100_000);
@@ -191,8 +195,8 @@ describe('200,000 different keys (B11)', () => {
     const { ledger } = JSON.parse(body) as { ledger: { holds: number; evicted: { holds: number } } };
     expect(ledger.holds).toBeLessThan(130_000);
     expect(ledger.holds + ledger.evicted.holds).toBe(2 * BATCHES * 1000);
-    // How full the heap happens to be is another half; twice as many tracked would be more.
-    expect((await rss()) / before).toBeLessThan(1.5);
+    // Holds are evicted in groups, so their number varies a little.
+    expect((await retainedBytes(exporter)) / before).toBeLessThan(1.2);
   }, 120_000);
 
   it('each its own resource: 200 have series, the sum is right, and no counter of one that has any goes down', async () => {
