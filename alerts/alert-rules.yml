@@ -132,6 +132,24 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockLikelyLost
+        expr: |-
+          max by (cluster, namespace, job, store) (
+            increase(redis_lock_likely_lost_total[15m])
+          ) > 0
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: Redis locks were probably lost, as in a failover
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFenceRegression
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
@@ -805,9 +823,15 @@ groups:
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
-          max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_reporting_keys_without_expiry[2m])) > 0
+          (
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_reporting_keys_without_expiry[2m])) > 0
+            or
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])) > 0
+            and
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+          )
           unless
-          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
         for: 5m
         labels:
           severity: warning
@@ -816,7 +840,7 @@ groups:
           signal: state
         annotations:
           summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key of a reporting client has no expiry. Such keys: {{ $value | printf "%.0f" }}.'
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}.'
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
@@ -865,7 +889,7 @@ groups:
             (max by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_observed_expired_total[1h])) + max by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_observed_released_total[1h]))) >= 20
           ) > 0.05
           unless
-          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|unknown"}[30m])
           unless
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[1h])) > 0
           unless
@@ -947,6 +971,8 @@ groups:
           unless
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           unless
+          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+          unless
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
         keep_firing_for: 15m
         labels:
@@ -969,6 +995,8 @@ groups:
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+            unless
+            on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
           )
           and
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))

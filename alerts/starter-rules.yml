@@ -83,6 +83,24 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockLikelyLost
+        expr: |-
+          max by (cluster, namespace, job, store) (
+            increase(redis_lock_likely_lost_total[15m])
+          ) > 0
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: Redis locks were probably lost, as in a failover
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -223,6 +241,72 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockWithoutExpiry
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
+          and
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
+          unless
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+        for: 5m
+        labels:
+          severity: critical
+          page: "true"
+          subject: expiry
+          signal: state
+        annotations:
+          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockWithoutExpiry
+        expr: |-
+          (
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
+          )
+          and
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+        for: 5m
+        labels:
+          severity: critical
+          page: "false"
+          subject: expiry
+          signal: state
+        annotations:
+          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockWithoutExpiry
+        expr: |-
+          (
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_reporting_keys_without_expiry[2m])) > 0
+            or
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])) > 0
+            and
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+          )
+          unless
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
+        for: 5m
+        labels:
+          severity: warning
+          page: "false"
+          subject: expiry
+          signal: state
+        annotations:
+          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}.'
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
@@ -281,6 +365,8 @@ groups:
           unless
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           unless
+          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+          unless
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
         keep_firing_for: 15m
         labels:
@@ -303,6 +389,8 @@ groups:
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+            unless
+            on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
           )
           and
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))

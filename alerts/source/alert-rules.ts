@@ -21,9 +21,18 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): RuleGr
   return { name: 'redis-lock-alerts', interval: duration(thresholds.durations.evaluation), rules };
 }
 
-/** Alerts to begin with: a lost lock by any source, a lease that is too short, failing calls, and a blind exporter. */
+/** Alerts to begin with: a lost lock by any source, a lease that is too short or missing, failing calls, and a blind exporter. */
 const STARTERS = [
-  ...['Overlap', 'Lost', 'Overrun', 'LocksExpired', 'HoldNearLease', 'AcquireFailing'],
+  ...[
+    'Overlap',
+    'Lost',
+    'LikelyLost',
+    'Overrun',
+    'LocksExpired',
+    'WithoutExpiry',
+    'HoldNearLease',
+    'AcquireFailing',
+  ],
   ...['RedisDown', 'ExporterRefused', 'NotWatched', 'ExporterDown', 'ExporterAbsent'],
 ].map((name) => `${PREFIX}${name}`);
 

@@ -1,12 +1,6 @@
-import { duration, increases, indent, policy, quantile, RESOURCE, rates, ratio } from './promql.js';
+import { counted, duration, increases, indent, policy, quantile, RESOURCE, rates, ratio } from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
-
-/**
- * Reasons that are no failure of service: the lock is another's, which is an answer; the caller itself gave up,
- * shed the load, or closed the client.
- */
-const NO_FAILURE = 'reason!~"contended|signal|shed|closed"';
 
 /** Alerts on callers that do not get their lock. */
 export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
@@ -56,7 +50,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
 /** Failures by calls of the worse of the two modes, so that thousands of contended tries do not hide failing waits. */
 function failureRatio(window: number, floor: number): string {
   const byMode = `${RESOURCE}, mode`;
-  const failures = rates(`acquire_failures_total{${NO_FAILURE}}`, window, byMode);
+  const failures = rates(counted('failedCalls'), window, byMode);
   const calls = rates('acquire_total', window, byMode);
   const enough = `${increases('acquire_total', window, byMode)} >= ${floor}`;
   return `max by (${RESOURCE}) (\n  ${indent(`${ratio(failures, calls)}\nand\n${enough}`)}\n)`;

@@ -1,6 +1,7 @@
 import { notAcquired } from './not-acquired.js';
 import {
   bridged,
+  counted,
   duration,
   increases,
   policy,
@@ -109,7 +110,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[]
       ...common,
       signal: 'event',
       labels: { sign: 'max_hold' },
-      expr: `${increases('lost_total{detected_by="max_hold"}', eventWindow)} > 0\n${noLeader}`,
+      expr: `${increases(counted('givenUp'), eventWindow)} > 0\n${noLeader}`,
       keep: eventKeep,
       says: `a hold reached maxHoldMs and was ended by its client. Holds within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}.`,
     },

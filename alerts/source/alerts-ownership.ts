@@ -1,4 +1,4 @@
-import { duration, increases, LOSSES, RESOURCE, STORE } from './promql.js';
+import { counted, duration, increases, LOSSES, RESOURCE, STORE } from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -27,7 +27,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       scope: 'store',
-      expr: happened('split_brains_total{certain="true"}', STORE),
+      expr: happened(counted('splitBrains'), STORE),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
       says: `two masters granted one lock to two holders, and both were confirmed. Cases ${within}: about {{ $value | printf "%.0f" }}. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
       seenBy: 'redis_lock_split_brains_total',
@@ -56,6 +56,16 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
     },
     {
       ...event,
+      name: 'LikelyLost',
+      needs: 'watch',
+      severity: 'warning',
+      scope: 'store',
+      expr: `max by (${STORE}) (\n  increase(redis_lock_${counted('likelyLost')}[${duration(eventWindow)}])\n) > 0`,
+      summary: 'Redis locks were probably lost, as in a failover',
+      says: 'locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders.',
+    },
+    {
+      ...event,
       name: 'FenceRegression',
       needs: 'client',
       severity: 'critical',
@@ -73,7 +83,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       subject: 'fencing',
-      expr: happened('duplicate_executions_total{absorbed="false"}'),
+      expr: happened(counted('duplicates')),
       summary: 'A business action under a Redis lock ran twice',
       says: `an action ran twice and nothing made the second one harmless. Duplicates ${within}: about {{ $value | printf "%.0f" }}. Reconcile the data now.`,
       seenBy: 'redis_lock_duplicate_executions_total',

@@ -5,6 +5,7 @@ import {
   indent,
   LOSSES,
   policy,
+  policyInfo,
   RESOURCE,
   RESOURCE_AT,
   ratio,
@@ -180,9 +181,14 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
     {
       ...common,
       severity: 'warning',
-      // Locks of other libraries may be meant to live forever: for them, the policy has to ask.
-      expr: `max by (${RESOURCE}) (${bridged('reporting_keys_without_expiry', bridge)}) > 0\nunless\n${policy('expiry="required"', policyWindow)}`,
-      says: 'a key of a reporting client has no expiry. Such keys: {{ $value | printf "%.0f" }}.',
+      // Keys that nobody wrote down may be meant to live forever.
+      expr: [
+        `(\n  max by (${RESOURCE}) (${bridged('reporting_keys_without_expiry', bridge)}) > 0\n  or`,
+        `  max by (${RESOURCE}) (${bridged('troubled_keys{reason="no_expiry"}', bridge)}) > 0\n  and`,
+        `  ${listed(policyWindow)}\n)`,
+        `unless\n${policy('expiry=~"required|none"', policyWindow)}`,
+      ].join('\n'),
+      says: 'a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}.',
     },
   ];
 }
@@ -231,7 +237,7 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
     expr: [
       `max by (${RESOURCE}) (\n  ${indent(share)}\n) > ${limits.foreignExpired}`,
       'unless',
-      policy('kind=~"leader|cron"', policyWindow),
+      policy('kind=~"leader|cron|unknown"', policyWindow),
       // Its window outlasts the alerts on a loss, so inhibition would only delay a second notification.
       `unless\n${increases(LOSSES, foreignWindow)} > 0`,
       `unless\n(\n  ${indent(overruns(foreignWindow, policyWindow))}\n)`,
@@ -278,6 +284,7 @@ function overrun({ durations }: Thresholds): AlertSpec {
 function locksExpired({ durations, floors }: Thresholds): AlertSpec {
   const { eventWindow, eventKeep, policyWindow, bridge } = durations;
   const counter = `redis_lock_observed_unreported_expired_total[${duration(eventWindow)}]`;
+  const overrunsOnly = bridged('resource_overruns_only', policyWindow);
   return {
     name: 'LocksExpired',
     needs: 'sweep',
@@ -289,10 +296,12 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec {
       `max by (${RESOURCE}) (increase(${counter})) > ${floors.expiredLocks}`,
       `and\n${listed(policyWindow)}`,
       `unless\n${policy('kind=~"leader|cron"', policyWindow)}`,
+      // A lock that was never seen released may be meant to expire, so its policy has to ask for the ticket.
+      `unless\non (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
     ].join('\n'),
     keep: eventKeep,
     // Where the trace or the application tells late holders from dead ones, RedisLockLost pages.
-    ticketFor: `${bridged('resource_overruns_only', policyWindow)} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
+    ticketFor: `${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
     summary: 'Locks of another library expired instead of being released',
     says: `locks ended at their expiry. Expiries within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.`,
   };

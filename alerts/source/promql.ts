@@ -1,3 +1,5 @@
+import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
+
 /** Labels that every aggregation keeps, so that routing and inhibition go on matching. */
 export const JOB = 'cluster, namespace, job';
 export const INSTANCE = `${JOB}, instance`;
@@ -12,8 +14,13 @@ export const RESOURCE_AT = `${RESOURCE}, instance`;
 /** Matcher that leaves out applications, which may export some of our counters under the exporters' job. */
 export const EXPORTERS_ONLY = 'role!="application"';
 
-/** Losses that nobody intended: a hold that ends at `maxHoldMs` is given up on purpose. */
-export const LOSSES = 'lost_total{detected_by!="max_hold"}';
+/** The series of a count that has one metric, without the prefix. */
+export function counted(name: CountName): string {
+  const matchers = matchersOf(COUNTS[name]);
+  return `${COUNTS[name].metrics[0]}${matchers.length > 0 ? `{${matchers.join(',')}}` : ''}`;
+}
+
+export const LOSSES = counted('lost');
 
 /** Seconds as Prometheus writes them: 300 → `5m`, 90 → `90s`, 1.5 → `1500ms`. */
 export function duration(seconds: number): string {

@@ -1,10 +1,19 @@
-import { duration, EXPORTERS_ONLY, JOB, orZero, quantile, RESOURCE, rates, STORE } from './promql.js';
+import {
+  counted,
+  duration,
+  EXPORTERS_ONLY,
+  JOB,
+  orZero,
+  quantile,
+  RESOURCE,
+  rates,
+  STORE,
+} from './promql.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
 
 const PAGE_WINDOW = 5 * 60;
 const HOUR = 60 * 60;
 const HOURS_A_DAY = 24;
-const NO_FAILURE = 'reason!~"contended|signal|shed|closed"';
 
 /** Rules for dashboards, in one group: what many panels ask for, worked out once. No alert depends on them. */
 export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
@@ -35,7 +44,7 @@ function failureRules(): RecordingRule[] {
 
 /** Here, unlike in the alerts, a quiet resource has no value, and one without failures is 0. */
 function failureRatio(by: string): string {
-  const failures = rates(`acquire_failures_total{${NO_FAILURE}}`, PAGE_WINDOW, by);
+  const failures = rates(counted('failedCalls'), PAGE_WINDOW, by);
   const calls = rates('acquire_total', PAGE_WINDOW, by);
   return `(\n  ${orZero(failures, calls).replaceAll('\n', '\n  ')}\n)\n/\n(${calls} > 0)`;
 }

@@ -1,5 +1,8 @@
+import { TROUBLE_LIMITS } from '../../exporter/model/verdict.js';
+
 /**
- * Every number of the alert rules, each with its reason. Nothing else in `alerts/source/` holds a limit.
+ * Every number of the alert rules, each with its reason. Nothing else in `alerts/source/` holds a limit. Those that the
+ * verdict uses too come from `exporter/model/verdict.ts`.
  * `durations` are seconds of the rules' own time: windows, `for`, `keep_firing_for`; a live test divides them by a
  * stated factor. `limits` and `floors` are about locks and stay as they are.
  */
@@ -104,15 +107,15 @@ export const THRESHOLDS = {
   },
   limits: {
     /** Half of all callers fail: users feel it. */
-    acquireFailing: 0.5,
+    acquireFailing: TROUBLE_LIMITS.failingShare,
     /** One in five: capacity or Redis is in trouble, but most get through. */
     acquireFailureRateHigh: 0.2,
     /** Not 1: the buckets end at 1.001, and a quantile is interpolated within them; at 1 a hold of 0.99 leases could page. */
     holdBeyondLease: 1.001,
     /** A fifth of the lease is the margin for one pause or slow call. */
-    holdNearLease: 0.8,
+    holdNearLease: TROUBLE_LIMITS.nearLease,
     /** A watchdog at a third of the lease shows about 0.35; 0.8 means that two renewals in a row came too late. */
-    leaseNearlyUsedUp: 0.8,
+    leaseNearlyUsedUp: TROUBLE_LIMITS.nearLease,
     /** As holdNearLease, for locks too rare for a quantile. */
     lastHoldNearLease: 0.8,
     /** Seconds. A caller behind a usual proxy has given up before; the next bucket ends at 10. */
@@ -124,7 +127,7 @@ export const THRESHOLDS = {
     /** The client's default gives a hold up after 30 renewals; above 100 somebody raised maxHoldMs for work that never ends. */
     renewalsPerHold: 100,
     /** As above, seen in Redis: 30 renewals are 10 leases; thrice that is nobody's plan. */
-    oldestHoldLeases: 30,
+    oldestHoldLeases: TROUBLE_LIMITS.stuckLeases,
     /** A single slow reply in twenty is a blip of the network; more endangers the lease. */
     renewalFailures: 0.05,
     /** One in twenty foreign locks that ends at its expiry: more than the odd crashed process. */
@@ -140,7 +143,7 @@ export const THRESHOLDS = {
   },
   floors: {
     /** Calls in the window. One failure in one attempt is 100 % of nothing. */
-    acquires: 20,
+    acquires: TROUBLE_LIMITS.failingCalls,
     /** Holds in the window, for the same reason. */
     holds: 20,
     /** Renewals in the window. */

@@ -42,16 +42,6 @@ export function storesNotTraced(): string {
   return `${maxBy(ONE_STORE, family('tracing'))} == 0`;
 }
 
-/** Has a result if events of clients were not counted in the time shown. */
-export function eventsLost(): string {
-  const counters = [
-    'exporter_producer_dropped_total',
-    'exporter_seq_gaps_total',
-    'exporter_events_rejected_total',
-  ];
-  return counters.map(shown).join(' or ');
-}
-
 /** Everything that keeps a lock from being judged, from the worst to the least. */
 export function blindSpots(): readonly Answer[] {
   return [

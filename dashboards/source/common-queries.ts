@@ -1,14 +1,12 @@
+import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
 import { sumBy } from './expressions.js';
 import { family, target } from './metrics.js';
 
-/**
- * Reasons that are a failure of service. A contended try is an answer, and what the caller gave up itself (its
- * signal, load shedding, a closed client) is no failure of the lock.
- */
-export const FAILED = 'reason!~"contended|signal|shed|closed"';
+/** Reasons that are a failure of service. */
+export const FAILED = matchersOf(COUNTS.failedCalls).join(', ');
 
 /** Losses that were not given up on purpose by a hold's own limit. */
-export const UNWANTED = 'detected_by!="max_hold"';
+export const UNWANTED = matchersOf(COUNTS.lost).join(', ');
 
 /** Holds that were never extended: for these, hold time divided by lease must stay below 1. */
 export const FIXED_LEASE = 'renewed="false"';

@@ -103,7 +103,7 @@ export const FIGURES = {
   hold: level(worstHold, resourcesWith(KNOWS.holds), {
     harmless: 0.8,
     needs: NEEDS_WATCH,
-    idle: 'No fixed lease ended',
+    idle: 'No hold ended',
   }),
   renewals: level(renewalRate, resourcesWith(KNOWS.holds), {
     harmless: 0,

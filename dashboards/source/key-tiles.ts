@@ -26,7 +26,7 @@ export function verdictTiles(): PanelSource[] {
       ...tile,
       title: 'Are the locks safe?',
       description:
-        'Good: safe. The worst that happened in the time chosen at the top. Unsafe: a holder was seen to outlast its lock. Not known: some locks cannot be seen now, or expired and their holders may have crashed or worked on. Safe: every resource has a source that would show trouble, and none did.',
+        'Good: safe. The worst that happened in the time chosen at the top. Unsafe: a lock was lost. Not known: a lock expired, or its end was not seen. Needs attention: no lock was lost, but something pages. Safe: every hold was released in time, and none can have been missed. Not judged: the settings say that the locks are meant to expire.',
       noData: NO_EXPORTER.text,
       width: 10,
       words,
@@ -91,7 +91,7 @@ export function figureTiles(): PanelSource[] {
       ...tile,
       title: 'Hold ÷ lease',
       description:
-        'Good: below 80 %. The 99th percentile of the hold time against the lease, of the worst resource. At 100 % locks end while they are needed: lengthen the lease, shorten the work or use the watchdog. 1000 % is the largest bucket and may be anything above.',
+        'Good: below 80 %. The 99th percentile of the share of a lease that passed before the release or the next renewal, of the worst resource. At 100 % locks end while they are needed: lengthen the lease, shorten the work or use the watchdog. 1000 % is the largest bucket and may be anything above.',
       unit: 'percentunit',
       steps: LEASE_USE,
       ...showing(FIGURES.hold),
@@ -124,7 +124,7 @@ export function redisTiles(size: Size): PanelSource[] {
       ...tile,
       title: 'Expired',
       description:
-        'Good: 0. Locks of other libraries that ended at their expiry and not by a release: their holders crashed, or worked on without the lock. Leaders and cron jobs are not counted.',
+        'Good: 0. Locks of other libraries that ended at their expiry and not by a release: their holders crashed, or worked on without the lock. Cron jobs are not counted.',
       steps: ANY('expired'),
       ...showing(FIGURES.expired),
     }),

@@ -68,6 +68,11 @@ export function alerts(...more: string[]): string {
   return `ALERTS{${[...own, ...bridged, ...more].join(', ')}}`;
 }
 
+/** The labels `store` and `resource`, as far as a family has them. */
+export function scopeOf(name: FamilyName): string[] {
+  return ['store', 'resource'].filter((label) => specOf(name).labels.includes(label));
+}
+
 /** The largest finite bucket: a quantile that reaches it may in truth be anything above. */
 export function largestBucket(name: FamilyName): number {
   const spec = specOf(name);

@@ -1,4 +1,4 @@
-import type { Words } from './meaning.js';
+import { COLOURS, type Words } from './meaning.js';
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
 import { dueOf, type PanelSource, targets } from './panel-source.js';
 
@@ -62,7 +62,12 @@ export function timeline(words: TimelineWords): PanelSource {
         tooltip: { mode: 'single', sort: 'none' },
       },
       fieldConfig: {
-        defaults: { ...fieldDefaults(words, 'thresholds'), custom: { fillOpacity: 70, lineWidth: 0 } },
+        defaults: {
+          ...fieldDefaults(words, 'thresholds'),
+          // With colours by thresholds, Grafana merges values by their step and ignores the mappings.
+          color: { mode: 'fixed', fixedColor: COLOURS.unknown },
+          custom: { fillOpacity: 70, lineWidth: 0 },
+        },
         overrides: [],
       },
     },

@@ -1,23 +1,23 @@
-import { eventsLost, exportersDown, storesNotRead } from './blind-spots.js';
-import { BY_RESOURCE, groupBy, increaseShown, sumBy } from './expressions.js';
-import { NOTHING } from './meaning.js';
-import { family } from './metrics.js';
+import { groupBy as groupItems } from '../../exporter/model/basics.js';
+import { COUNTS } from '../../exporter/model/counts.js';
 import {
-  expired,
-  likelyLost,
-  losses,
-  notOwned,
-  overlaps,
-  overruns,
-  some,
-  unknownEnds,
-  withoutExpiry,
-} from './safety-queries.js';
+  SIGNS,
+  type Sign,
+  TROUBLE_LIMITS,
+  TROUBLES,
+  type TroubleKind,
+  UNJUDGED,
+} from '../../exporter/model/verdict.js';
+import { exportersDown, storesNotRead } from './blind-spots.js';
+import { FAILED } from './common-queries.js';
+import { BY_RESOURCE, groupBy, increaseShown, sampledOnce, sumBy } from './expressions.js';
+import { NOTHING } from './meaning.js';
+import { alerts, family, scopeOf, target } from './metrics.js';
+import { counted, holdAgainstLease, judged, some, unlessPolicy, withoutExpiry } from './safety-queries.js';
 import {
   except,
   KNOWS,
   onlySwept,
-  resourcesWith,
   resourcesWithout,
   seenResources,
   storesWithoutLocks,
@@ -37,10 +37,25 @@ export const NO_EXPORTER = {
   next: 'Let Prometheus scrape the exporter, or change the filters above',
 } as const;
 
-/** All answers, the worst first. The first true one is given. */
+/** The verdict of `exporter/model/verdict.ts` as queries, the worst answer first. The first true one is given. */
 export function safetyAnswers(): readonly SafetyAnswer[] {
-  const notKnown = [...blind(), ...doubtful(), ...unseen()];
-  return [...unsafe(), ...notKnown.map((answer) => ({ ...answer, meaning: 'unknown' as const })), ...safe()];
+  const signs = (answer: Sign['answer']) =>
+    [
+      ...groupItems(
+        SIGNS.filter((sign) => sign.answer === answer),
+        ({ brief }) => brief,
+      ).values(),
+    ].map(answerOf);
+  const notKnown = (answers: NotKnown[]) =>
+    answers.map((answer) => ({ ...answer, meaning: 'unknown' as const }));
+  return [
+    ...signs('unsafe'),
+    ...notKnown(blind()),
+    ...signs('unknown'),
+    ...notKnown(unseen()),
+    ...troubles(),
+    ...safe(),
+  ];
 }
 
 /** {@link safetyAnswers} with one result for each resource. */
@@ -53,33 +68,21 @@ export function safetyAnswersByResource(): readonly SafetyAnswer[] {
 
 type NotKnown = Omit<SafetyAnswer, 'meaning'>;
 
-function unsafe(): SafetyAnswer[] {
-  return [
-    {
-      when: some(overlaps(BY_RESOURCE)),
-      text: 'Unsafe: two held one lock',
-      next: 'Open the resource below, check its data, then lengthen or renew its lease',
-      meaning: 'overlap',
-    },
-    {
-      when: `${some(losses(BY_RESOURCE))} or ${some(notOwned(BY_RESOURCE))}`,
-      text: 'Unsafe: locks were lost',
-      next: 'Open the resource below, check its data, then lengthen or renew its lease',
-      meaning: 'stolen',
-    },
-    {
-      when: some(overruns(BY_RESOURCE)),
-      text: 'Unsafe: a holder overran',
-      next: 'Work outlasts its lease: lengthen or renew the lease of the resource below',
-      meaning: 'stolen',
-    },
-    {
-      when: some(sumBy(BY_RESOURCE, increaseShown(family('fence_regressions_total')))),
-      text: 'Unsafe: a fence went back',
-      next: 'Look for a failover or lost data in Redis, and check the fenced writes',
-      meaning: 'stolen',
-    },
-  ];
+/** Signs with the same words are one answer. */
+function answerOf(signs: readonly [Sign, ...Sign[]]): SafetyAnswer {
+  const [{ count, answer, brief, advice }] = signs;
+  const scope = scopeOf(COUNTS[count].metrics[0]);
+  const happened = signs.map((sign) => some(counted(sign.count, scope))).join(' or ');
+  const common = { next: advice, ...(!scope.includes('resource') && { scope }) };
+  if (answer === 'unsafe')
+    return {
+      ...common,
+      when: happened,
+      text: `Unsafe: ${brief}`,
+      meaning: count === 'overlaps' ? 'overlap' : 'stolen',
+    };
+  const when = scope.includes('resource') ? judged(happened) : happened;
+  return { ...common, when, text: `Not known: ${brief}`, meaning: 'unknown' };
 }
 
 function blind(): NotKnown[] {
@@ -100,33 +103,6 @@ function blind(): NotKnown[] {
   ];
 }
 
-function doubtful(): NotKnown[] {
-  const expiries = some(expired(BY_RESOURCE));
-  return [
-    {
-      when: some(likelyLost(BY_RESOURCE)),
-      text: 'Not known: a loss is likely',
-      next: 'A release without a token came late: see the findings on the exporter’s page',
-    },
-    {
-      when: except(expiries, BY_RESOURCE, resourcesWith(['trace'])),
-      text: 'Not known: locks expired',
-      next: 'Did the holders crash, or work on? Use --trace after-expiry; it needs releases with a token',
-    },
-    {
-      when: expiries,
-      text: 'Not known: holders vanished',
-      next: 'Locks expired, and the trace saw no late release: check for crashes or deploys',
-    },
-    {
-      when: eventsLost(),
-      scope: [],
-      text: 'Not known: events are missing',
-      next: 'Reports of clients were dropped or refused: see Exporter health',
-    },
-  ];
-}
-
 function unseen(): NotKnown[] {
   const discover = 'Run “redis-lock-exporter discover”, and select the keys of your locks';
   return [
@@ -137,19 +113,14 @@ function unseen(): NotKnown[] {
       next: discover,
     },
     {
-      when: onlySwept(),
+      when: judged(onlySwept()),
       text: 'Not known: locks are only swept',
       next: 'Use --sample-mode watch. If it is on, the exporter’s log says why it cannot watch',
     },
     {
-      when: resourcesWithout(KNOWS.safety),
+      when: judged(resourcesWithout(KNOWS.safety)),
       text: 'Not known: clients are silent',
       next: 'Check that the clients run and reach the exporter',
-    },
-    {
-      when: except(some(unknownEnds(BY_RESOURCE)), BY_RESOURCE, resourcesWith(KNOWS.losses)),
-      text: 'Not known: some ends were missed',
-      next: 'Released or expired? Look for evictions, a failover or a gap in watching',
     },
     {
       when: groupBy(['store'], storesWithoutLocks()),
@@ -160,20 +131,77 @@ function unseen(): NotKnown[] {
   ];
 }
 
-function safe(): SafetyAnswer[] {
+/** Trouble that pages comes first, and is never called safe. */
+function troubles(): SafetyAnswer[] {
+  const answer = (opening: string, kind: TroubleKind, when: string): SafetyAnswer => {
+    const { brief, advice } = TROUBLES[kind];
+    return { when, text: `${opening} ${brief}`, next: advice, meaning: 'expired' };
+  };
+  const troubled = (reason: TroubleKind) => sampledOnce(family('troubled_keys', `reason="${reason}"`));
+  const required = within(
+    `${withoutExpiry(BY_RESOURCE)} > 0`,
+    BY_RESOURCE,
+    family('resource_info', 'expiry="required"'),
+  );
+  const stuck = `${troubled('stuck')} or ${some(counted('givenUp', BY_RESOURCE))}`;
   return [
+    answer('Needs attention:', 'failing_calls', failingCalls()),
+    answer('Needs attention:', 'no_expiry', required),
     {
-      when: `${withoutExpiry(BY_RESOURCE)} > 0`,
-      text: 'Safe, but a lock has no expiry',
-      next: 'Give it a lease: if its holder dies, it is held forever',
+      // A long time range can hide what the rules see in their shorter windows.
+      when: within(seenResources(), BY_RESOURCE, alerts('page="true"', 'signal="state"')),
+      text: 'Needs attention: an alert pages',
+      next: 'Follow the runbook of the alert that is firing.',
       meaning: 'expired',
     },
+    answer('Safe, but', 'stuck', unlessPolicy(stuck, 'kind=~"leader|cron"')),
+    answer('Safe, but', 'no_expiry', judged(unlessPolicy(troubled('no_expiry'), 'expiry="none"'))),
+    answer(
+      'Safe, but',
+      'near_lease',
+      judged(`(${holdAgainstLease(BY_RESOURCE)}) > ${TROUBLE_LIMITS.nearLease}`),
+    ),
+  ];
+}
+
+function failingCalls(): string {
+  const by = [...BY_RESOURCE, 'mode'];
+  const calls = sumBy(by, increaseShown(family('acquire_total')));
+  const failed = sumBy(by, increaseShown(family('acquire_failures_total', FAILED)));
+  return `${failed} > ${TROUBLE_LIMITS.failingShare} * (${calls} >= ${TROUBLE_LIMITS.failingCalls})`;
+}
+
+function safe(): SafetyAnswer[] {
+  const safeResources = judged(seenResources());
+  const exporters = family('exporter_build_info');
+  const restarted = within(
+    `changes(${target('process_start_time_seconds')}[$__range]) > 0`,
+    ['job', 'instance'],
+    exporters,
+  );
+  return [
     {
-      when: resourcesWithout(KNOWS.losses),
+      when: within(
+        safeResources,
+        ['job', 'instance'],
+        `${restarted} or ${except(exporters, ['job', 'instance'], `${exporters} offset $__range`)}`,
+      ),
+      text: 'Safe since the exporter started',
+      next: 'Nothing to fix. The exporter started within this time, and knows nothing from before.',
+      meaning: 'fine',
+    },
+    {
+      when: judged(resourcesWithout(KNOWS.losses)),
       text: 'Safe: no lock expired',
       next: 'Nothing to fix. --trace would also show late releases',
       meaning: 'fine',
     },
-    { when: seenResources(), text: 'Safe: no lock was lost', next: 'Nothing to fix', meaning: 'fine' },
+    { when: safeResources, text: 'Safe: no lock was lost', next: 'Nothing to fix', meaning: 'fine' },
+    {
+      when: seenResources(),
+      text: `Not judged: ${UNJUDGED}`,
+      next: 'Nothing to fix, if these locks are really meant to expire',
+      meaning: 'unknown',
+    },
   ];
 }

@@ -1,50 +1,57 @@
-import { FIXED_LEASE, UNWANTED } from './common-queries.js';
+import { COUNTS, type CountName, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
 import { type By, increaseShown, maxBy, quantileShown, sampledOnce, sumBy } from './expressions.js';
-import { type FamilyName, family } from './metrics.js';
-import { countedOnce } from './sources.js';
+import { family } from './metrics.js';
+import { countedOnce, except } from './sources.js';
 
 /** `increase` estimates: one event may come out as 0.8 or 1.2, and none is 0. */
 const SOME = '> 0.5';
 
+/** A count in the time shown, over all exporters. Each event counts once. */
+export function counted(name: CountName, by: By = []): string {
+  const { metrics, from } = COUNTS[name];
+  const increases = metrics.map((metric) => increaseShown(family(metric, ...matchersOf(COUNTS[name]))));
+  const join = (increase: string) =>
+    from === 'both'
+      ? countedOnce(by, increase)
+      : sumBy(by, from === 'redis' ? sampledOnce(increase) : increase);
+  return increases.length === 1
+    ? increases.map(join).join()
+    : `(${increases.map((one) => some(join(one))).join(' or ')})`;
+}
+
 /** Holds during which another was granted the lock, in the time shown. */
 export function overlaps(by: By = []): string {
-  return sumBy(by, increaseShown(family('overlaps_total')));
+  return counted('overlaps', by);
 }
 
 /** Locks that were lost while the work went on, in the time shown. */
 export function losses(by: By = []): string {
-  return countedOnce(by, increaseShown(family('lost_total', UNWANTED)));
+  return counted('lost', by);
 }
 
 /** Releases that found the lock gone or another's, in the time shown. */
 export function notOwned(by: By = []): string {
-  return countedOnce(by, increaseShown(family('release_not_owned_total')));
+  return counted('notOwned', by);
 }
 
-/** Locks of other libraries that ended at their expiry, in the time shown: the only sign of a loss without the trace. */
+/** Locks of other libraries that ended at their expiry, and were not meant to, in the time shown. */
 export function expired(by: By = []): string {
-  return unexpectedEnds('observed_unreported_expired_total', by);
-}
-
-/** Locks that may have been released, or may have expired, in the time shown. */
-export function unknownEnds(by: By): string {
-  return unexpectedEnds('observed_unknown_ends_total', by);
-}
-
-/** Locks of leaders and cron jobs expire by design. */
-function unexpectedEnds(name: FamilyName, by: By): string {
-  const byDesign = family('resource_info', 'kind=~"leader|cron"');
-  return sumBy(by, `${sampledOnce(increaseShown(family(name)))} unless on (store, resource) ${byDesign}`);
+  return sumBy(by, judged(counted('expired', ['store', 'resource'])));
 }
 
 /** Locks of other libraries that expired while their holders were alive, in the time shown. */
 export function overruns(by: By): string {
-  return sumBy(by, sampledOnce(increaseShown(family('overruns_total'))));
+  return counted('overruns', by);
 }
 
-/** Traced holds that were probably released late, in the time shown. */
-export function likelyLost(by: By): string {
-  return sumBy(by, sampledOnce(increaseShown(family('likely_lost_total'))));
+/** The series of resources whose policy has none of these values. */
+export function unlessPolicy(series: string, matcher: string): string {
+  return except(series, ['store', 'resource'], family('resource_info', matcher));
+}
+
+/** The series of resources whose locks are not meant to expire. */
+export function judged(series: string): string {
+  return unlessPolicy(series, 'kind="cron"');
 }
 
 /** Keys that only a release or a person ends, now. */
@@ -52,9 +59,9 @@ export function withoutExpiry(by: By = []): string {
   return sumBy(by, sampledOnce(family('keys_without_expiry')));
 }
 
-/** Worst hold against its lease, in the time shown. */
+/** Hold time against the lease, in the time shown. */
 export function holdAgainstLease(by: By = []): string {
-  return quantileShown(0.99, 'hold_lease_ratio', by, FIXED_LEASE);
+  return quantileShown(LEASE_USE.quantile, LEASE_USE.metric, by);
 }
 
 /** Only where there was at least one. */

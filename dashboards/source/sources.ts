@@ -63,13 +63,13 @@ export function storesWithoutLocks(): string {
 }
 
 /**
- * A count of events in the time shown. Clients and applications each report their own part, which is added up. A trace sees
- * the same events again, so the larger number is taken.
+ * A count of events in the time shown. Clients and applications each report their own part, which is added up. Trace and
+ * watch see the same events again, so the larger number is taken.
  */
 export function countedOnce(by: By, count: string): string {
   const here = [...ONE_TARGET, ...BY_RESOURCE];
   const ever = (sources: readonly Source[]) => `last_over_time(${listed(sources)}[$__range])`;
-  const traced = except(ever(['trace', 'trace_always']), here, ever(['client']));
+  const traced = except(ever(['trace', 'trace_always', 'watch']), here, ever(['client']));
   const reported = sumBy(ONE_RESOURCE, except(count, here, traced));
   return sumBy(by, maxBy(ONE_RESOURCE, `${reported} or ${sumBy(here, count)}`));
 }

@@ -26,7 +26,7 @@ import {
   PROOFS,
   TIMELINE_FIELDS,
 } from './http-fields.js';
-import { RESOURCE_FIELDS } from './http-resource-fields.js';
+import { REASON_FIELDS, RESOURCE_FIELDS, TROUBLE_FIELDS, VERDICT_FIELDS } from './http-resource-fields.js';
 import {
   INGEST_FIELDS,
   LEDGER_FIELDS,
@@ -63,6 +63,7 @@ export function httpPage(): string {
     table(
       ['path', 'parameters', 'returns'],
       [
+        ['[`/api/v1/verdict`](#verdict)', '`resource`', 'whether the locks are safe'],
         ['[`/api/v1/findings`](#findings)', '–', 'what was found lately'],
         ['[`/api/v1/findings/ID`](#findings)', '–', 'one finding with the timeline around it'],
         ['[`/api/v1/timeline`](#timeline)', '`lock`: a lock id', 'what is remembered of one lock'],
@@ -77,6 +78,7 @@ export function httpPage(): string {
         ['[`/api/v1/status`](#status)', '–', 'how the exporter is'],
       ],
     ),
+    ...verdict(),
     ...findings(),
     ...timeline(),
     ...resources(),
@@ -90,6 +92,18 @@ export function httpPage(): string {
       REFUSED.map((id) => [code(id), String(REFUSALS[id].status), REFUSALS[id].meaning]),
     ),
   );
+}
+
+function verdict(): string[] {
+  return [
+    '## verdict',
+    'The [verdict](../verdict.md) of the web UI, for all resources or for one.',
+    fieldTable(VERDICT_FIELDS),
+    'One of `reasons`:',
+    fieldTable(REASON_FIELDS),
+    'One of `troubles`:',
+    fieldTable(TROUBLE_FIELDS),
+  ];
 }
 
 function findings(): string[] {
@@ -109,7 +123,7 @@ function findings(): string[] {
     '### Kinds',
     wordTable('kind', meaningsOf(FINDING_KINDS)),
     '### Causes',
-    'A guess from what was reported, so that the reader begins at the right end.',
+    'The watch measures `flush`, `restart`, `eviction` and `failover`. The others are guesses from what was reported, so that the reader begins at the right end.',
     wordTable('cause', meaningsOf(CAUSES)),
     '### Proofs of an overlap',
     wordTable('provenBy', PROOFS),

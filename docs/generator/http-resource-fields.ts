@@ -1,4 +1,6 @@
 import type { ResourceFigures } from '../../exporter/model/figures.js';
+import type { Trouble } from '../../exporter/store/troubles.js';
+import type { Reason, Verdict } from '../../exporter/store/verdict.js';
 import { type Fields, STORE } from './http-fields.js';
 
 const COUNT = 'number or null';
@@ -15,7 +17,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   periodMs: ['ms', 'The time that the counts cover.'],
   followedMs: ['ms', 'The last part of the period in which a source saw the end of every hold.'],
   calls: [COUNT, 'Calls to acquire a lock.'],
-  failedCalls: [COUNT, 'Calls that ended without the lock. A contended try does not count.'],
+  failedCalls: [
+    COUNT,
+    'Calls that ended without the lock. A contended try does not count, nor does a call that its caller gave up.',
+  ],
   holds: [COUNT, 'Holds that ended, and whose length is known.'],
   leaseUseP99: [
     'object or null',
@@ -23,13 +28,56 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   ],
   renewals: [COUNT, 'Extensions of a lease.'],
   notOwned: [COUNT, 'Releases that found the lock gone: "unlock returned 0".'],
-  lost: [COUNT, 'Holds that lost their lock.'],
+  lost: [COUNT, 'Holds that lost their lock. Those given up at `maxHoldMs` do not count.'],
   overruns: [COUNT, 'Watched locks that expired while their holder was alive.'],
   expired: [COUNT, 'Locks of other libraries that expired.'],
-  unknownEnds: [COUNT, 'Locks that ended, and count as neither released nor expired.'],
+  unknownEnds: [COUNT, 'Holds whose end no source knows.'],
   duplicates: [COUNT, 'Actions that ran twice, where nothing made the second run harmless.'],
   steps: [
     'list',
     '`[holds, lost, expired]` for each step, the oldest first. The last step is still running. `lost` is the larger of `lost` and `overruns`, and a count that is not known is 0.',
+  ],
+};
+
+export const VERDICT_FIELDS: Fields<Verdict> = {
+  answer: [
+    'word',
+    'The worst answer of all resources and stores: `unsafe`, `unknown`, `trouble`, `safe` or `unjudged`.',
+  ],
+  sinceAtMs: [
+    'wall time',
+    'From when on it knows: 15 minutes ago, or later if the exporter or its watch began later.',
+  ],
+  reasons: ['list', 'Why the answer is not `safe`, the gravest first.'],
+  troubles: ['list', 'What needs attention and is no loss, the most urgent first.'],
+  warnings: ['list', 'Settings of Redis that can lose locks, each with `store`, `statement` and `advice`.'],
+  resources: ['list', '`store`, `resource` and `answer` of each resource.'],
+};
+
+const STATEMENT = ['text', 'What happened, as a clause. The wording may change.'] as const;
+const ADVICE = ['text', 'The next step.'] as const;
+
+export const REASON_FIELDS: Fields<Reason> = {
+  answer: ['word', '`unsafe`, `unknown` or `trouble`.'],
+  statement: STATEMENT,
+  advice: ADVICE,
+  store: STORE,
+  resource: ['text', 'Absent if the whole store is concerned.'],
+  finding: [
+    'object',
+    '`id`, `kind` and `foundAtMs` of the latest finding with this reason, and their `count`. Absent without any.',
+  ],
+};
+
+export const TROUBLE_FIELDS: Fields<Trouble> = {
+  kind: ['word', '`failing_calls`, `stuck`, `no_expiry` or `near_lease`.'],
+  store: STORE,
+  resource: ['text', 'Its resource.'],
+  statement: STATEMENT,
+  advice: ADVICE,
+  critical: ['true or false', 'The shipped rules count it as critical, so the answer is at best `trouble`.'],
+  held: [
+    'object or null',
+    'The longest held lock with this trouble: `lock`, `owner`, `heldMs`, the number of such `locks`, and with `--reveal-keys` also `key` and `ownerInfo`.',
   ],
 };

@@ -80,6 +80,7 @@ export const SAMPLE_FIELDS: Fields<LastSample> = {
   incomplete: ['list', 'Why not: words of the label `reason` of `redis_lock_sample_incomplete`.'],
   failedNodes: ['list', 'Addresses of the servers of a cluster that did not answer.'],
   faults: ['list', 'Words of what failed in a part of it.'],
+  evictionPolicy: ['text', 'The `maxmemory-policy` of Redis, if it lets Redis evict locks.'],
   known: ['number', 'Lock keys known, those of earlier samples of the same round included.'],
   keys: ['number', 'Distinct lock keys met.'],
   ignored: ['number', 'Keys under a prefix that are no locks by their type.'],

@@ -2,12 +2,13 @@ import { suggest } from '../config/values.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { FindingAnswer, FindingsAnswer } from '../store/answers.js';
 import { mergeFindings } from '../store/merge-answers.js';
+import { mergeVerdicts, type Verdict } from '../store/verdict.js';
 import { findingFacts } from '../text/finding.js';
 import { partyText, REVEAL_HINT, revealedKeyText } from '../text/names.js';
-import { countText, plainText, shortTime } from '../text/plain.js';
+import { capital, countText, plainText, shellWord, shortTime } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
 import { entriesText } from '../text/timeline.js';
-import type { Command } from './command.js';
+import { type Command, CommandError } from './command.js';
 import { anyText, flagsHelp, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
 
@@ -19,13 +20,16 @@ const FLAGS = {
   ...GROUP_FLAGS,
 };
 
+const MAX_TROUBLES = 10;
+
 /** Lists an exporter's recent findings, or shows one with its timeline. */
 export const FINDINGS: Command = {
   name: 'findings',
   usage: '[ID] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists what a running exporter found: overlaps, losses, expired locks, dead holders',
   help: `Lists the findings that a running exporter remembers, newest first. With an ID from that list or
-from the log, it shows all facts of one finding, and the timeline around it.
+from the log, it shows all facts of one finding, and the timeline around it. The list ends with trouble
+that is no loss, such as a stuck holder or a lock without expiry.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,
@@ -49,12 +53,15 @@ ${GROUP_HELP}`,
     const all = answers.length === 1 ? answers[0] : mergeFindings(answers);
     const findings = all.findings.filter((one) => resource === undefined || one.resource === resource);
     const answer = { ...all, findings };
-    const lines = () =>
-      findings.length > 0
-        ? listLines(answer, resource, nowMs, tools.width)
-        : nothingLines(all, resource, nowMs);
     if (json) writeJson(answer);
-    else tools.writeOut(`${[...lines(), ...savingLines(all)].join('\n')}\n`);
+    else {
+      const verdict = await askVerdict(exporters, resource);
+      const lines =
+        findings.length > 0
+          ? listLines(answer, resource, nowMs, tools.width)
+          : nothingLines(all, resource, verdict, nowMs);
+      tools.writeOut(`${[...lines, ...savingLines(all), ...troubleLines(verdict)].join('\n')}\n`);
+    }
     exporters.requireAll();
   },
 };
@@ -73,17 +80,61 @@ function findingText(finding: FindingAnswer, nowMs: number): string {
   return `${lines.join('\n')}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(finding.entries)}`;
 }
 
+/** Undefined from exporters of a version that gives none. */
+async function askVerdict(
+  exporters: ExporterGroup,
+  resource: string | undefined,
+): Promise<Verdict | undefined> {
+  const query = resource === undefined ? '' : `?${new URLSearchParams({ resource })}`;
+  try {
+    return mergeVerdicts(await exporters.ask<Verdict>(`/api/v1/verdict${query}`), resource);
+  } catch (error) {
+    if (error instanceof CommandError) return undefined;
+    throw error;
+  }
+}
+
+/** Says since when nothing was found, and what may have been missed. */
 function nothingLines(
   { sinceAtMs, findings }: FindingsAnswer,
   resource: string | undefined,
+  verdict: Verdict | undefined,
   nowMs: number,
 ): string[] {
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
-  if (resource !== undefined && others.length > 0)
-    return [
-      `No finding of resource "${plainText(resource)}" is listed${suggest(resource, others)}. Resources with findings: ${others.join(', ')}`,
-    ];
-  return [`Nothing was found since the exporter's start ${shortTime(nowMs - sinceAtMs)} ago.`];
+  const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
+  const doubts = (verdict?.reasons ?? [])
+    .filter(({ answer }) => answer !== 'trouble')
+    .map(({ statement }) => plainText(statement));
+  const hint = resource !== undefined && !verdict?.resources.length ? suggest(resource, others) : '';
+  return [
+    resource !== undefined && others.length > 0
+      ? `No finding of resource "${plainText(resource)}" is listed${hint} since ${start}. Resources with findings: ${others.join(', ')}`
+      : `Nothing was found since ${start}.`,
+    ...(doubts.length > 0
+      ? [`That does not mean that locks are safe: ${[...new Set(doubts)].join('; ')}.`]
+      : []),
+  ];
+}
+
+function troubleLines(verdict: Verdict | undefined): string[] {
+  const troubles = verdict?.troubles ?? [];
+  const lines = troubles
+    .slice(0, MAX_TROUBLES)
+    .flatMap(({ resource, statement, advice, held }) => [
+      '',
+      `${capital(statement)}. Resource: ${plainText(resource)}`,
+      ...(held
+        ? [
+            `  ${revealedKeyText(held) || `Lock ${held.lock}`} is held by ${partyText(held) || 'somebody'} for at least ${shortTime(held.heldMs)}${held.locks > 1 ? `, and there are ${held.locks - 1} more such locks` : ''}.`,
+            `  \`redis-lock-exporter locks --resource ${shellWord(plainText(resource))}\` shows its key and holder.`,
+          ]
+        : []),
+      `  ${advice}`,
+    ]);
+  return troubles.length > MAX_TROUBLES
+    ? [...lines, '', `… and ${troubles.length - MAX_TROUBLES} more: --resource chooses one`]
+    : lines;
 }
 
 function listLines(

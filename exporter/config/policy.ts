@@ -6,9 +6,9 @@ export const ALL_RESOURCES = '*';
 
 /** How alerts judge the locks of one resource, so that nobody has to change a rule for it. {@link POLICY_FIELDS} has the meanings. */
 export interface ResourcePolicy {
-  readonly kind: 'mutex' | 'try' | 'cron' | 'leader';
+  readonly kind: 'mutex' | 'try' | 'cron' | 'leader' | 'unknown';
   readonly page: boolean;
-  readonly expiry: 'required' | 'optional';
+  readonly expiry: 'required' | 'optional' | 'none';
   readonly events: 'expected' | 'none';
   readonly pageOn: 'expiries' | 'overruns';
   /** Only with kind `cron`. */
@@ -36,10 +36,10 @@ const INTERVAL = duration(60_000, 2_880_000_000);
 /** The fields of a policy, by their keys. The options page comes from here too. */
 export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
   kind: {
-    type: choice('mutex', 'try', 'cron', 'leader'),
+    type: choice('mutex', 'try', 'cron', 'leader', 'unknown'),
     default: DEFAULT_POLICY.kind,
     description:
-      'What the lock is for. cron and leader are contended by design, leader is held permanently, so the alerts on those conditions skip them.',
+      'What the lock is for. cron and leader are contended by design, leader is held permanently, so the alerts on those conditions skip them. The expiries of cron are not judged. unknown: it was never seen released, so it pages only if a holder comes back with its token, and its expiries open a ticket only with page-on: overruns.',
   },
   page: {
     type: SWITCH,
@@ -48,9 +48,10 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
       'false: alerts about this resource carry page="false", and the example routes open a ticket.',
   },
   expiry: {
-    type: choice('required', 'optional'),
+    type: choice('required', 'optional', 'none'),
     default: DEFAULT_POLICY.expiry,
-    description: 'required: a key without expiry is critical and not only a warning.',
+    description:
+      'What a key without expiry means. required: it pages. optional: it opens a ticket, if the resource is listed or a lock client reports it. none: it is as intended.',
   },
   events: {
     type: choice('expected', 'none'),

@@ -46,6 +46,30 @@ export const CAUSES = {
     explanation: 'the key was deleted, evicted or replaced before its lease ended',
     fix: 'Find out who deleted the key, and whether Redis evicts keys.',
   },
+  flush: {
+    meaning: 'Redis dropped the lock by FLUSHDB or FLUSHALL.',
+    summary: 'Redis was flushed',
+    explanation: 'Redis was flushed',
+    fix: 'Find out who flushed Redis. Keep locks in a database that no cache clears, and deny FLUSHALL by an ACL.',
+  },
+  restart: {
+    meaning: 'Redis dropped the lock by a restart without its data.',
+    summary: 'Redis restarted without its data',
+    explanation: 'Redis restarted without its data',
+    fix: 'Find out why Redis restarted. With `appendonly yes` it keeps its locks.',
+  },
+  eviction: {
+    meaning: 'Redis evicted the lock because its memory was full, and named its key.',
+    summary: 'Redis evicted the key',
+    explanation: 'Redis evicted the key',
+    fix: 'Set `maxmemory-policy noeviction`, or move the locks to a Redis without a cache.',
+  },
+  failover: {
+    meaning: 'The lock was held at a failover, and was missing when the exporter reached the new master.',
+    summary: 'a failover: the new master did not have the lock',
+    explanation: 'missing on the new master after a failover',
+    fix: 'A replica may lack the latest locks, so let your storage refuse stale writes.',
+  },
   unknown: {
     meaning: 'The reports do not show the cause.',
     explanation: 'cause not known',
@@ -54,6 +78,11 @@ export const CAUSES = {
 } as const satisfies Readonly<Record<string, CauseRow>>;
 
 export type Cause = keyof typeof CAUSES;
+
+/** Whether Redis dropped the lock, and the watch saw that. */
+export function isDropCause(cause: string | null | undefined): boolean {
+  return cause === 'flush' || cause === 'restart' || cause === 'eviction' || cause === 'failover';
+}
 
 /** Undefined without a cause, and for one of a newer exporter. */
 export function causeRow(cause: string | null | undefined): CauseRow | undefined {

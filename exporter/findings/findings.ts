@@ -88,12 +88,8 @@ export class Findings {
         const listed = this.complete(finding);
         return listed ? showFinding(finding, listed) : this.#push(finding, wallMs).shown;
       }
-      case 'expired': {
-        const kept = this.#push(finding, wallMs);
-        this.#awaitingNext.set(finding.key, kept);
-        this.#keyOfExpiry.set(kept, finding.key);
-        return kept.shown;
-      }
+      case 'expired':
+        return this.#awaitNext(finding.key, this.#push(finding, wallMs));
       case 'abandoned': {
         const takeOver = (shown: ShownFinding) => ({ ...shown, takenOver: true, certain: true });
         const listed =
@@ -156,6 +152,11 @@ export class Findings {
     return this.#push(end, wallMs, this.list.find(expiryId), facts).shown;
   }
 
+  /** Lists a hold that Redis has dropped. Add its entry to the timeline first. */
+  addDropped(end: Expiry, facts: Partial<ShownFinding>, wallMs: number): ShownFinding {
+    return this.#awaitNext(end.key, this.#push(end, wallMs, undefined, facts));
+  }
+
   /** Adds facts to a finding, if it is still listed. */
   amend(id: string, facts: Partial<ShownFinding>): void {
     const kept = this.list.find(id);
@@ -177,6 +178,12 @@ export class Findings {
       if (earlier) this.list.remove(earlier);
       this.list.add(kept);
     }
+  }
+
+  #awaitNext(key: string, kept: KeptFinding): ShownFinding {
+    this.#awaitingNext.set(key, kept);
+    this.#keyOfExpiry.set(kept, key);
+    return kept.shown;
   }
 
   /** An overlap replaces the loss of its hold, and takes over its id and evidence. A ghost holder stays listed. */

@@ -1,4 +1,4 @@
-import { CAUSES, causeRow, LONGER_LEASE } from './causes.js';
+import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -73,7 +73,7 @@ export const FINDING_KINDS = {
   lost: {
     title: 'Lock lost during the work',
     meaning:
-      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id.',
+      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock, and `cause` says how.',
     severity: 'loss',
     log: { level: 'info', msg: 'lost: a lease was over or gone while the work went on' },
     answer: 'unsafe',
@@ -95,7 +95,7 @@ export const FINDING_KINDS = {
   likely_lost: {
     title: 'Probably lost during the work',
     meaning:
-      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. It never pages.',
+      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the source `watch`: the lock was missing after a failover, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
     severity: 'expiry',
     log: { level: 'info', msg: 'likely lost: the connection of an expired lock came back for it' },
     answer: 'unknown',
@@ -125,7 +125,7 @@ export const FINDING_KINDS = {
   expired: {
     title: 'Expired without a release',
     meaning:
-      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. Resources of the kinds `cron` and `leader` make none.',
+      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. Resources of the kind `cron` make none.',
     severity: 'expiry',
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
@@ -145,6 +145,24 @@ const OVERRUN: KindRow = {
   answer: 'unsafe',
   statement: 'a lock expired while its holder was alive',
   advice: `${CHECK_WRITES} ${LONGER_LEASE} Release it on every path.`,
+};
+
+/** Losses whose cause is that Redis dropped the lock. They keep their kinds. */
+const DROPPED: Readonly<Record<string, KindRow>> = {
+  lost: {
+    ...FINDING_KINDS.lost,
+    title: 'Redis dropped the lock',
+    log: { level: 'warn', msg: 'lost: Redis dropped a lock that was held' },
+    statement: 'Redis dropped a lock that was held',
+  },
+  likely_lost: {
+    ...FINDING_KINDS.likely_lost,
+    title: 'Probably lost by Redis',
+    log: { level: 'info', msg: 'likely lost: Redis dropped a lock that was held' },
+    statement: 'Redis probably dropped a lock that was held',
+    advice: CHECK_WRITES,
+    advisesByCause: true,
+  },
 };
 
 /** The fields of a finding that decide how it is shown and judged. */
@@ -174,13 +192,14 @@ export function kindRank(kind: string): number {
 }
 
 /** The row by which one finding is shown and logged. */
-export function rowOf({ kind, holderSeenAlive }: JudgedFacts): KindRow {
+export function rowOf({ kind, holderSeenAlive, cause }: JudgedFacts): KindRow {
+  if (isDropCause(cause)) return DROPPED[kind] ?? kindRow(kind);
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }
 
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
 export function judgeFinding({ kind, holderSeenAlive, certain, cause, trace }: JudgedFacts): Judgement {
-  const own = kindRow(kind);
+  const own = rowOf({ kind, cause: cause ?? null });
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
   const { answer, statement, advice } = row;
   if (kind === 'split_brain' && certain === false)

@@ -200,7 +200,7 @@ export function entryOfEvent(
 
 /** The entry of a change that was seen in Redis, at this exporter's wall time. */
 export function entryOfObserved(
-  event: Exclude<ObservedEvent, { kind: 'unwatched' }>,
+  event: Exclude<ObservedEvent, { kind: 'unwatched' | 'dropped' }>,
   wallMs: number,
 ): TimelineEntry {
   const { kind, source, serverUs, serverId, owner, ownerInfo, address, leaseMs, library: app } = event;

@@ -13,6 +13,7 @@ import { mergeFindings, mergeHot, mergeLocks } from '../store/merge-answers.js';
 import type { StoreStatus } from '../store/status.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
+import { mergeVerdicts, type Verdict } from '../store/verdict.js';
 import type { ShownTimeline } from '../text/timeline.js';
 import { RequestRefused } from './refusals.js';
 
@@ -25,6 +26,8 @@ export interface Answers {
   /** Undefined for an id that is not listed. */
   finding(id: string): FindingAnswer | undefined;
   resources(): { readonly resources: readonly ResourceFigures[] };
+  /** Whether all locks are safe, or those of one resource. */
+  verdict(resource?: string): Verdict;
   hot(limit: number): HotAnswer;
   timeline(lock: string): ShownTimeline;
   /** The timeline by the key as Redis stores it. @throws RequestRefused if several stores have the key */
@@ -72,6 +75,11 @@ export function answersFrom(
       findings: () => ask((one) => one.findings(), mergeFindings),
       finding: (id) => each.map((one) => one.finding(id)).find(Boolean),
       resources: () => ({ resources: each.flatMap((one) => one.resources()) }),
+      verdict: (resource) =>
+        mergeVerdicts(
+          statusOf(chosen).stores.flatMap((status, at) => each[at]?.verdict(status, resource) ?? []),
+          resource,
+        ),
       hot: (limit) =>
         ask(
           (one) => one.hot(limit),

@@ -29,6 +29,7 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
     '/api/v1/findings': (answers) => answers.findings(),
     '/api/v1/findings/:id': (answers, _, { id }) => answers.finding(String(id)) ?? refuseFinding(),
     '/api/v1/resources': (answers) => answers.resources(),
+    '/api/v1/verdict': (answers, query) => answers.verdict(readResource(query)),
     '/api/v1/hot': (answers, query) => answers.hot(readHotLimit(query)),
     '/api/v1/timeline': (answers, query) => answers.timeline(readLockId(query)),
   };
@@ -80,6 +81,12 @@ function readLocksQuery({ resource, limit, ...others }: Query) {
       `Only the parameters store, resource and limit are known, each once; limit is a whole number from 1 to ${MAX_LOCKS_LIMIT}`,
     );
   return typeof resource === 'string' ? { resource, limit: count } : { limit: count };
+}
+
+function readResource({ resource, ...others }: Query): string | undefined {
+  if (Object.keys(others).length > 0 || Array.isArray(resource))
+    throw badQuery('Only the parameters store and resource are known, each once');
+  return typeof resource === 'string' && resource !== '' ? resource : undefined;
 }
 
 function readHotLimit({ limit, ...others }: Query): number {

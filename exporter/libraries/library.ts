@@ -39,6 +39,8 @@ export interface Library {
   readonly mainKeyOf?: (key: string) => string;
   /** A release may only shorten the TTL, so an expired key does not mean a lost lock. Default false. */
   readonly staysAfterRelease?: boolean;
+  /** It is normally used without expiries, so a lock without one is no trouble. Default false. */
+  readonly hasNoExpiry?: boolean;
   /** The key has no TTL, and the lock ends with the last of its holders. Default false. */
   readonly endsWithHolders?: boolean;
   /** Its locks are fields of a hash that also holds other data, so a large hash may hide them. Default false. */
@@ -138,4 +140,6 @@ interface DiscoverHints {
   readonly fits?: (seen: SeenLocks) => boolean;
   /** Its lock elects a leader, and is renewed too seldom for a short watch to see that. Default false. */
   readonly isLeader?: boolean;
+  /** Matches the names of its locks that are meant to expire, and are never released. */
+  readonly neverReleased?: RegExp;
 }

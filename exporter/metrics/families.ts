@@ -73,10 +73,9 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
     for (const own of hasOwnLabels ? (seeds ?? []) : [[]]) this.series(...resource, ...own);
   }
 
-  /** Removes all series of a resource, for a metric whose labels begin with `store` and `resource`. */
-  remove(resource: string): void {
-    const start = writeLabels(['store', 'resource'], [this.#settings.store, resource]);
-    for (const labels of this.#byLabels.keys()) if (labels.startsWith(start)) this.#byLabels.delete(labels);
+  /** Removes the series that {@link seedWith} creates for a resource. */
+  remove(resource: string, seeds: Seeds = [[]]): void {
+    for (const own of seeds) this.#byLabels.delete(this.label([resource, ...own]));
   }
 
   protected label(values: readonly string[]): string {

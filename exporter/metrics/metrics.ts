@@ -47,7 +47,15 @@ export function createMetrics(options: MetricsOptions) {
     count,
     addStore: (store: string, policies: Policies): StoreMetrics => {
       const cap = () => (sum(({ names }) => names.admitted) < MAX_RESOURCES ? resourceCap : MIN_RESOURCES);
-      const metrics = createStoreMetrics({ ...settings, clock, store, policies, count, resourceCap: cap });
+      const metrics = createStoreMetrics({
+        ...settings,
+        clock,
+        store,
+        policies,
+        count,
+        ofProcess: own,
+        resourceCap: cap,
+      });
       stores.set(store, metrics);
       return metrics;
     },

@@ -2,7 +2,7 @@ import type { HolderCount } from '../sources/client/ledger.js';
 import type { SamplePort } from '../sources/sweep/sample.js';
 import type { WatchPort } from '../sources/watch/watch.js';
 import type { SAMPLE_FAMILIES } from './catalogue/sample.js';
-import type { HotLockValues, KeyStandings, ValueInputs } from './catalogue/spec.js';
+import type { GaugeValue, HotLockValues, KeyStandings, ValueInputs } from './catalogue/spec.js';
 import type { FamiliesOf, GaugeFamily, GaugeRow, ResourceNames } from './families.js';
 
 type Input = keyof ValueInputs;
@@ -24,7 +24,9 @@ export function createPublishers(
     Array.from(inputs, (input) => [names.admit(input.resource), input]);
   const replace = <K extends Input>(kind: K, inputs: readonly Named<K>[]) => {
     for (const family of gauges) {
-      const pick = family.spec.value?.[kind] as ((input: ValueInputs[K]) => number | undefined) | undefined;
+      const pick = family.spec.value?.[kind] as
+        | ((input: ValueInputs[K]) => GaugeValue | undefined)
+        | undefined;
       if (pick) family.publish(mergeRows(inputs, pick, family.spec.merge));
     }
   };
@@ -33,7 +35,7 @@ export function createPublishers(
     samples.sample_errors_total.seed();
     samples.sample_skipped_total.seed();
   };
-  const ports: SamplePort & WatchPort = {
+  const ports: SamplePort & Pick<WatchPort, 'watchChanged'> = {
     publishSample: (sample) => {
       // Read to the end before anything is published: reading may fail.
       const resources = name<'resource'>(sample.resources);
@@ -77,23 +79,22 @@ export function createPublishers(
 /** Resources beyond the cap share one series. */
 function mergeRows<K extends Input>(
   inputs: readonly Named<K>[],
-  pick: (input: ValueInputs[K]) => number | undefined,
+  pick: (input: ValueInputs[K]) => GaugeValue | undefined,
   merge = (a: number, b: number) => a + b,
 ): GaugeRow[] {
   const rows = new Map<string, GaugeRow>();
   for (const [resource, input] of inputs) {
-    const value = pick(input);
-    if (value === undefined) continue;
-    const values = 'lock' in input ? [resource, input.lock] : [resource];
-    const key = values.join('\0');
-    const sofar = rows.get(key);
-    rows.set(key, { values, value: sofar ? merge(sofar.value, value) : value });
+    for (const { values: own, value } of rowsOf(pick(input) ?? {})) {
+      const values = 'lock' in input ? [resource, input.lock] : [resource, ...own];
+      const key = values.join('\0');
+      const sofar = rows.get(key);
+      rows.set(key, { values, value: sofar ? merge(sofar.value, value) : value });
+    }
   }
   return [...rows.values()];
 }
 
-/** @param value one, or one for each value of the metric's last label */
-function rowsOf(value: number | Readonly<Record<string, number>>): GaugeRow[] {
+function rowsOf(value: GaugeValue): GaugeRow[] {
   if (typeof value === 'number') return [{ values: [], value }];
   return Object.entries(value).map(([label, one]) => ({ values: [label], value: one }));
 }

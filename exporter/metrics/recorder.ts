@@ -3,7 +3,13 @@ import type { ResourcePolicy } from '../config/policy.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import { EVENT_FAMILIES } from './catalogue/events.js';
-import { type CountOwn, POLICY_FAMILIES, STORE_FAMILIES, TRACE_FAMILIES } from './catalogue/exporter.js';
+import {
+  type CountOwn,
+  type EXPORTER_FAMILIES,
+  POLICY_FAMILIES,
+  STORE_FAMILIES,
+  TRACE_FAMILIES,
+} from './catalogue/exporter.js';
 import { LEDGER_FAMILIES } from './catalogue/ledger.js';
 import { SAMPLE_FAMILIES } from './catalogue/sample.js';
 import type { FamilySpec, HoldOccurrence, MetricFinding } from './catalogue/spec.js';
@@ -28,6 +34,7 @@ export interface Policies {
 export interface StoreMetricsOptions extends FamilySettings {
   readonly clock: Clock;
   readonly count: CountOwn;
+  readonly ofProcess: FamiliesOf<typeof EXPORTER_FAMILIES>;
   readonly policies: Policies;
   /** Resources with series of their own. It may change; resources that have series keep them. */
   readonly resourceCap: () => number;
@@ -87,7 +94,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     count,
     families,
     names,
-    readTotals: () => readTotals({ ...events, ...samples, ...ledger }),
+    readTotals: () => readTotals({ ...options.ofProcess, ...events, ...samples, ...ledger }),
     setPolicies: (next: Policies) => {
       info.replace(next);
       admitListed(next);
@@ -117,6 +124,13 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
+    /** Counts a lock that Redis has certainly dropped. */
+    countDropped: (resource: string) => events.lost_total.series(names.shownAs(resource), 'watch').inc(),
+    countUnknownEnd: (resource: string) =>
+      samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),
+    /** @param name as `nameOf` gave it */
+    countUnwatched: (name: string, ms: number) =>
+      samples.unwatched_seconds_total.series(name).inc(ms / MS_PER_SECOND),
     countLikelyLost: (resource: string) => ledger.likely_lost_total.series(names.shownAs(resource)).inc(),
     /** @param count 0 creates the series, for a resource whose overruns can be seen */
     countOverruns: (resource: string, count: number) =>

@@ -64,10 +64,10 @@ export class ResourceMetrics {
     return series;
   }
 
-  /** Removes the series of a resource, because this source turned out not to know them. No other source may have them. */
+  /** Removes the series of a resource, because this source turned out not to know them. Series with other label values stay. */
   withdraw(resource: string): void {
     if (!this.#series.delete(resource)) return;
-    for (const family of this.#families) family.remove(resource);
+    for (const family of this.#families) family.remove(resource, this.#seedsOf(family.spec));
   }
 
   #create(resource: string): ResourceSeries[] {

@@ -1,58 +1,56 @@
+import { COUNT_NAMES, COUNTS, type Count, type Counts, isCounted, LEASE_USE } from '../model/counts.js';
 import type { EVENT_FAMILIES } from './catalogue/events.js';
-import type { LEDGER_FAMILIES } from './catalogue/ledger.js';
-import type { SAMPLE_FAMILIES } from './catalogue/sample.js';
 import type { CounterFamily, FamiliesOf } from './families.js';
 
-type Families = FamiliesOf<typeof EVENT_FAMILIES & typeof LEDGER_FAMILIES & typeof SAMPLE_FAMILIES>;
+type CountedMetric = (typeof COUNTS)[keyof typeof COUNTS]['metrics'][number];
+type Families = FamiliesOf<typeof EVENT_FAMILIES> & Readonly<Record<CountedMetric, CounterFamily>>;
 
-export const COUNT_NAMES = [
-  'calls',
-  'failedCalls',
-  'holds',
-  'renewals',
-  'notOwned',
-  'lost',
-  'overruns',
-  'expired',
-  'unknownEnds',
-  'duplicates',
-] as const;
-export type CountName = (typeof COUNT_NAMES)[number];
+/** Stands for the resource in counts of a whole store or process. */
+export const WHOLE_STORE = '';
 
-/** The counters of one resource. A counter without a series is absent. */
-export interface ResourceTotals extends Partial<Record<CountName, number>> {
+/** The counters of one resource. */
+export interface ResourceTotals extends Counts {
+  holds?: number;
   /** Holds in each bucket of `lease_peak_use_ratio`, not cumulated. */
   leaseUse?: readonly number[];
+  /** `calls` and `failedCalls` of each mode. */
+  byMode?: Record<string, Counts>;
 }
 
 /** Reads the true values of each resource's counters, also of those that `/metrics` still holds back. */
 export function readTotals(families: Families): Map<string, ResourceTotals> {
   const all = new Map<string, ResourceTotals>();
-  const totalsOf = (resource = '') => {
+  const totalsOf = (resource = WHOLE_STORE) => {
     const totals = all.get(resource) ?? {};
     all.set(resource, totals);
     return totals;
   };
-  const add = (name: CountName, family: CounterFamily, exceptLabel?: string) => {
-    for (const [[resource, ...labels], { value }] of family.entries()) {
-      const totals = totalsOf(resource);
-      totals[name] = (totals[name] ?? 0) + (labels.some((label) => label === exceptLabel) ? 0 : value);
+  for (const name of COUNT_NAMES) {
+    for (const { labels, value } of COUNTS[name].metrics.flatMap((metric) =>
+      samplesOf(families[metric], COUNTS[name]),
+    )) {
+      const totals = totalsOf(labels.resource);
+      const parts: Counts[] = [totals];
+      if (labels.mode !== undefined) {
+        const ofMode = { ...totals.byMode?.[labels.mode] };
+        totals.byMode = { ...totals.byMode, [labels.mode]: ofMode };
+        parts.push(ofMode);
+      }
+      for (const counts of parts) counts[name] = (counts[name] ?? 0) + value;
     }
-  };
-  add('calls', families.acquire_total);
-  // A contended try is a normal answer.
-  add('failedCalls', families.acquire_failures_total, 'contended');
-  add('renewals', families.renewals_total);
-  add('notOwned', families.release_not_owned_total);
-  add('lost', families.lost_total);
-  add('overruns', families.overruns_total);
-  add('expired', families.observed_unreported_expired_total);
-  add('unknownEnds', families.observed_unknown_ends_total);
-  // The label is `absorbed`.
-  add('duplicates', families.duplicate_executions_total, 'true');
+  }
   for (const [[resource], holds] of families.hold_seconds.entries())
     totalsOf(resource).holds = holds.countAt(Number.POSITIVE_INFINITY);
-  for (const [[resource], { buckets }] of families.lease_peak_use_ratio.entries())
+  for (const [[resource], { buckets }] of families[LEASE_USE.metric].entries())
     totalsOf(resource).leaseUse = [...buckets];
   return all;
+}
+
+/** A series that does not belong to the count still shows that the count is measured, so it gives 0. */
+function samplesOf(family: CounterFamily, count: Count) {
+  const names = family.spec.labels.filter((label) => label !== 'store');
+  return Array.from(family.entries(), ([values, { value }]) => {
+    const labels = Object.fromEntries(names.map((label, at) => [label, values[at]]));
+    return { labels, value: isCounted(count, labels) ? value : 0 };
+  });
 }

@@ -68,13 +68,25 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly mayBeRelease: boolean;
 }
 
+/**
+ * Redis has dropped a lock within its lease. That is certain, except after a `failover`, where the holder may have
+ * released it on the new master. `serverUs` is the last time at which the hold is known to have been open.
+ */
+export interface DroppedEvent extends ObservedEnd {
+  readonly kind: 'dropped';
+  readonly cause: 'flush' | 'restart' | 'eviction' | 'failover';
+}
+
 export interface ObservedGrant extends Observation {
   readonly kind: 'acquire';
   readonly outcome: 'acquired';
   readonly isHandover: boolean;
 }
 
-/** A change of a lock that was read from Redis. Kinds and fields have the names of the client's events. */
+/**
+ * A change of a lock that was read from Redis. Kinds and fields have the names of the client's events. Each hold has
+ * exactly one end: `release`, `expired`, `dropped`, or `unwatched` with `hasEnded`.
+ */
 export type ObservedEvent =
   | ObservedGrant
   | (Observation & {
@@ -84,7 +96,8 @@ export type ObservedEvent =
     })
   | (ObservedEnd & { readonly kind: 'release'; readonly outcome: 'released' })
   | ExpiredEvent
-  // The end of a hold will not be known: it is no longer followed, or it has ended and was read too late to say how.
+  | DroppedEvent
+  // A hold is no longer followed. With `hasEnded` it is over or out of sight, and nothing shows how it ended.
   | (Observation & { readonly kind: 'unwatched'; readonly hasEnded: boolean });
 
 /** One thing that happened to a hold, from any source. Every source passes these to `Store`. */

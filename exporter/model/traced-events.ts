@@ -1,5 +1,6 @@
 import type { NotOwnedOutcome } from '../../contract/wire/outcomes.js';
 import type {
+  DroppedEvent,
   ExpiredEvent,
   Observation,
   ObservedEnd,
@@ -63,7 +64,7 @@ type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls'
 
 /** An event of the trace. It describes holds as the watch does, and calls and losses as clients do. */
 export type TracedEvent = { readonly streamMode: StreamMode } & (
-  | Exclude<ObservedEvent, ExpiredEvent>
+  | Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>
   | CallEvent
   | UnreleasedEvent
   | BlindSpot

@@ -30,8 +30,8 @@ export class ChangeListener {
   readonly #handlers: ChangeHandlers;
   readonly #sentinels: SentinelMaster | undefined;
   readonly #stopRenewing: () => void;
-  /** The command that has subscribed this connection, and its arguments. */
-  #subscription: readonly ['subscribe' | 'psubscribe', ...(string | Buffer)[]] | undefined;
+  /** The commands that have subscribed this connection, with their arguments. */
+  readonly #subscriptions: (readonly ['subscribe' | 'psubscribe', ...(string | Buffer)[]])[] = [];
 
   constructor(settings: ConnectionSettings, handlers: ChangeHandlers) {
     const { address } = settings;
@@ -48,10 +48,14 @@ export class ChangeListener {
       handlers.onLost(this);
     });
     this.#redis.on('messageBuffer', (_channel: Buffer, names: unknown) => this.#onInvalidate(names));
-    this.#redis.on('pmessageBuffer', (pattern: string, channel: Buffer, event: Buffer) => {
-      // The key follows `__keyspace@0__:`.
-      const name = channel.toString('latin1', channel.indexOf(':') + 1);
-      handlers.onEvent(name, event.toString('latin1'), pattern);
+    this.#redis.on('pmessageBuffer', (pattern: string, channel: Buffer, message: Buffer) => {
+      // The key follows `__keyspace@0__:`, and the event follows `__keyevent@0__:`. The message is the other of the two.
+      const [subject, text] = [
+        channel.toString('latin1', channel.indexOf(':') + 1),
+        message.toString('latin1'),
+      ];
+      if (pattern.startsWith('__keyevent@')) handlers.onEvent(text, subject, pattern);
+      else handlers.onEvent(subject, text, pattern);
     });
   }
 
@@ -112,9 +116,9 @@ export class ChangeListener {
     this.#sentinels?.close();
   }
 
-  #subscribe(command: 'subscribe' | 'psubscribe', ...channels: (string | Buffer)[]): Promise<unknown> {
-    this.#subscription = [command, ...channels];
-    return this.#redis.callBuffer(command, ...channels);
+  async #subscribe(command: 'subscribe' | 'psubscribe', ...channels: (string | Buffer)[]): Promise<void> {
+    await this.#redis.callBuffer(command, ...channels);
+    this.#subscriptions.push([command, ...channels]);
   }
 
   /**
@@ -125,17 +129,20 @@ export class ChangeListener {
     const redis = this.#redis;
     const { condition } = redis;
     const subscriber = condition?.subscriber;
-    if (!subscriber || condition.protocol === 3 || !this.#subscription) return redis.call('auth', ...login);
-    const [command, ...channels] = this.#subscription;
+    if (!subscriber || condition.protocol === 3) return redis.call('auth', ...login);
     redis.stream.cork();
-    const left = redis.callBuffer(command.replace('sub', 'unsub'), ...channels);
+    const left = this.#subscriptions.map(([command, ...channels]) =>
+      redis.callBuffer(command.replace('sub', 'unsub'), ...channels),
+    );
     // ioredis refuses AUTH until it has read the reply to the command before.
     condition.subscriber = false;
     const loggedIn = redis.call('auth', ...login);
     condition.subscriber = subscriber;
-    const joined = redis.callBuffer(command, ...channels);
+    const joined = this.#subscriptions.map(([command, ...channels]) =>
+      redis.callBuffer(command, ...channels),
+    );
     redis.stream.uncork();
-    return Promise.all([left, loggedIn, joined]);
+    return Promise.all([...left, loggedIn, ...joined]);
   }
 
   #onInvalidate(names: unknown): void {

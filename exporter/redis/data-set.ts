@@ -1,16 +1,23 @@
+import { MS_PER_SECOND } from '../model/basics.js';
 import type { BatchCommand, SampleRedis } from './connection.js';
 import { redisReasonOf, StepFailure } from './errors.js';
 import { Info } from './info.js';
 
 export interface DataSet {
-  /** Changes with a restart, a failover, a new master, FLUSHALL or SWAPDB. `null`: INFO is not allowed. */
+  /** Changes with a restart, a failover, a new master or SWAPDB. `null`: INFO is not allowed. */
   readonly name: string | null;
+  /** Calls of FLUSHALL. */
+  readonly fullFlushes: number;
   /** Calls of FLUSHDB, on any database. */
   readonly flushes: number;
   /** Calls of MIGRATE. Set only for a cluster node. */
   readonly migrations?: number;
   /** Keys of the database that is sampled. */
   readonly keys: number;
+  /** Keys that the server has evicted, from any database. */
+  readonly evicted: number;
+  /** The `maxmemory-policy`, if it lets the server evict locks. */
+  readonly evictionPolicy?: string | undefined;
   /** Number of the connection over which this was read. */
   readonly connection: number;
 }
@@ -19,9 +26,8 @@ export interface DataSet {
 export type ReadDataSet = () => Promise<DataSet>;
 
 /** One section per call, because servers before version 7 accept only one. */
-const SECTIONS: readonly BatchCommand[] = ['server', 'replication', 'commandstats', 'keyspace'].map(
-  (section) => ['INFO', section],
-);
+const infoCommand = (section: string): BatchCommand => ['INFO', section];
+const SECTIONS = ['server', 'replication', 'commandstats', 'keyspace', 'stats', 'memory'].map(infoCommand);
 
 /** Each read is one cheap round trip. @param db number of the database that is sampled */
 export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>, db: number): ReadDataSet {
@@ -29,10 +35,18 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
     const connection = redis.connections();
     const replies = await redis.batch(SECTIONS);
     failIfUnavailable(replies);
-    if (!replies.every(Buffer.isBuffer)) return { name: null, flushes: 0, keys: 0, connection };
+    if (!replies.every(Buffer.isBuffer))
+      return { name: null, fullFlushes: 0, flushes: 0, keys: 0, evicted: 0, connection };
     const info = new Info(replies.join('\n'));
-    const keys = info.keysByDatabase().get(db) ?? 0;
-    const data = { name: nameOf(info), flushes: info.calls('flushdb'), keys, connection };
+    const data = {
+      name: nameOf(info),
+      fullFlushes: info.calls('flushall'),
+      flushes: info.calls('flushdb'),
+      keys: info.keysByDatabase().get(db) ?? 0,
+      evicted: info.number('evicted_keys') ?? 0,
+      evictionPolicy: evictionPolicyOf(info),
+      connection,
+    };
     return info.isCluster ? { ...data, migrations: info.calls('migrate') } : data;
   };
 }
@@ -43,14 +57,46 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
  */
 export function wasReplaced(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
   if (before.name === null || now.name === null) return before.connection !== now.connection;
-  if (before.name !== now.name) return true;
+  if (before.name !== now.name || before.fullFlushes !== now.fullFlushes) return true;
   return before.flushes !== now.flushes && now.keys < knownKeys();
+}
+
+/** Whether any database was flushed between two readings. */
+export function wasFlushed(before: DataSet, now: DataSet): boolean {
+  return before.fullFlushes !== now.fullFlushes || before.flushes !== now.flushes;
+}
+
+/** How the present run of a server came by its data. */
+export interface Origin {
+  /** `empty`: it is a master that has loaded and synced nothing. `promoted`: it was a replica. */
+  readonly kind: 'empty' | 'promoted' | 'other';
+  /** Up to a second too high or too low. */
+  readonly uptimeMs: number;
+}
+
+/** Rejects only with {@link StepFailure}. */
+export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Origin> {
+  const replies = await redis.batch(['server', 'replication', 'persistence'].map(infoCommand));
+  failIfUnavailable(replies);
+  const info = new Info(replies.filter(Buffer.isBuffer).join('\n'));
+  const uptimeMs = (info.number('uptime_in_seconds') ?? Number.NaN) * MS_PER_SECOND;
+  if (info.id('role') !== 'master') return { kind: 'other', uptimeMs };
+  if (/[^0]/.test(info.id('master_replid2') ?? '')) return { kind: 'promoted', uptimeMs };
+  // Servers before version 7 do not report what they have loaded, and none counts the keys from its AOF.
+  const sources = ['loading', 'aof_enabled', 'rdb_last_load_keys_loaded', 'rdb_last_load_keys_expired'];
+  return { kind: sources.every((field) => info.number(field) === 0) ? 'empty' : 'other', uptimeMs };
+}
+
+/** Locks have a TTL, so the `volatile-` policies evict them too. Without `maxmemory` nothing is evicted. */
+function evictionPolicyOf(info: Info): string | undefined {
+  const policy = info.id('maxmemory_policy');
+  return policy === 'noeviction' || !info.number('maxmemory') ? undefined : policy;
 }
 
 /** The name does not reveal evictions or mass deletion of single keys. */
 function nameOf(info: Info): string | null {
   const { runId } = info;
-  return runId && [runId, info.id('master_replid'), info.calls('flushall'), info.calls('swapdb')].join(' ');
+  return runId && [runId, info.id('master_replid'), info.calls('swapdb')].join(' ');
 }
 
 /** A server that does not answer cannot be swept. One that only refuses INFO may be. */

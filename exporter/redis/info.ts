@@ -28,7 +28,7 @@ export class Info {
 
   /** A field whose value is one short word. */
   id(name: string): string | undefined {
-    return this.#find(`${name}:(\\w{1,40})\\r?$`);
+    return this.#find(`${name}:([\\w-]{1,40})\\r?$`);
   }
 
   number(name: string): number | undefined {

@@ -55,10 +55,21 @@ export async function areNotificationsOn(
   node: SampledNode,
   options: Pick<SubscriptionOptions, 'areNotificationsOn'>,
 ): Promise<boolean> {
+  const flags = await readNotificationFlags(node);
+  if (flags === undefined) return options.areNotificationsOn;
+  return flags.includes('K') && (flags.includes('A') || CLASSES.every((flag) => flags.includes(flag)));
+}
+
+/** The server's `notify-keyspace-events`; undefined if it does not say. */
+export async function readNotificationFlags(node: SampledNode): Promise<string | undefined> {
   const { replies } = await node.ask([['CONFIG', 'GET', 'notify-keyspace-events']]);
   const [, flags]: unknown[] = Array.isArray(replies[0]) ? replies[0] : [];
-  if (!Buffer.isBuffer(flags)) return options.areNotificationsOn;
-  return flags.includes('K') && (flags.includes('A') || CLASSES.every((flag) => flags.includes(flag)));
+  return Buffer.isBuffer(flags) ? flags.toString('latin1') : undefined;
+}
+
+/** The channel that names every evicted key of a database. */
+export function evictionChannelOf(db: number): string {
+  return `__keyevent@${db}__:evicted`;
 }
 
 /** Patterns of the channels that report the keys with these prefixes, one character for each byte. */

@@ -39,8 +39,13 @@ interface SourcesContext extends ConnectionContext, SourcePorts {
 /** The sweep, the watch and the trace of one store. They share its connections and its view of the lock keys. */
 export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
-  readonly watch: Pick<LiveWatch, 'isComplete' | 'watches'>;
+  readonly watch: LiveWatch;
   readonly tracing: Tracing;
+  readonly view: KeyspaceView;
+  /** Whether the settings select this key. */
+  selects(name: string): boolean;
+  /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
+  handOver(next: RedisSources | undefined): void;
   /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
   nameResources(resources: readonly string[]): boolean;
   start(): void;
@@ -52,8 +57,17 @@ export interface RedisSources {
 
 /** Builds the sources for `--sample-mode` and `--trace`. Starts connecting, but reads nothing before `start()`. */
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
+  return createSources(settings, context, connectRedis(settings, context));
+}
+
+/** As {@link connectSources}, on a given connection. */
+export function createSources(
+  settings: Settings,
+  context: Omit<SourcesContext, keyof ConnectionContext> &
+    Pick<ConnectionContext, 'clock' | 'random' | 'log'>,
+  { deployment, lastError }: Pick<ReturnType<typeof connectRedis>, 'deployment' | 'lastError'>,
+): RedisSources {
   const { clock, log, onInternalError, heldKeys } = context;
-  const { deployment, lastError } = connectRedis(settings, context);
   let classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   const recognizer = new LockRecognizer(settings.locksOf);
   const unused = new UnusedKeys(settings.sampleMode === 'held' ? NO_KEYS : settings, {
@@ -95,6 +109,13 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     sampler: sweep.sampler,
     watch,
     tracing,
+    view,
+    selects: (name) => shared.lockKeys.matches(name),
+    handOver: (next) => {
+      for (const { name } of view.all()) if (!next?.selects(name)) view.vanish(name);
+      next?.view.inherit(view);
+      next?.watch.inherit(watch);
+    },
     nameResources: (resources) => {
       const before = classify;
       classify = createLockClassifier({ ...settings, resources });

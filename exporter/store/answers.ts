@@ -7,7 +7,10 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Timeline } from '../findings/timeline.js';
 import { keepKey, type ShownKey, withoutNames } from '../model/revealed.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
+import type { StoreStatus } from './status.js';
 import type { Store } from './store.js';
+import { findTroubles } from './troubles.js';
+import { judgeStore, type Verdict } from './verdict.js';
 
 export type StoreAnswers = ReturnType<typeof createAnswers>;
 
@@ -71,6 +74,26 @@ export function createAnswers(
       const reason = sampling?.tracing?.state().reason ?? 'ok';
       const traceProblem = reason === 'ok' ? null : reason;
       return of.history.figures(clock.monoMs()).map((figures) => ({ ...figures, traceProblem }));
+    },
+    verdict: (status: StoreStatus, resource?: string): Verdict => {
+      const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
+      const recent = of.history.recent(monoMs);
+      const keys = status.sampler.status === 'ok' ? (sampling?.view.values() ?? []) : [];
+      const policyOf = (name: string) => of.policyOf(name);
+      const troubles = findTroubles({ store, keys, recent, policyOf, monoMs });
+      const resources = of.history.figures(monoMs, recent);
+      const kindOf = (name: string) => policyOf(name).kind;
+      const verdict = judgeStore({
+        status,
+        resources,
+        recent,
+        findings: findings.shown(),
+        troubles,
+        kindOf,
+        nowMs,
+        resource,
+      });
+      return revealKeys ? verdict : withoutNames(verdict);
     },
     hot: (limit: number) => {
       const { endedMonoMs, nextMonoMs, locks, ...report } = of.hotLocks();

@@ -1,9 +1,16 @@
 import { LEASE_RATIO } from '../metrics/catalogue/spec.js';
-import { COUNT_NAMES, type CountName, type ResourceTotals } from '../metrics/totals.js';
+import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
+import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../model/counts.js';
 import type { Source } from '../model/events.js';
 import { type FigureStep, followsHolds, type ResourceFigures, STEP_MS, STEPS } from '../model/figures.js';
 
 type Totals = ReadonlyMap<string, ResourceTotals>;
+
+/** The increase of the counters in each step of the last 15 minutes, the oldest first. */
+export interface RecentCounts {
+  readonly periodMs: number;
+  readonly steps: ReadonlyMap<string, readonly ResourceTotals[]>;
+}
 
 interface HistoryContext {
   readonly store: string;
@@ -29,6 +36,11 @@ export class ResourceHistory {
     this.#marks = [{ atMs: nowMs, totals: new Map() }];
   }
 
+  /** The present sources of each resource that was ever seen. */
+  get sources(): ReadonlyMap<string, readonly Source[]> {
+    return this.#sources;
+  }
+
   /** Call it every second, with the present sources of all resources. */
   tick(nowMs: number, sources: readonly (readonly [resource: string, source: Source])[]): void {
     this.#sources = new Map([...this.#sources.keys()].map((resource) => [resource, []]));
@@ -45,19 +57,30 @@ export class ResourceHistory {
     this.#marks = this.#marks.slice(-STEPS);
   }
 
-  figures(nowMs: number): Omit<ResourceFigures, 'traceProblem'>[] {
-    const { store, readTotals, reportsElsewhere } = this.#context;
-    const all = [...this.#marks.map(({ totals }) => totals), readTotals()];
-    const periodMs = nowMs - (this.#marks[0]?.atMs ?? nowMs);
+  /** The counts of each step, for each resource and for the store. */
+  recent(nowMs: number): RecentCounts {
+    const all = [...this.#marks.map(({ totals }) => totals), this.#context.readTotals()];
+    const stepsOf = (resource: string) =>
+      all.slice(1).map((end, at) => increase(all[at]?.get(resource) ?? {}, end.get(resource) ?? {}));
+    return {
+      periodMs: nowMs - (this.#marks[0]?.atMs ?? nowMs),
+      steps: new Map([WHOLE_STORE, ...this.#sources.keys()].map((resource) => [resource, stepsOf(resource)])),
+    };
+  }
+
+  figures(
+    nowMs: number,
+    { periodMs, steps: allSteps } = this.recent(nowMs),
+  ): Omit<ResourceFigures, 'traceProblem'>[] {
+    const { store, reportsElsewhere } = this.#context;
     return [...this.#sources].map(([resource, sources]) => {
-      const totals = all.map((one) => one.get(resource) ?? {});
-      const steps = totals.slice(1).map((end, at) => increase(totals[at] ?? {}, end));
+      const steps = allSteps.get(resource) ?? [];
       const blindAtMs = this.#blindAtMs.get(resource) ?? Number.NEGATIVE_INFINITY;
       return {
         ...{ store, resource, sources, reportsElsewhere: reportsElsewhere(resource), periodMs },
         followedMs: followsHolds(sources) ? Math.min(periodMs, nowMs - blindAtMs) : 0,
         ...knownCounts(steps, sources),
-        leaseUseP99: leaseUseP99(increase(totals[0] ?? {}, totals.at(-1) ?? {}).leaseUse ?? []),
+        leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(
           ({ holds = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [
             holds,
@@ -70,20 +93,44 @@ export class ResourceHistory {
   }
 }
 
+export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds'): number {
+  return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
+}
+
+/** Holds in each bucket of {@link LEASE_RATIO}, and beyond the last. */
+export function leaseUseOf(steps: readonly ResourceTotals[]): number[] {
+  return [...LEASE_RATIO, Infinity].map((_, at) =>
+    steps.reduce((sum, step) => sum + (step.leaseUse?.[at] ?? 0), 0),
+  );
+}
+
 /** A counter that was withdrawn and created again has started from 0. */
-function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
-  const grown = (to: number, from = 0) => (to < from ? to : to - from);
-  const counts: ResourceTotals = {};
+function grown(to: number, from = 0): number {
+  return to < from ? to : to - from;
+}
+
+function increaseOfCounts(start: Counts, end: Counts): Counts {
+  const counts: Counts = {};
   for (const name of COUNT_NAMES) if (end[name] !== undefined) counts[name] = grown(end[name], start[name]);
-  return { ...counts, leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [] };
+  return counts;
+}
+
+function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
+  const modes = Object.entries(end.byMode ?? {});
+  return Object.assign(increaseOfCounts(start, end), {
+    holds: grown(end.holds ?? 0, start.holds),
+    leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
+    byMode: Object.fromEntries(
+      modes.map(([mode, counts]) => [mode, increaseOfCounts(start.byMode?.[mode] ?? {}, counts)]),
+    ),
+  });
 }
 
 /** A count of 0 is shown only if a present source would have seen more. */
 function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[]) {
   const has = (...wanted: Source[]) => wanted.some((source) => sources.includes(source));
   const exists = (name: CountName) => steps.at(-1)?.[name] !== undefined;
-  const count = (name: CountName, isSeen: boolean) =>
-    steps.reduce((sum, step) => sum + (step[name] ?? 0), 0) || (isSeen ? 0 : null);
+  const count = (name: CountName | 'holds', isSeen: boolean) => sumOf(steps, name) || (isSeen ? 0 : null);
   const calls = count('calls', exists('calls') && has('client', 'trace_always'));
   return {
     calls,
@@ -100,7 +147,7 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
 }
 
 function leaseUseP99(buckets: readonly number[]): ResourceFigures['leaseUseP99'] {
-  let left = 0.99 * buckets.reduce((sum, holds) => sum + holds, 0);
+  let left = LEASE_USE.quantile * buckets.reduce((sum, holds) => sum + holds, 0);
   if (left === 0) return null;
   for (const [at, holds] of buckets.entries()) {
     left -= holds;

@@ -202,7 +202,8 @@ class HotWindow {
     }
     const counts = this.#find(lock);
     if (!counts) return;
-    const holdMs = kind === 'unwatched' ? undefined : event.holdMs;
+    // The length of a hold without a release may be that of a killed holder's lease.
+    const holdMs = kind === 'release' ? event.holdMs : undefined;
     if (holdMs !== undefined) {
       counts.holds += 1;
       counts.workMs += holdMs;

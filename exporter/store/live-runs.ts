@@ -50,7 +50,7 @@ export class LiveRuns {
   /** Takes any change of a lock as possible proof that its holder is alive. */
   observed(run: string, event: ObservedEvent, nowMs: number): void {
     const { kind, notBeforeUs, owner = '' } = event;
-    if (kind === 'expired' || kind === 'unwatched' || notBeforeUs === undefined) return;
+    if ((kind !== 'acquire' && kind !== 'renew' && kind !== 'release') || notBeforeUs === undefined) return;
     const activity = this.#activityOf(run);
     activity.seenMs = nowMs;
     if (kind !== 'release') this.#prove(run, activity, notBeforeUs);

@@ -1,12 +1,16 @@
 import { lockId } from '../../contract/lock-id.js';
 import { entryOfObserved } from '../findings/timeline.js';
-import type { ExpiredEvent, ObservedEvent } from '../model/events.js';
+import type { DroppedEvent, ExpiredEvent, ObservedEvent } from '../model/events.js';
 import type { TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import type { HotKeys } from './hot-locks.js';
+import { ReleaseHabits } from './release-habits.js';
 import type { TraceCoverage } from './trace-coverage.js';
+import { UnknownEnds, type UnknownEndsContext } from './unknown-ends.js';
 import { UnreleasedHolds, type UnreleasedHoldsContext } from './unreleased-holds.js';
 
-export interface ObservedHoldsContext extends UnreleasedHoldsContext {
+export interface ObservedHoldsContext
+  extends UnreleasedHoldsContext,
+    Pick<UnknownEndsContext, 'tracedSinceUs'> {
   readonly store: string;
   readonly hotKeys: HotKeys;
   readonly coverage: TraceCoverage;
@@ -19,10 +23,19 @@ export interface ObservedHoldsContext extends UnreleasedHoldsContext {
 export class ObservedHolds {
   readonly #context: ObservedHoldsContext;
   readonly unreleased: UnreleasedHolds;
+  readonly #habits = new ReleaseHabits();
+  readonly #unknownEnds: UnknownEnds;
 
   constructor(context: ObservedHoldsContext) {
     this.#context = context;
     this.unreleased = new UnreleasedHolds(context);
+    this.#unknownEnds = new UnknownEnds({ ...context, count: context.metrics.countUnknownEnd });
+  }
+
+  /** Call it every second. */
+  tick(nowMs: number): void {
+    this.unreleased.runs.tick(nowMs);
+    this.#unknownEnds.tick(nowMs);
   }
 
   /** Applies a change that the watch or a sweep has read. */
@@ -30,7 +43,12 @@ export class ObservedHolds {
     const { clock, coverage, hotKeys } = this.#context;
     const isTraced = coverage.covers(event, trace.tracedSinceUs);
     this.unreleased.changeRead(event);
-    if (event.kind === 'expired') {
+    if (event.kind === 'release' || (event.kind === 'expired' && !event.mayBeRelease))
+      this.#habits.ended(event.resource, event.kind);
+    if (event.kind === 'unwatched' && event.hasEnded)
+      this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
+    if (event.kind === 'dropped') this.#dropped(event);
+    else if (event.kind === 'expired') {
       const lock = this.#lockOf(event.key);
       if (!isTraced) hotKeys.applyWatched(event, lock, clock.monoMs());
       this.unreleased.expiryRead(lock, event, { isFollowed: isTraced || trace.isFollowed });
@@ -41,6 +59,7 @@ export class ObservedHolds {
     const { metrics, findings, coverage } = this.#context;
     const { resource } = event;
     if (event.streamMode === 'always') coverage.reached(event.serverId, event.serverUs);
+    if (event.kind === 'release' || event.kind === 'ended') this.#unknownEnds.traced(event.key);
     if ('end' in event) this.#afterEnd(event);
     else if ('attempts' in event) {
       if (coverage.knowsCalls(resource)) metrics.tracedCalls.record(event);
@@ -54,7 +73,16 @@ export class ObservedHolds {
     } else if (event.kind !== 'unwatched') this.#count(event);
   }
 
-  #count(event: Exclude<ObservedEvent, ExpiredEvent>): void {
+  #dropped(event: DroppedEvent): void {
+    const { clock, hotKeys } = this.#context;
+    const lock = this.#lockOf(event.key);
+    hotKeys.applyWatched(event, lock, clock.monoMs());
+    this.unreleased.dropped(lock, event, {
+      isNormallyReleased: this.#habits.isNormallyReleased(event.resource),
+    });
+  }
+
+  #count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
     const { clock, metrics, hotKeys, note } = this.#context;
     metrics.recordEvent(event);
     // A sweep knows neither when holds began nor how many it missed. Only the end of a watched hold has a lease.

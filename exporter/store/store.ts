@@ -3,6 +3,7 @@ import { lockId } from '../../contract/lock-id.js';
 import { createResourceClassifier, DEFAULT_RESOURCE } from '../../contract/resource.js';
 import type { Wishes } from '../../contract/wire/batch.js';
 import type { LockEvent } from '../../contract/wire/event.js';
+import type { ResourcePolicy } from '../config/policy.js';
 import { changedOptions, policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
@@ -30,6 +31,7 @@ import type { MemoryLimits, MemoryShare } from './limits.js';
 import { ObservedHolds } from './observed-holds.js';
 import { ResourceSources } from './resource-sources.js';
 import { TraceCoverage } from './trace-coverage.js';
+import { WatchGaps } from './watch-gaps.js';
 
 export interface StoreContext {
   readonly clock: Clock;
@@ -70,6 +72,7 @@ export class Store implements ReportPort {
   readonly #keyJoin: KeyJoin;
   readonly #coverage: TraceCoverage;
   readonly #observed: ObservedHolds;
+  readonly #gaps: WatchGaps;
   readonly #memory: MemoryShare;
   /** Evictions that the counters of the process include, by table. */
   readonly #countedEvictions = new Map<string, number>();
@@ -115,9 +118,11 @@ export class Store implements ReportPort {
       hotKeys: this.#hotKeys,
       findingLog: this.#findingLog,
       coverage: this.#coverage,
-      expiresByDesign: (resource) => this.#expiresByDesign(resource),
+      kindOf: (resource) => this.policyOf(resource).kind,
+      tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
     });
+    this.#gaps = new WatchGaps(metrics.countUnwatched);
     const onUnsaved = metrics.countUnsaved;
     const saving = { store, maxAgeMs, revealKeys, clock, log, onState: metrics.publishSaving, onUnsaved };
     this.stateFile =
@@ -146,10 +151,12 @@ export class Store implements ReportPort {
     this.#context.metrics.setPolicies(policiesOf(settings));
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     if (changed.length === 0 && this.sampling?.nameResources([...settings.policies.keys()]) !== false) return;
-    await this.sampling?.stop();
-    this.sampling?.close();
+    const old = this.sampling;
+    await old?.stop();
+    old?.close();
     this.#keyJoin.sampleWithdrawn();
     this.#connect();
+    old?.handOver(this.sampling);
     this.sampling?.start();
   }
 
@@ -240,7 +247,7 @@ export class Store implements ReportPort {
     const { clock, metrics } = this.#context;
     const nowMs = clock.monoMs();
     this.#publishAll(this.ledger.tick(nowMs));
-    this.#observed.unreleased.runs.tick(nowMs);
+    this.#observed.tick(nowMs);
     this.#findingLog.tick(nowMs);
     metrics.publishHolders(this.ledger.holders());
     this.#publishSources();
@@ -258,6 +265,10 @@ export class Store implements ReportPort {
     if (report !== this.#shownHot) metrics.publishHotLocks(this.#hotKeys.hottest());
     this.#shownHot = report;
     return { ...report, nextMonoMs: this.#hotKeys.endsMonoMs };
+  }
+
+  policyOf(resource: string): ResourcePolicy {
+    return this.settings.policies.get(resource) ?? this.settings.commonPolicy;
   }
 
   /** The key of a lock that was lately in use, with one character for each byte. */
@@ -304,6 +315,7 @@ export class Store implements ReportPort {
       },
       port: {
         ...metrics,
+        watchWasBlind: (sinceMs) => this.#gaps.add(sinceMs, clock.monoMs()),
         publishSample: (sample) => {
           metrics.publishSample(sample);
           this.#keyJoin.sampled();
@@ -352,8 +364,7 @@ export class Store implements ReportPort {
   }
 
   #expiresByDesign(resource: string): boolean {
-    const { kind } = this.settings.policies.get(resource) ?? this.settings.commonPolicy;
-    return kind === 'cron' || kind === 'leader';
+    return this.policyOf(resource).kind === 'cron';
   }
 
   #detect(event: ClientEvent, batch: BatchFacts): readonly (Finding | Loss)[] {
@@ -407,6 +418,7 @@ export class Store implements ReportPort {
     const sources = this.#sources.list({ isSweeping, watches, traces }, metrics.nameOf);
     metrics.publishSources(sources);
     this.history.tick(clock.monoMs(), sources);
+    this.#gaps.tick(clock.monoMs(), this.history.sources);
   }
 
   #countEvicted(): void {

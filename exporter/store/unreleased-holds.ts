@@ -1,11 +1,18 @@
 import type { Clock } from '../../contract/clock.js';
+import type { ResourcePolicy } from '../config/policy.js';
 import type { TraceFacts } from '../findings/finding.js';
 import type { Findings } from '../findings/findings.js';
 import type { FindingLog } from '../findings/log.js';
 import { observedParty, type ShownFinding, showFinding } from '../findings/shown-finding.js';
 import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
-import { type ExpiredEvent, isSameExpiry, type ObservedEnd, type ObservedEvent } from '../model/events.js';
+import {
+  type DroppedEvent,
+  type ExpiredEvent,
+  isSameExpiry,
+  type ObservedEnd,
+  type ObservedEvent,
+} from '../model/events.js';
 import { withoutNames } from '../model/revealed.js';
 import type { LateCommand, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
@@ -26,8 +33,7 @@ export interface UnreleasedHoldsContext {
   readonly metrics: StoreMetrics;
   readonly findings: Findings;
   readonly findingLog: FindingLog;
-  /** Whether the locks of this resource are meant to end at their expiry. */
-  readonly expiresByDesign: (resource: string) => boolean;
+  readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Adds an entry to a lock's timeline. */
   readonly note: (lock: string, entry: TimelineEntry, key: string) => void;
 }
@@ -38,9 +44,16 @@ interface UnreleasedHold {
   readonly resource: string;
   /** Redis's clock at its end. The watch's value wins, because signs of life are compared with it. */
   endUs: number;
-  end: 'unconfirmed' | 'expired' | 'meant_to_expire' | 'removed';
+  readonly sinceUs: number;
+  end: 'unconfirmed' | 'expired' | 'meant_to_expire' | 'removed' | 'dropped';
+  /** Why Redis dropped it. */
+  cause: DroppedEvent['cause'] | undefined;
+  /** It counts in `lost_total` already. */
+  isLost: boolean;
   holder: 'unknown' | 'likely_alive' | 'run_alive' | 'token_seen';
-  length: 'pending' | 'counted';
+  length: 'pending' | 'withheld' | 'counted';
+  /** The hold up to its expiry, without key and holder details. */
+  expiry: ObservedEnd | undefined;
   /** Undefined unless the trace looks for the holder. */
   trace: TraceFacts | undefined;
   /** A copy without key and holder details. It serves the log if a storm evicts the listed finding. */
@@ -66,6 +79,8 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * - `meant_to_expire`: its resource or its library ends healthy holds that way. It gets only the timeline entry.
  * - `removed`: the trace saw its key deleted or overwritten within the lease. The watch takes a removal just before
  *   the expiry for that expiry and counts it, so the state can still change to one of the two above.
+ *   Its end counts as unknown, because somebody else may have removed it.
+ * - `dropped`: the watch saw Redis drop it. The trace's account of the same hold only adds to its finding.
  *
  * `holder` only moves down this list, because stronger evidence wins:
  * - `unknown`: it died, or worked on without the lock.
@@ -74,8 +89,9 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * - `token_seen`: it came back with its token. The finding becomes `lost`, whatever the end was.
  * Each kind of evidence has a counter, which counts also if stronger evidence came first.
  *
- * `length` is `pending` while the trace looks for the holder, because a late release lengthens the hold. It is `counted`
- * at that release, at the end of the wait, or at once if nobody looks. `trace.holder` shows the state of that wait:
+ * `length` is `pending` while the trace looks for the holder, because a late release lengthens the hold. After that it
+ * is `withheld` until there is a sign of a live holder, because a lease that outlasted a killed process is no time of
+ * work. It is `counted` at that sign or at the late release. `trace.holder` shows the state of that wait:
  * `awaited`, then `came_back`, `not_seen` or `unfollowed`.
  */
 export class UnreleasedHolds {
@@ -110,13 +126,46 @@ export class UnreleasedHolds {
   expiryRead(lock: string, expiry: ExpiredEvent, { isFollowed }: { readonly isFollowed: boolean }): void {
     const hold = this.#holdOf(lock, expiry);
     hold.endUs = expiry.serverUs;
-    const countsLength = !isFollowed && hold.length === 'pending';
-    this.#context.metrics.recordEvent(countsLength ? expiry : { ...expiry, holdMs: undefined });
-    if (countsLength) hold.length = 'counted';
+    this.#context.metrics.recordEvent(expiry);
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
+    else this.#withholdLength(hold, expiry);
     this.#expire(hold, expiry);
     const run = runOf(expiry);
-    if (run !== undefined && hold.end === 'expired') this.#awaitRun(hold, run);
+    // A process that never releases such a lock goes on to use others, so that proves nothing.
+    if (run !== undefined && hold.end === 'expired' && this.#context.kindOf(hold.resource) !== 'unknown')
+      this.#awaitRun(hold, run);
+  }
+
+  /** Applies a lock that Redis has dropped. Only one of a mutex that is normally released is certain to have had a holder. */
+  dropped(
+    lock: string,
+    drop: DroppedEvent,
+    { isNormallyReleased }: { readonly isNormallyReleased: boolean },
+  ): void {
+    const { clock, metrics, findings, findingLog, note, kindOf } = this.#context;
+    const { cause, resource, key } = drop;
+    const end: ExpiredEvent = { ...drop, kind: 'expired', mayBeRelease: false };
+    const hold = this.#holdOf(lock, end, 'dropped');
+    Object.assign(hold, {
+      end: 'dropped',
+      cause,
+      length: hold.length === 'pending' ? 'withheld' : hold.length,
+    });
+    if (hold.isLost) {
+      this.#amend(hold, { cause });
+      return;
+    }
+    const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex';
+    hold.isLost = hadHolder && cause !== 'failover';
+    if (hold.isLost) metrics.countDropped(resource);
+    else if (hadHolder) metrics.countLikelyLost(resource);
+    else metrics.countUnknownEnd(resource);
+    note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);
+    if (kindOf(resource) === 'cron') return;
+    const facts = { kind: hold.isLost ? 'lost' : 'likely_lost', certain: hold.isLost, cause } as const;
+    const finding = findings.addDropped({ ...end, lock }, facts, clock.wallMs());
+    findingLog.write(finding, clock.monoMs());
+    hold.finding = withoutNames(finding);
   }
 
   traced(lock: string, event: TracedEvent & UnreleasedEvent): void {
@@ -124,7 +173,9 @@ export class UnreleasedHolds {
     switch (event.kind) {
       case 'ended':
         hold.trace ??= { holder: 'awaited' };
-        if (event.streamMode === 'always') this.#endTraced(hold, event);
+        if (event.streamMode !== 'always') break;
+        this.#endTraced(hold, event);
+        if (hold.end === 'removed') this.#context.metrics.countUnknownEnd(hold.resource);
         break;
       case 'lost':
         this.#endTraced(hold, event);
@@ -137,7 +188,7 @@ export class UnreleasedHolds {
       case 'wait_ended':
         if (hold.trace?.holder !== 'came_back')
           hold.trace = { holder: event.holder, untilUs: event.serverUs };
-        if (event.endedBy === 'expired') this.#countLength(hold, event.end);
+        this.#withholdLength(hold, event.endedBy === 'expired' ? event.end : undefined);
         this.#amend(hold);
         break;
       default:
@@ -145,15 +196,24 @@ export class UnreleasedHolds {
     }
   }
 
-  /** The record of the hold with this end; created when it is new. */
-  #holdOf(lock: string, { owner, resource, serverUs }: ExpiredEvent): UnreleasedHold {
+  /** The record of the hold with this end; created when it is new. The trace may give a dropped hold a later end. */
+  #holdOf(
+    lock: string,
+    { owner, resource, sinceUs, serverUs }: ExpiredEvent,
+    end?: 'dropped',
+  ): UnreleasedHold {
     const name = `${lock} ${owner}`;
     const holds = this.#byOwner.get(name) ?? [];
-    const known = holds.findLast(({ endUs }) => isSameExpiry(endUs, serverUs));
+    const known = holds.findLast((one) =>
+      (end ?? one.end) === 'dropped'
+        ? one.sinceUs <= serverUs && sinceUs < one.endUs
+        : isSameExpiry(one.endUs, serverUs),
+    );
     if (known) return known;
     const hold: UnreleasedHold = {
-      ...{ lock, resource, endUs: serverUs, trace: undefined, finding: undefined },
+      ...{ lock, resource, sinceUs, endUs: serverUs, trace: undefined, finding: undefined },
       ...{ end: 'unconfirmed', holder: 'unknown', length: 'pending' },
+      ...{ cause: undefined, isLost: false, expiry: undefined },
     };
     this.#byOwner.delete(name);
     this.#byOwner.set(name, [...holds.slice(1 - MAX_PER_OWNER), hold]);
@@ -164,9 +224,9 @@ export class UnreleasedHolds {
   }
 
   #expire(hold: UnreleasedHold, expiry: ExpiredEvent): void {
-    const { clock, findings, findingLog, note, expiresByDesign } = this.#context;
+    const { clock, findings, findingLog, note, kindOf } = this.#context;
     if (hold.end !== 'unconfirmed' && hold.end !== 'removed') return;
-    hold.end = expiry.mayBeRelease || expiresByDesign(hold.resource) ? 'meant_to_expire' : 'expired';
+    hold.end = expiry.mayBeRelease || kindOf(hold.resource) === 'cron' ? 'meant_to_expire' : 'expired';
     note(hold.lock, entryOfObserved(expiry, clock.wallMs()), expiry.key);
     if (hold.end !== 'expired' || hold.finding) return;
     const finding = findings.add({ ...expiry, lock: hold.lock }, clock.wallMs());
@@ -190,17 +250,19 @@ export class UnreleasedHolds {
   #lose(hold: UnreleasedHold, event: LateCommand & { readonly kind: 'lost' }): void {
     const { clock, metrics, findings, findingLog, note } = this.#context;
     const { by, serverUs, key, end, endedBy } = event;
-    const certain = event.proof === 'token';
-    if (certain) metrics.tracedLosses.record(event);
-    else metrics.countLikelyLost(hold.resource);
-    learn(hold, certain ? 'token_seen' : 'likely_alive');
+    const hasToken = event.proof === 'token';
+    if (hasToken && !hold.isLost) metrics.tracedLosses.record(event);
+    else if (!hold.isLost) metrics.countLikelyLost(hold.resource);
+    hold.isLost ||= hasToken;
+    const certain = hold.isLost;
+    learn(hold, hasToken ? 'token_seen' : 'likely_alive');
     hold.trace = { holder: 'came_back', by, backUs: serverUs };
     note(hold.lock, entryOfLate(event, clock.wallMs()), key);
     const facts: Partial<ShownFinding> = {
       kind: certain ? 'lost' : 'likely_lost',
       certain,
-      cause: endedBy === 'expired' ? 'unknown' : 'deleted',
-      provenBy: certain ? by : null,
+      cause: hold.cause ?? (endedBy === 'expired' ? 'unknown' : 'deleted'),
+      provenBy: hasToken ? by : null,
       ...holderFacts(hold),
       ...lateFacts(event),
     };
@@ -233,8 +295,21 @@ export class UnreleasedHolds {
     this.#amend(hold, lateFacts(event));
   }
 
+  /** Nobody waits for a late release any more. @param expiry undefined if the hold did not reach its expiry */
+  #withholdLength(hold: UnreleasedHold, expiry: ExpiredEvent | undefined): void {
+    if (hold.length === 'counted') return;
+    hold.length = 'withheld';
+    if (hold.end !== 'dropped') hold.expiry = expiry && { ...expiry, key: '', ownerInfo: undefined };
+    this.#countIfAlive(hold);
+  }
+
+  #countIfAlive(hold: UnreleasedHold): void {
+    if (hold.length === 'withheld' && hold.holder !== 'unknown' && hold.expiry)
+      this.#countLength(hold, hold.expiry);
+  }
+
   #countLength(hold: UnreleasedHold, end: ObservedEnd): void {
-    if (hold.length === 'pending') this.#context.metrics.recordLength(end);
+    if (hold.length !== 'counted') this.#context.metrics.recordLength(end);
     hold.length = 'counted';
   }
 
@@ -271,6 +346,7 @@ export class UnreleasedHolds {
     const { clock, metrics, findings, findingLog } = this.#context;
     metrics.countOverruns(hold.resource, 1);
     learn(hold, 'run_alive');
+    this.#countIfAlive(hold);
     if (hold.holder !== 'run_alive' || hold.finding === undefined) return;
     const finding = findings.seenAlive(hold.finding);
     if (finding.kind === 'expired') findingLog.write(finding, clock.monoMs());

@@ -1,4 +1,4 @@
-import { causeRow } from '../findings/causes.js';
+import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party, TraceFacts } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
@@ -34,12 +34,17 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
   const { isGrantSeen, sinceUs, heldMs, renewals } = hold;
   const atLeast = isGrantSeen ? '' : 'at least ';
   const goneUs = suspectFromUs ?? undefined;
-  const later = other?.grantUs !== undefined && goneUs !== undefined && other.grantUs - goneUs;
+  const later =
+    other?.grantUs !== undefined &&
+    other.serverId === finding.serverId &&
+    goneUs !== undefined &&
+    other.grantUs - goneUs;
   return {
     [trace?.holder === 'came_back' ? 'Had the lock' : 'Held']:
       `${atLeast}${measuredTime(heldMs)}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
-    [cause === 'deleted' ? 'Gone' : 'Expired']: goneUs !== undefined && timeText(goneUs),
+    [cause === 'deleted' || isDropCause(cause) ? 'Gone' : 'Expired']:
+      goneUs !== undefined && timeText(goneUs),
     'Next holder': other
       ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
       : 'none was seen',
@@ -58,7 +63,13 @@ function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): s
   return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: unlock returned 0`;
 }
 
-function meaningText({ kind, trace, other, holderSeenAlive, suspectFromUs }: ShownFinding): string {
+function meaningText({ kind, trace, other, holderSeenAlive, suspectFromUs, cause }: ShownFinding): string {
+  if (cause === 'failover')
+    return 'the new master never had the lock, or the holder released it there before the exporter arrived';
+  if (isDropCause(cause))
+    return kind === 'lost'
+      ? 'Redis dropped the lock within its lease, and did not notify the holder'
+      : 'Redis dropped the key within its lease; this does not page, because the resource is not a mutex that is normally released';
   if (kind === 'likely_lost')
     return 'the holder’s connection came back for the lock, but without a token, so it may have been another thread';
   if (kind === 'lost' && other)

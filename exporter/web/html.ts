@@ -58,8 +58,8 @@ header{display:flex;flex-wrap:wrap;gap:.25rem 1.25rem;align-items:baseline;color
 .last{margin-left:auto;font-size:.82rem}
 .safe{--tone:var(--good);--tint:var(--good-tint)}
 .unsafe{--tone:var(--bad);--tint:var(--bad-tint)}
-.unknown{--tone:var(--warn);--tint:var(--warn-tint)}
-.old{--tone:var(--dim)}
+.unknown,.trouble{--tone:var(--warn);--tint:var(--warn-tint)}
+.old{--tone:var(--dim)}.unjudged{--tone:var(--dim);--tint:var(--ground)}
 .bad{color:var(--bad);font-weight:700}.warn{color:var(--warn);font-weight:700}.dim{color:var(--dim)}
 .badge{display:inline-block;padding:.05rem .55rem;border-radius:1rem;background:var(--tint);color:var(--tone);font-size:.8rem;font-weight:600}
 td .badge{min-width:6.9rem;text-align:center;margin-right:.4rem;white-space:nowrap}
@@ -67,7 +67,7 @@ nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .card,.verdict{background:var(--card);border:1px solid var(--line);border-radius:8px}
 .card{padding:.25rem 1rem;margin:0}
 .verdict{margin:1rem 0;padding:1rem 1.25rem;border-left:6px solid var(--tone)}
-.verdict.unknown{border-left-color:var(--expiry)}
+.verdict.unknown,.verdict.trouble{border-left-color:var(--expiry)}
 .verdict>.badge{font-size:.95rem}
 .verdict p{margin:.35rem 0 0}
 .verdict ul{margin:.8rem 0 0;padding:.7rem 0 0 1.1rem;border-top:1px solid var(--line);font-size:.88rem}

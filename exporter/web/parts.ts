@@ -1,13 +1,29 @@
+import type { ShownFinding } from '../findings/shown-finding.js';
+import type { ResourceFigures } from '../model/figures.js';
+import type { Answer } from '../model/verdict.js';
+import type { StoreStatus } from '../store/status.js';
+import type { Verdict } from '../store/verdict.js';
 import { plainText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
-import type { Answer } from './verdict.js';
 
 /** Each answer has a mark and a word, so that it does not depend on colour. */
 export const ANSWER_TEXTS: Readonly<Record<Answer, { readonly mark: string; readonly word: string }>> = {
   unsafe: { mark: '✕', word: 'Unsafe' },
   unknown: { mark: '?', word: 'Not known' },
+  trouble: { mark: '!', word: 'Needs attention' },
   safe: { mark: '✓', word: 'Safe' },
+  unjudged: { mark: '–', word: 'Not judged' },
 };
+
+/** The data of the overview, for the chosen store and resource. */
+export interface Scene {
+  readonly stores: readonly StoreStatus[];
+  readonly verdict: Verdict;
+  readonly resources: readonly ResourceFigures[];
+  /** The latest first. */
+  readonly findings: readonly ShownFinding[];
+  readonly nowMs: number;
+}
 
 /** The parameters of the overview. */
 export interface View {

@@ -1,12 +1,13 @@
 import type { Source } from '../model/events.js';
 import { type ResourceFigures, STEPS } from '../model/figures.js';
+import { TROUBLE_LIMITS, UNJUDGED } from '../model/verdict.js';
 import type { HotAnswer } from '../store/answers.js';
 import type { LocksAnswer, ShownLock } from '../store/locks-answer.js';
+import { concerns } from '../store/verdict.js';
 import { ownerInfoText, partyText, revealedKeyText, shortOwner } from '../text/names.js';
 import { measuredTime, percentText, plainText, shortTime } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
-import { amount, badge, overviewUrl, placeLink, table, type View, withCode } from './parts.js';
-import { answerOf, concerns, type Reason, type VerdictInput } from './verdict.js';
+import { amount, badge, overviewUrl, placeLink, type Scene, table, type View, withCode } from './parts.js';
 
 const SHOWN_HOT = 5;
 const NOT_KNOWN = html`<span class="dim">–</span>`;
@@ -16,7 +17,6 @@ const BAR_WIDTH = 4;
 const GRAPH_HEIGHT = 26;
 /** A bar of one hold among thousands stays visible. */
 const MIN_BAR = 3;
-const NEAR_LEASE = 0.8;
 
 /** From the best source to the weakest. */
 const SOURCE_NAMES: Readonly<Record<Source, string>> = {
@@ -30,17 +30,22 @@ const SOURCE_NAMES: Readonly<Record<Source, string>> = {
 type Stores = Parameters<typeof placeLink>[1];
 
 /** One row for each resource, the worst first: its answer, the four numbers, a graph and its sources. */
-export function resourcesSection(
-  reasons: readonly Reason[],
-  { resources, stores }: VerdictInput,
-  view: View,
-): Html {
+export function resourcesSection({ resources, stores, verdict }: Scene, view: View): Html {
+  const { reasons, troubles } = verdict;
+  const answers = new Map(
+    verdict.resources.map(({ store, resource, answer }) => [`${store} ${resource}`, answer]),
+  );
   const gravityOf = ({ store, resource }: ResourceFigures) => {
     const at = reasons.findIndex((one) => concerns(one, store, resource));
-    return at < 0 ? reasons.length : at;
+    const isCalm = !troubles.some((one) => one.store === store && one.resource === resource);
+    return at < 0 ? reasons.length + Number(isCalm) : at;
   };
   const rows = resources
-    .map((one) => ({ ...one, answer: answerOf(reasons, one.store, one.resource), gravity: gravityOf(one) }))
+    .map((one) => ({
+      ...one,
+      answer: answers.get(`${one.store} ${one.resource}`) ?? 'unknown',
+      gravity: gravityOf(one),
+    }))
     .sort(
       (a, b) => a.gravity - b.gravity || `${a.store} ${a.resource}`.localeCompare(`${b.store} ${b.resource}`),
     );
@@ -52,7 +57,7 @@ export function resourcesSection(
       title: 'Resource',
       kind: 'wide',
       cell: (row) =>
-        html`${badge(row.answer)} <b>${placeLink(row, stores.length > 1 ? 'several' : 'one')}</b>`,
+        html`${badge(row.answer)} <b>${placeLink(row, stores.length > 1 ? 'several' : 'one')}</b>${row.answer === 'unjudged' && html` <span class="sources">${UNJUDGED}</span>`}`,
     },
     { title: 'Failed acquires', kind: 'number', cell: failedCell },
     { title: 'Lease used, P99', kind: 'number', cell: leaseCell },
@@ -94,7 +99,7 @@ function leaseCell({ leaseUseP99, holds, expired }: ResourceFigures): Html {
   if (atMost === null || above >= 1) return figure(`> ${percent(above)}`, basis, 'bad');
   // Redis shows a hold only until its expiry, so the work may have taken longer.
   if (atMost >= 1 && expired) return figure('≥ 100%', basis, 'warn');
-  return figure(`≤ ${percent(atMost)}`, basis, above >= NEAR_LEASE && 'warn');
+  return figure(`≤ ${percent(atMost)}`, basis, above >= TROUBLE_LIMITS.nearLease && 'warn');
 }
 
 function renewalsCell({ renewals, periodMs }: ResourceFigures): Html {

@@ -1,142 +1,105 @@
-import { judgeFinding, kindRank } from '../findings/kinds.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
-import { followsHolds, RECENT_MS, type ResourceFigures } from '../model/figures.js';
-import type { StoreStatus } from '../store/status.js';
+import { groupBy, sumBy } from '../model/basics.js';
+import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
+import { UNJUDGED } from '../model/verdict.js';
+import type { Trouble } from '../store/troubles.js';
+import type { Reason } from '../store/verdict.js';
+import { partyText, revealedKeyText } from '../text/names.js';
+import { capital, shortTime } from '../text/plain.js';
+import { type Html, html, type Part } from './html.js';
+import { amount, badge, placeLink, type Scene, withCode } from './parts.js';
 
-/** The answers to "are the locks safe?", the worst first. */
-const ANSWERS = ['unsafe', 'unknown', 'safe'] as const;
-export type Answer = (typeof ANSWERS)[number];
+const SHOWN_PLACES = 3;
+const OPENINGS = {
+  unsafe: 'Locks are not safe',
+  unknown: 'It is not known whether locks are safe',
+  trouble: 'No lost lock was seen, but locks need attention',
+} as const;
 
-/** A reason why a store, or one resource of it, is not known to be safe. */
-export interface Reason {
-  readonly answer: Exclude<Answer, 'safe'>;
-  /** A clause. Reasons with the same statement are shown together. */
-  readonly statement: string;
-  readonly advice: string;
-  readonly store: string;
-  /** Left out if the whole store is concerned. */
-  readonly resource?: string;
-  readonly finding?: ShownFinding;
+/** Reasons, troubles or warnings with one statement. */
+type Group = readonly [Line, ...Line[]];
+type Line = Omit<Reason, 'answer'> & Partial<Pick<Reason, 'answer'> & Pick<Trouble, 'held'>>;
+
+/** The verdict as a statement, with its reason, the next step, and the trouble beside it. */
+export function verdictSection(scene: Scene): Html {
+  const { answer, reasons, troubles, warnings, sinceAtMs } = scene.verdict;
+  const lines: Line[] = [...reasons.filter((one) => one.answer !== 'trouble'), ...troubles, ...warnings];
+  const [first, ...others] = [...groupBy(lines, ({ statement }) => statement).values()];
+  const since = html`This is known since ${new Date(sinceAtMs).toISOString().slice(11, 19)} UTC.`;
+  const head =
+    answer === 'safe' || answer === 'unjudged'
+      ? html`<h1>${answer === 'safe' ? safeText(scene) : `Locks are not judged: every resource ${UNJUDGED}.`}</h1>
+<p>${answer === 'safe' ? basisText(scene) : 'Their kind is cron, so an expiry is taken for the intended end.'} ${since}</p>
+<p><b>Next step:</b> ${first ? lineText(first, scene) : 'none, if the resources below include all your locks.'}</p>`
+      : first &&
+        html`<h1>${OPENINGS[answer]}: ${first[0].statement}.</h1>
+<p>${whereText(first, scene)} ${answer === 'trouble' && since}</p>
+<p><b>Next step:</b> ${withCode(first[0].advice)} ${first[0].finding && html`<a href="/finding/${first[0].finding.id}">Open the latest finding</a>`}</p>`;
+  const items = others.map(
+    (group) => html`<li class="${group[0].answer ?? 'trouble'}">${lineText(group, scene)}</li>`,
+  );
+  return html`<section class="verdict ${answer}">
+${badge(answer)}
+${head}
+${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
+</section>`;
 }
 
-export interface VerdictInput {
-  readonly stores: readonly StoreStatus[];
-  readonly resources: readonly ResourceFigures[];
-  /** The latest first. */
-  readonly findings: readonly ShownFinding[];
-  readonly nowMs: number;
-  /** Only this resource is judged. */
-  readonly resource?: string | undefined;
+function lineText(group: Group, scene: Scene): Html {
+  const [{ statement, advice, finding }] = group;
+  return html`${capital(statement)}. <span class="dim">${whereText(group, scene)}</span> ${!finding && withCode(advice)}`;
 }
 
-/** All reasons against "safe", the gravest first. Locks are safe only if there is none. */
-export function findReasons(input: VerdictInput): Reason[] {
-  const { stores, resources, findings, nowMs } = input;
-  const found = findings
-    .filter(({ foundAtMs }) => nowMs - foundAtMs < RECENT_MS)
-    .sort(byGravity)
-    .map((finding) => ({
-      ...judgeFinding(finding),
-      ...{ store: finding.store ?? '', resource: finding.resource, finding },
-    }));
-  const unread = stores.flatMap((store) => unreadReason(store) ?? []);
-  const isRead = ({ store }: { store: string }) => !unread.some((one) => one.store === store);
-  const counted = resources.flatMap((figures) => {
-    const { store, resource } = figures;
-    const reason = countedReason(figures) ?? (isRead(figures) ? gapReason(figures, stores) : undefined);
-    if (reason === undefined) return [];
-    const isListed = found.some(
-      (one) => one.store === store && one.resource === resource && one.answer === 'unsafe',
-    );
-    return isListed && reason.answer === 'unsafe' ? [] : [{ ...reason, store, resource }];
-  });
-  const empty = emptyReasons(input).filter(isRead);
-  return [...found, ...unread, ...counted, ...empty].sort((a, b) => rankOf(a.answer) - rankOf(b.answer));
+function whereText(group: Group, { stores, nowMs }: Scene): Part {
+  const isNamed = (store: string) => group.some((one) => one.store === store && one.resource !== undefined);
+  const named = group.filter(({ store, resource }) => resource !== undefined || !isNamed(store));
+  const places = [...groupBy(named, ({ store, resource }) => JSON.stringify([store, resource])).values()];
+  const [{ finding, resource, held }] = group;
+  if (resource === undefined && stores.length === 1) return undefined;
+  const links = places
+    .slice(0, SHOWN_PLACES)
+    .map(([place], at) => [at > 0 && ', ', placeLink(place, stores.length > 1 ? 'several' : 'one')]);
+  const where = html`In ${links}${places.length > SHOWN_PLACES && ` and ${places.length - SHOWN_PLACES} more`}`;
+  if (held) {
+    const holder = partyText(held);
+    return html`${where}: <a class="mono" href="/lock/${held.lock}">${revealedKeyText(held) || held.lock}</a> is held${holder && ` by ${holder}`} for at least ${shortTime(held.heldMs)}.`;
+  }
+  if (finding === undefined) return html`${where}.`;
+  // The exporter keeps only the latest findings.
+  const count = sumBy(group, (one) => one.finding?.count ?? 0);
+  return html`${where}: ${count === 1 ? 'once,' : `at least ${count} times, most recently`} ${shortTime(nowMs - finding.foundAtMs)} ago.`;
 }
 
-/** The answer for everything that these reasons concern, or for one store or resource. */
-export function answerOf(reasons: readonly Reason[], store?: string, resource?: string): Answer {
-  return reasons.find((one) => concerns(one, store, resource))?.answer ?? 'safe';
+function safeText({ verdict, nowMs }: Scene): string {
+  return `Locks are safe: no lost lock was seen in the last ${periodText(nowMs - verdict.sinceAtMs)}.`;
 }
 
-/** A reason of a whole store concerns each of its resources. */
-export function concerns(reason: Reason, store?: string, resource?: string): boolean {
-  if (store !== undefined && reason.store !== store) return false;
-  return resource === undefined || reason.resource === undefined || reason.resource === resource;
+function basisText({ resources: all, stores, verdict }: Scene): Html {
+  const resources = all.filter(({ store, resource }) =>
+    verdict.resources.some(
+      (one) => one.store === store && one.resource === resource && one.answer === 'safe',
+    ),
+  );
+  const periodMs = Math.max(...resources.map((one) => one.periodMs));
+  const reported = resources.filter(({ sources }) => sources.includes('client')).length;
+  const isTraced = ({ sources }: ResourceFigures) =>
+    sources.includes('trace_always') && !sources.includes('client');
+  const traced = resources.filter(isTraced).length;
+  const watched = resources.length - reported - traced;
+  const basis = [
+    reported > 0 && `${amount(reported, 'resource')} reported by the lock client`,
+    traced > 0 && `${amount(traced, 'resource')} traced`,
+    watched > 0 && `${amount(watched, 'resource')} watched in Redis`,
+  ].filter(Boolean);
+  return html`This rests on ${amount(
+    sumBy(resources, (one) => one.holds ?? 0),
+    'finished hold',
+  )} in ${periodText(periodMs)}: ${basis.join(', ')}.
+${all.length > resources.length && `It leaves out ${amount(all.length - resources.length, 'resource')} of the kind cron.`}
+${watched > 0 && 'The watch sees locks expire, but cannot tell a release from a deletion by somebody else.'}
+${stores.some(({ watchesAll }) => !watchesAll) && 'Some selected keys are not watched, so short locks of other libraries may be missing.'}`;
 }
 
-export function rankOf(answer: Answer): number {
-  return ANSWERS.indexOf(answer);
-}
-
-export function byGravity(a: ShownFinding, b: ShownFinding): number {
-  const byAnswer = rankOf(judgeFinding(a).answer) - rankOf(judgeFinding(b).answer);
-  return byAnswer || kindRank(a.kind) - kindRank(b.kind);
-}
-
-type Doubt = Pick<Reason, 'answer' | 'statement' | 'advice'>;
-
-function unknown(statement: string, advice: string): Doubt {
-  return { answer: 'unknown', statement, advice };
-}
-
-function unreadReason({ store, sampler: { mode, status, reason } }: StoreStatus): Reason | undefined {
-  if (status === 'ok') return undefined;
-  if (mode === 'off')
-    return { store, ...unknown('Redis is not read', 'Start the exporter without --sample-mode off.') };
-  if (status === 'starting')
-    return { store, ...unknown('Redis has not been read yet', 'Wait a few seconds for the first sample.') };
-  const advice =
-    reason === 'no_auth' || reason === 'no_permission'
-      ? 'Check the exporter’s Redis user, password and permissions. Its log has the details.'
-      : 'Check that Redis is up and that --redis-url is right. The exporter’s log has the details.';
-  return { store, ...unknown(`Redis cannot be read (${reason ?? status})`, advice) };
-}
-
-function emptyReasons({ stores, resources, resource }: VerdictInput): Reason[] {
-  if (resource !== undefined && resources.length > 0) return [];
-  const doubt =
-    resource === undefined
-      ? unknown(
-          'no lock has been seen',
-          'Select your lock keys. While the application works, run `redis-lock-exporter discover > locks.yml`, then start the exporter with `--config locks.yml`.',
-        )
-      : unknown(
-          'no lock of this resource has been seen since the exporter started',
-          'Check the name of the resource, and that this is the exporter that reads its Redis.',
-        );
-  return stores
-    .filter(({ store }) => !resources.some((one) => one.store === store))
-    .map(({ store }) => ({ store, ...doubt }));
-}
-
-/** Counters also cover findings that a storm has evicted. */
-function countedReason({ lost, notOwned, overruns, duplicates }: ResourceFigures): Doubt | undefined {
-  const advice = 'Check the writes of this resource, and compare its lease with its slowest work.';
-  if (lost || notOwned || overruns)
-    return { answer: 'unsafe', statement: 'a holder outlived its lock', advice };
-  return duplicates ? { answer: 'unsafe', statement: 'an action ran twice', advice } : undefined;
-}
-
-function gapReason(figures: ResourceFigures, stores: readonly StoreStatus[]): Doubt | undefined {
-  const { reportsElsewhere, unknownEnds } = figures;
-  // A resource keeps the source `client` after its last client has gone.
-  const hasClients = stores.some(({ store, producers }) => store === figures.store && producers > 0);
-  const sources = figures.sources.filter((source) => source !== 'client' || hasClients);
-  if (!followsHolds(sources))
-    return unknown(
-      'locks are only sampled, so most expiries would be missed',
-      'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why these keys are not watched.',
-    );
-  if (reportsElsewhere)
-    return unknown(
-      'a lock client does not report to this exporter',
-      'Open the page of the exporter that it reports to, or give the client an emitter.',
-    );
-  if (unknownEnds && !sources.includes('client') && !sources.includes('trace_always'))
-    return unknown(
-      'a lock disappeared, and may have been released or lost',
-      'Check whether Redis restarted or evicted keys, and whether the exporter is short of CPU. Short leases can also end before they are read.',
-    );
-  return undefined;
+function periodText(ms: number): string {
+  if (ms < 120_000) return amount(Math.max(1, Math.floor(ms / 1000)), 'second');
+  return amount(Math.round(Math.min(ms, RECENT_MS) / 60_000), 'minute');
 }

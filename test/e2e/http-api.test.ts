@@ -15,6 +15,7 @@ import {
   PARTY_FIELDS,
   TIMELINE_FIELDS,
 } from '../../docs/generator/http-fields.js';
+import { REASON_FIELDS, TROUBLE_FIELDS, VERDICT_FIELDS } from '../../docs/generator/http-resource-fields.js';
 import {
   INGEST_FIELDS,
   LEDGER_FIELDS,
@@ -45,7 +46,7 @@ describe('the fields of the JSON pages', () => {
   const findings = async () => (await get('findings')).findings as Json[];
 
   beforeAll(async () => {
-    redis = await startRedis();
+    redis = await startRedis({ args: ['--maxmemory', '1gb', '--maxmemory-policy', 'volatile-lru'] });
     exporter = await startExporterProcess([
       ...['--redis-url', redis.url, '--reveal-keys', '--sample-schedule', '* * * * * *'],
       ...['--trace-link', 'https://traces.example.com/{traceId}'],
@@ -126,6 +127,21 @@ describe('the fields of the JSON pages', () => {
     }
     await clock.advance(60_000);
     expectFields(answers.hot(2).locks as unknown as Json[], HOT_LOCK_FIELDS);
+  });
+
+  it('verdict', async () => {
+    await redis.client().set('lock:forever:1', 'token');
+    await waitFor(async () => ((await get('verdict?resource=forever')).troubles as Json[]).length > 0, {
+      what: 'the trouble',
+    });
+    const verdict = await get('verdict');
+    expectFields([verdict], VERDICT_FIELDS);
+    expectFields(verdict.reasons as Json[], REASON_FIELDS);
+    expectFields(verdict.troubles as Json[], TROUBLE_FIELDS);
+    expect(verdict).toMatchObject({
+      answer: 'unsafe',
+      warnings: [{ statement: expect.stringContaining('volatile-lru') }],
+    });
   });
 
   it('status', async () => {

@@ -61,7 +61,7 @@ async function use(
   return lost;
 }
 
-it('each lock that a library lost is counted, and each hold, without a change to the application', async () => {
+it('each lock that a library lost is counted, and each released hold, without a change to the application', async () => {
   const redlock = await makeRedlock([redis], { retryCount: 0 });
   const losses = await Promise.all([
     use('lock:stock:1', (leaseMs) => redlock.acquire(['lock:stock:1'], leaseMs)),
@@ -84,7 +84,7 @@ it('each lock that a library lost is counted, and each hold, without a change to
   expect(losses).toEqual([2, 2, 2]);
   const expired = async () => (await exporter.value('redis_lock_observed_expired_total')) ?? 0;
   await waitFor(async () => (await expired()) >= 6, { what: 'all losses to be counted' });
-  expect([await expired(), await exporter.value('redis_lock_hold_seconds_count')]).toEqual([6, 15]);
+  expect([await expired(), await exporter.value('redis_lock_hold_seconds_count')]).toEqual([6, 9]);
   expect(await exporter.value('redis_lock_lost_total')).toBeUndefined();
   const [, where] = /a lock expired.*\n(.*)/.exec(await (await fetch(exporter.localUrl)).text()) ?? [];
   for (const resource of ['cart', 'price', 'stock']) expect(where).toContain(`>${resource}</a>`);

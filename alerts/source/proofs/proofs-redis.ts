@@ -148,6 +148,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
       'all of 19 ends in the window': foreign(19 / 60, 19 / 60),
       'a cron lock is left to expire on purpose': [...foreign(10, 10), policyLine({ kind: 'cron' })],
       'a leader': [...foreign(10, 10), policyLine({ kind: 'leader' })],
+      'a lock that was never seen released': [...foreign(10, 10), policyLine({ kind: 'unknown' })],
     },
     alsoFires: {
       'a hold was given up on purpose': [...foreign(0.334, 0.02004), loss(100, 'max_hold')],
@@ -165,6 +166,25 @@ export const REDIS_PROOFS: readonly Proof[] = [
       'a sidecar sees the many locks of its pod released': [
         ...foreign(0.334, 0.02004),
         ...atSecond(foreign(100, 0)),
+      ],
+    },
+  },
+  {
+    alert: 'LikelyLost',
+    why: 'A failover in minute 70 after which locks of two resources were missing is one ticket.',
+    lines: ['stock', 'order'].map((resource) =>
+      counter('redis_lock_likely_lost_total', { ...AT_STORE, resource }, once()),
+    ),
+    notYet: 69,
+    firesAt: 71,
+    stillAt: ONSET + 27,
+    goneAt: ONSET + 31,
+    labels: { ...WARNING, signal: 'event', subject: 'ownership' },
+    scope: 'store',
+    says: 'locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders.',
+    silent: {
+      'ends that are only unknown': [
+        counter('redis_lock_observed_unknown_ends_total', AT_RESOURCE, once(10)),
       ],
     },
   },
@@ -345,6 +365,11 @@ function withoutExpiry(): Proof[] {
     gauge('redis_lock_keys_without_expiry', AT_RESOURCE, value);
   const reporting = (value: (now: number) => number) =>
     gauge('redis_lock_reporting_keys_without_expiry', AT_RESOURCE, value);
+  const troubled = (reason: string) =>
+    during(
+      gauge('redis_lock_troubled_keys', { ...AT_RESOURCE, reason }, () => 1),
+      (now) => now >= ONSET,
+    );
   const common = {
     alert: 'WithoutExpiry',
     lines: [endless(fault(0, 1))],
@@ -374,8 +399,9 @@ function withoutExpiry(): Proof[] {
       why: 'One key of a reporting client without expiry from minute 70 on.',
       lines: [reporting(fault(0, 1))],
       labels: { ...WARNING, subject: 'expiry' },
-      says: 'a key of a reporting client has no expiry. Such keys: 1.',
+      says: 'a lock has no expiry, so it blocks everybody if its holder dies. Such keys: 1.',
       alsoFires: {
+        'a lock of a listed resource': [troubled('no_expiry'), LISTED, policyLine({})],
         'a sidecar knows the key, and another exporter does not': [
           reporting(() => 0),
           ...atSecond([reporting(fault(0, 1))]),
@@ -383,7 +409,10 @@ function withoutExpiry(): Proof[] {
       },
       silent: {
         'for three minutes': [reporting(fault(0, 1, 73))],
-        'keys of other libraries: they may be meant to live forever': [endless(() => 5), reporting(() => 0)],
+        'keys that nobody listed may be meant to live forever': [troubled('no_expiry'), reporting(() => 0)],
+        'its library works without expiries': [endless(() => 5), LISTED],
+        'a stuck holder of a listed resource': [troubled('stuck'), LISTED],
+        'the policy says that it needs none': [troubled('no_expiry'), LISTED, policyLine({ expiry: 'none' })],
       },
     },
     required('true'),
@@ -453,6 +482,7 @@ function locksExpired(): Proof[] {
     'two expiries': [expired(2), LISTED, policyLine({ page })],
     'a resource that nobody listed': [expired(30), policyLine({ page })],
     'a cron lock is left to expire on purpose': [expired(30), LISTED, policyLine({ kind: 'cron', page })],
+    'a lock that was never seen released': [expired(30), LISTED, policyLine({ kind: 'unknown', page })],
   });
   return [
     {
@@ -478,6 +508,7 @@ function locksExpired(): Proof[] {
       lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({})],
       labels: { ...labels, page: 'false' },
       alsoFires: {
+        'it was never seen released': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'unknown' })],
         'the resource is traced': [expired(3), LISTED, TRACED, policyLine({})],
         'the application reports its losses': [expired(3), LISTED, SELF_REPORTED, policyLine({})],
       },

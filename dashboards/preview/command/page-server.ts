@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { askPrometheus } from './ask-prometheus.js';
 import { bundlePage } from './bundle-page.js';
@@ -34,15 +35,15 @@ const TYPES: Readonly<Record<string, string>> = {
 /** Serves the page that draws dashboards on a free port of this machine. Returns its address. */
 export async function startPageServer(prometheusUrl: string, stopList: StopList): Promise<string> {
   const bundle = await bundlePage();
-  const find = async ({ pathname, search }: URL) => {
+  const find = async ({ pathname, search }: URL, form: string) => {
     if (pathname === '/') return HTML;
     if (!pathname.startsWith(PROMETHEUS)) return bundle.get(pathname) ?? readPackageFile(pathname);
-    return askPrometheus(prometheusUrl, `${pathname.slice(PROMETHEUS.length)}${search}`);
+    return askPrometheus(prometheusUrl, `${pathname.slice(PROMETHEUS.length)}${search}`, form);
   };
   const server = createServer(async (request, response) => {
     const url = new URL(request.url ?? '/', 'http://localhost');
     try {
-      const content = await find(url);
+      const content = await find(url, await text(request));
       response.setHeader('content-type', TYPES[extname(url.pathname) || url.pathname] ?? 'text/plain');
       response.end(content);
     } catch {

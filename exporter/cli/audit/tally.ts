@@ -1,3 +1,4 @@
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { Comeback, Mistake, TracedHold, TracedKey, TraceEvent } from '../../sources/trace/events.js';
 
 /** Further resources are counted together. */
@@ -19,6 +20,7 @@ export class ResourceTally {
     grantedToAnother: 0,
     expiredUnseen: 0,
     stillHeld: 0,
+    stuck: 0,
   };
   readonly calls = { areKnown: true, failed: 0, refusedAttempts: 0, waitsMs: new Quantiles() };
   readonly holdsMs = new Quantiles();
@@ -129,6 +131,7 @@ export class Tally {
     }
     if (event.kind === 'late_release') counts.lateReleases += 1;
     else if (loss === undefined) counts[lapse === undefined ? 'stillHeld' : 'expiredUnseen'] += 1;
+    if (lapse === undefined && isStuck(hold, event.atUs)) counts.stuck += 1;
     if (loss === undefined) return;
     this.#open.delete(id);
     if (event.kind === 'late_release') loss.releasedUs = event.atUs;
@@ -142,6 +145,13 @@ export class Tally {
         loss.last.lapse.atUs,
       );
   }
+}
+
+/** Whether an open hold was renewed for many leases. Without its grant, the pace of its renewals gives their number. */
+function isStuck({ grantedUs, renewals, leaseMs = 0, peakUse = 0 }: TracedHold, atUs: number): boolean {
+  const leases =
+    grantedUs === undefined ? renewals * peakUse : (atUs - grantedUs) / 1000 / Math.max(leaseMs, 1000);
+  return renewals > 0 && leases > TROUBLE_LIMITS.stuckLeases;
 }
 
 function addHold(resource: ResourceTally, { grantedUs, peakUse }: TracedHold, endUs: number): void {

@@ -1,3 +1,5 @@
+import { worksWithoutExpiry } from '../../libraries/all.js';
+import { TROUBLE_LIMITS, TROUBLES, type Wording } from '../../model/verdict.js';
 import { countText, measuredTime, percentText, plainText, shellWord } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import { shownKey } from '../locks/rows.js';
@@ -55,6 +57,7 @@ export function auditText(report: AuditReport, { width, flags }: AuditPage): str
           noteLines(report.resources),
           ...lossSections(report),
           ...mistakeSections(report),
+          ...troubleSections(report),
           nextLines(report, flags),
         ];
   const columns = Math.min(width ?? TEXT_WIDTH, TEXT_WIDTH);
@@ -179,6 +182,28 @@ function mistakeSections({ mistakes }: AuditReport): string[][] {
       `    Fix      ${fix}`,
     ]),
   ];
+}
+
+/** Trouble that is no loss comes before the next step, because it needs a person now. */
+function troubleSections({ resources, mistakes }: AuditReport): string[][] {
+  const named = (applies: (row: ResourceRow) => boolean) =>
+    resources.filter(applies).map(({ resource }) => resource);
+  const endless = mistakes.find(({ mistake }) => mistake === 'no_expiry')?.resources ?? [];
+  const troubles: (readonly [Wording, readonly string[]])[] = [
+    [TROUBLES.stuck, named(({ stuck }) => stuck > 0)],
+    [
+      TROUBLES.no_expiry,
+      named(({ resource, libraries }) => endless.includes(resource) && !libraries.some(worksWithoutExpiry)),
+    ],
+    [
+      TROUBLES.near_lease,
+      named(({ leaseUseP99, lost }) => lost === 0 && Number(leaseUseP99) > TROUBLE_LIMITS.nearLease),
+    ],
+  ];
+  const lines = troubles
+    .filter(([, names]) => names.length > 0)
+    .map(([{ statement, advice }, names]) => `  In ${listText(names)}, ${statement}. ${advice}`);
+  return lines.length > 0 ? [['First, look at this:', ...lines]] : [];
 }
 
 function nextLines(

@@ -35,6 +35,8 @@ export interface Discovery extends KeysRead {
   readonly unread: readonly number[];
   readonly gaps: readonly Gap[];
   readonly tookMs: number;
+  /** The `maxmemory-policy` of a server that may evict locks. */
+  readonly evictionPolicy?: string | undefined;
 }
 
 interface DiscoveryOptions {
@@ -83,7 +85,16 @@ export async function discoverLocks(options: DiscoveryOptions): Promise<Discover
     const gaps = gapsOf(watches);
     if (await nodes.missing()) gaps.push('other_nodes');
     if (others?.isBlind) gaps.push('no_info');
-    return { ...read(), tookMs: tookMs(), gaps, unread: others?.unread ?? [], databases: plansOf(readers()) };
+    const data = await Promise.all(nodes.sweep.map((node) => node.readDataSet().catch(ignoreFailure)));
+    const evictionPolicy = data.find((one) => one?.evictionPolicy)?.evictionPolicy;
+    return {
+      ...read(),
+      tookMs: tookMs(),
+      gaps,
+      evictionPolicy,
+      unread: others?.unread ?? [],
+      databases: plansOf(readers()),
+    };
   } finally {
     for (const watch of watches) watch.close();
   }

@@ -110,18 +110,27 @@ function behaviourOf(keys: readonly KeyHistory[]): string {
   return seen.map(([change, times]) => `${times} ${change}`).join(', ') || 'unchanged';
 }
 
-export type Kind = 'mutex' | 'cron' | 'leader';
+export type Kind = 'mutex' | 'cron' | 'leader' | 'unknown';
 
-/** The kind of policy that fits the locks of one resource. `cron` stands for all that are meant to expire. */
+/**
+ * The kind of policy that fits the locks of one resource. `cron` turns findings off, so it needs a library that is known
+ * to work so. Locks that only expire look the same whether they are meant to or are always lost, and are `unknown`.
+ */
 export function kindOf(families: readonly KeyFamily[]): Kind {
   if (families.every(({ library }) => library?.discover?.isLeader)) return 'leader';
+  if (families.every(isMeantToExpire)) return 'cron';
   const keys = families.flatMap((family) => family.keys);
   if (total(keys, 'released') > 0 || families.some(({ library }) => library?.staysAfterRelease))
     return 'mutex';
-  if (total(keys, 'renewed') === 0) return total(keys, 'expired') >= 2 ? 'cron' : 'mutex';
+  if (total(keys, 'expired') > 0) return 'unknown';
+  if (total(keys, 'renewed') === 0) return 'mutex';
   // With an id in its name, a renewed lock is more likely a long job.
   const isOneLock = families.every(({ shape }) => !shape.includes('*') || /leader|elect/i.test(shape));
-  return isOneLock && total(keys, 'expired', 'replaced') === 0 ? 'leader' : 'mutex';
+  return isOneLock && total(keys, 'replaced') === 0 ? 'leader' : 'mutex';
+}
+
+function isMeantToExpire({ library, keys }: KeyFamily): boolean {
+  return keys.every(({ name }) => library?.discover?.neverReleased?.test(name));
 }
 
 /** Libraries that leave the names of locks to the application, and write tokens that others could write too. */

@@ -17,6 +17,8 @@ export interface Resource {
   readonly kind: Kind;
   /** How an overrun shows: by events of our client, by a process id in the lock, or not at all. */
   readonly overruns: 'reported' | 'seen' | 'unknown';
+  /** Its names or values are unmistakably those of a lock library. */
+  readonly isOfLibrary: boolean;
 }
 
 export interface Naming {
@@ -46,6 +48,7 @@ export function nameResources(locks: readonly Lock[], selection: KeySelection): 
     // Locks that were not seen belong to the default resource too.
     kind: name === DEFAULT_RESOURCE ? 'mutex' : kindOf(members.map(({ family }) => family)),
     overruns: overrunsOf(members),
+    isOfLibrary: members.every(({ family }) => family.look === 'library'),
   }));
   return { rules, resources: resources.slice(0, DEFAULT_RESOURCE_CAP) };
 }

@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { CAUSES } from '../../findings/causes.js';
 import { selectedPatterns } from '../../libraries/selection.js';
 import { aclLine, type Purpose } from '../../redis/rights.js';
 import { choosePrefixes, MAX_PREFIXES } from '../../sources/watch/watched-prefixes.js';
@@ -32,10 +33,13 @@ const GAPS: Readonly<Record<Gap, string>> = {
   no_info: 'Redis refuses INFO, so databases 0 to 15 were tried. Only those above could be selected.',
 };
 
-const POLICY_REMARKS: Readonly<Record<Resource['kind'] | Resource['overruns'], string>> = {
-  cron: 'never released: expiries raise no alert',
+const KIND_REMARKS: Readonly<Record<Exclude<Resource['kind'], 'mutex'>, string>> = {
+  cron: 'its library leaves it to expire, so expiries are not judged',
   leader: 'held for good',
-  mutex: '',
+  unknown: 'never seen released: is it always lost (set kind: mutex), or meant to expire (set kind: cron)?',
+};
+
+const MUTEX_REMARKS: Readonly<Record<Resource['overruns'], string>> = {
   reported: 'its client reports lost locks',
   seen: 'pages when a holder outlives its lock; other expiries open a ticket',
   unknown: 'a late holder looks like a dead one: tickets only, unless you add --trace after-expiry',
@@ -53,6 +57,7 @@ export function settingsText(discovery: Discovery, target: Target): string {
   const unused = discovery.databases.filter((database) => !stores.includes(database));
   const sections = [
     summaryOf(discovery, target).map(comment),
+    evictionLines(discovery).map(comment),
     REVEAL_OFFER.map(comment),
     stores.length > 1 ? storeLines(stores, target) : stores.flatMap(({ plan }) => planLines(plan)),
     ...unused.map(unusedLines),
@@ -81,6 +86,14 @@ function summaryOf(
       : [
           'No lock was found, so only keys that begin with lock: are watched. Run this while the application is busy.',
         ]),
+  ];
+}
+
+function evictionLines({ evictionPolicy }: Discovery): string[] {
+  if (evictionPolicy === undefined) return [];
+  return [
+    `Warning: with maxmemory-policy ${evictionPolicy}, Redis evicts held locks when its memory is full.`,
+    CAUSES.eviction.fix,
   ];
 }
 
@@ -154,9 +167,10 @@ function unwatchedLines({ selection }: Plan): string[] {
   ].map(comment);
 }
 
-function policyLine({ name, kind, overruns }: Resource): string {
-  const paging = kind === 'mutex' && overruns !== 'reported' ? ', page-on: overruns' : '';
-  return `  ${scalar(name)}: { kind: ${kind}${paging} } # ${POLICY_REMARKS[kind] || POLICY_REMARKS[overruns]}`;
+function policyLine({ name, kind, overruns, isOfLibrary }: Resource): string {
+  const opensTickets = kind === 'mutex' ? overruns !== 'reported' : kind === 'unknown' && isOfLibrary;
+  const paging = opensTickets ? ', page-on: overruns' : '';
+  return `  ${scalar(name)}: { kind: ${kind}${paging} } # ${kind === 'mutex' ? MUTEX_REMARKS[overruns] : KIND_REMARKS[kind]}`;
 }
 
 function rightsLines(stores: Discovery['databases'], { isCluster }: Target): string[] {

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { HolderText } from '../../libraries/holders.js';
 import type { HelperProblem } from '../../libraries/library.js';
 import type { OwnerInfo } from '../../model/events.js';
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { countText, keyText, plainText, shortTime } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import { type FoundHolder, type FoundLock, helperProblemOf } from './found-lock.js';
@@ -39,8 +40,6 @@ export interface ShownHolder extends Readonly<Partial<Record<HolderText, string>
   readonly instance?: string;
 }
 
-/** A watchdog that renews for this many leases has probably outlived its work. */
-const ENDLESS_LEASES = 30;
 /** A hold is long above this multiple of its resource's P99. */
 const LONG_HOLDS = 5;
 const HOLDER_FIELDS: readonly HolderText[] = ['host', 'process', 'thread', 'job', 'name'];
@@ -110,7 +109,9 @@ function troubleOf(
   usualHoldMs: number | undefined,
 ): Trouble[] {
   const isEndless =
-    leftMs !== null && Number(renewals) > 0 && Number(heldMs) > ENDLESS_LEASES * Math.max(leftMs, 1000);
+    leftMs !== null &&
+    Number(renewals) > 0 &&
+    Number(heldMs) > TROUBLE_LIMITS.stuckLeases * Math.max(leftMs, 1000);
   const isLong = usualHoldMs !== undefined && heldMs !== null && heldMs > LONG_HOLDS * usualHoldMs;
   const signs: Readonly<Partial<Record<Trouble, boolean>>> = {
     // Unread fields of a shared hash may have their own expiry.

@@ -1,4 +1,4 @@
-import { ABORT_REASONS } from '../../../contract/wire/outcomes.js';
+import { COUNTS, LEASE_USE } from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
 import { type CountedSeries, LATER_CALLS } from './series.js';
 
@@ -41,9 +41,7 @@ export interface ResourceNumbers {
 export const MEASURING: readonly ReportSource[] = ['client', 'trace_always', 'trace', 'watch'];
 /** Beyond this a hold has outlived its lease; the histogram has no bound at 1. */
 const WHOLE_LEASE = 1.001;
-const EXCLUDED_REASONS = ['contended', ...ABORT_REASONS];
-const EXPIRED = 'observed_unreported_expired_total';
-const LATE = 'release_not_owned_total';
+const [LATE] = COUNTS.notOwned.metrics;
 
 export function numbersOf(
   counted: CountedSeries,
@@ -55,9 +53,9 @@ export function numbersOf(
   const isMeasured = from(...MEASURING);
   const heldMs = counted.sum('hold_seconds_sum') * 1000;
   const leases = counted.sum('hold_lease_ratio_sum');
-  const expired = counted.sum(EXPIRED);
+  const expired = counted.largest('expired');
   // An expiry, the loss and the late release may be three signs of one hold.
-  const lost = counted.measure((sum) => Math.max(sum('lost_total'), sum(LATE), sum(EXPIRED)));
+  const lost = counted.largest('lost', 'notOwned', 'expired');
   const holds = isMeasured ? counted.count('hold_seconds') : counted.sum('release_total');
   const { growth, ...calls } = callNumbers(counted, sources);
   return {
@@ -66,11 +64,8 @@ export function numbersOf(
     holds: countIf(isMeasured || ofApplication('release_total'), holds),
     holdP99Ms: p99Ms(counted, 'hold_seconds', periodMs),
     leaseMs: leases > 0 ? Math.round(heldMs / leases) : null,
-    leaseUseP99: counted.quantile(0.99, 'lease_peak_use_ratio'),
-    holdsBeyondLease: countIf(
-      from('client', 'trace_always'),
-      counted.above(WHOLE_LEASE, 'lease_peak_use_ratio'),
-    ),
+    leaseUseP99: counted.quantile(LEASE_USE.quantile, LEASE_USE.metric),
+    holdsBeyondLease: countIf(from('client', 'trace_always'), counted.above(WHOLE_LEASE, LEASE_USE.metric)),
     heldAtOnce: isMeasured && periodMs > 0 ? heldMs / periodMs : null,
     // Sweeps miss most expiries, so their 0 says nothing.
     lost: countIf(isMeasured || ofApplication('lost_total') || ofApplication(LATE) || lost > 0, lost),
@@ -79,7 +74,7 @@ export function numbersOf(
     expired: countIf(from('trace', 'watch') || expired > 0, expired),
     lateReleases: countIf(
       counted.has(LATE) && (from('client', 'trace_always', 'trace') || ofApplication(LATE)),
-      counted.sum(LATE),
+      counted.largest('notOwned'),
     ),
     sources,
     periodMs,
@@ -94,13 +89,8 @@ function callNumbers(
     sources.includes('client') ||
     counted.has(name, { mode: 'unknown' }) ||
     counted.has(name, { source: 'application' });
-  const calls = counted.sum('acquire_total');
-  const failures = counted.measure((sum) =>
-    EXCLUDED_REASONS.reduce(
-      (rest, reason) => rest - sum('acquire_failures_total', { reason }),
-      sum('acquire_failures_total'),
-    ),
-  );
+  const calls = counted.largest('calls');
+  const failures = counted.largest('failedCalls');
   const later = counted.sum(LATER_CALLS);
   return {
     calls: countIf(isKnown('acquire_total'), calls),

@@ -37,7 +37,8 @@ const SHORTEN = { holds: 10_000, days: 7, margin: 4, floorMs: 5000 };
 const WHOLE_PERIOD = 0.98;
 /** Watchdogs renew after a third to two thirds of the lease. */
 const LATE_RENEWAL = 0.8;
-const NEARLY_ALL = 0.9;
+/** Expiries for each measured hold. An expiry whose holder was seen alive counts as both. */
+const MANY_EXPIRIES = 0.9;
 const LEASES_S = [1, 2, 5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
 const RENAMED =
   'not known: the buckets were renamed in this period, as by an upgrade to Prometheus 3; choose fewer --days';
@@ -50,8 +51,12 @@ export function leaseAdvice(
   evidence: HoldStatistics,
 ): LeaseAdvice {
   const longest = counted.highest('hold_seconds');
-  if (longest === null)
-    return { suggestedLeaseMs: null, leaseAdvice: 'not known: no hold was seen from its grant to its end' };
+  if (longest === null) {
+    const [words] = adviceOnExpiries(counted, numbers) ?? [
+      'not known: no hold was seen from its grant to its end',
+    ];
+    return { suggestedLeaseMs: null, leaseAdvice: words };
+  }
   if (counted.hasRenamedBounds('hold_seconds')) return { suggestedLeaseMs: null, leaseAdvice: RENAMED };
   const abandoned = Math.round(counted.sum('abandoned_total'));
   const holds = {
@@ -80,19 +85,15 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
 
 /** The cases in which one number would mislead. */
 function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined {
-  const { usedAtLeast, longestMs, leaseMs, expired } = holds;
+  const { usedAtLeast, longestMs, leaseMs } = holds;
   if (counted.sum('renewals_total') > 0 || counted.sum('hold_lease_ratio_sum', { renewed: 'true' }) > 0)
     return usedAtLeast >= LATE_RENEWAL
       ? [
           'it is renewed, but a lease nearly or wholly ran out: unless its holder died, renew earlier or lengthen it',
         ]
       : ['keep it: it is renewed, so it need not cover the whole hold'];
-  if (expired && ['cron', 'leader'].some((kind) => counted.has('resource_info', { kind })))
-    return ['no suggestion: locks of this kind expire by design, and a longer lease may skip a run'];
-  if (expired && expired >= NEARLY_ALL * (holds.holds ?? 0))
-    return [
-      'nearly all locks expired: unless that is by design, release them, or lengthen the lease and review again',
-    ];
+  const onExpiries = adviceOnExpiries(counted, holds);
+  if (onExpiries) return onExpiries;
   if (!Number.isFinite(longestMs))
     return ['no suggestion: a hold was too long to measure, so renew the lease'];
   if (leaseMs !== null && hasMixedLeases(counted, leaseMs)) {
@@ -101,6 +102,17 @@ function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined
     return [`the holds have different leases: ${risk}. Give each kind of work its own resource`];
   }
   return undefined;
+}
+
+/** Where many locks expire, the holds that were measured do not show how long the work takes. */
+function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNumbers): Advice | undefined {
+  if (!expired) return undefined;
+  if (counted.has('resource_info', { kind: 'cron' }))
+    return ['no suggestion: locks of this kind expire by design, and a longer lease may skip a run'];
+  if (expired < MANY_EXPIRIES * (holds ?? 0)) return undefined;
+  return [
+    'many locks expired: unless that is by design, release them, or lengthen the lease and review again',
+  ];
 }
 
 /** With one lease, the histograms of hold time and of lease use have the same shape. Some mixes fit that shape too. */

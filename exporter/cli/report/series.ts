@@ -1,4 +1,5 @@
-import { groupBy } from '../../model/basics.js';
+import { groupBy, sumBy } from '../../model/basics.js';
+import { COUNTS, type Count, type CountName, isCounted } from '../../model/counts.js';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -143,7 +144,11 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
     const roleOf = ({ name, labels }: CountedSample): Reporter['role'] => {
       if (labels.source === 'application') return 'application';
       const mayBeTraced = tracesExpiries && TRACED_LOSSES.includes(labels.detected_by ?? '');
-      const isObserved = name.startsWith('observed_') || labels.mode === 'unknown' || mayBeTraced;
+      const isObserved =
+        name.startsWith('observed_') ||
+        labels.mode === 'unknown' ||
+        labels.detected_by === 'watch' ||
+        mayBeTraced;
       return hasClients && !isObserved ? 'client' : 'observer';
     };
     return [...groupBy(own, roleOf)].map(([role, part]) => ({
@@ -206,13 +211,19 @@ export class CountedSeries {
   }
 
   sum(name: string, labels: Labels = {}): number {
-    return this.measure((sum) => sum(name, labels));
+    return countOnce(this.#reporters, ({ samples }) =>
+      sumBy(select(samples, name, labels), ({ value }) => value),
+    );
   }
 
-  /** Calculates a count from the sums of each reporter, and joins the results. */
-  measure(count: (sum: (name: string, labels?: Labels) => number) => number): number {
+  /** The largest of these counts for each reporter, joined. Several counts may be signs of the same holds. */
+  largest(...names: readonly CountName[]): number {
+    const totalOf = (samples: readonly CountedSample[], count: Count) =>
+      sumBy(samples, ({ name, labels, value }) =>
+        count.metrics.includes(name) && isCounted(count, labels) ? value : 0,
+      );
     return countOnce(this.#reporters, ({ samples }) =>
-      count((name, labels = {}) => select(samples, name, labels).reduce((all, { value }) => all + value, 0)),
+      Math.max(...names.map((name) => totalOf(samples, COUNTS[name]))),
     );
   }
 

@@ -113,7 +113,11 @@ export const OTHERS: readonly Library[] = [
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     expiry: 'given by the caller; none when it is 0',
     note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`.',
-    discover: { fits: ({ shape }) => /laravel|[_-](?:database|cache)/.test(shape) },
+    discover: {
+      fits: ({ shape }) => /laravel|[_-](?:database|cache)/.test(shape),
+      // `onOneServer` adds the hour and minute to the task's hash, and keeps the key so that no other server runs it.
+      neverReleased: /framework\/schedule-[0-9a-f]{40}\d{4}$/,
+    },
     unlock: { ...PLAIN, ranWith: '8.83.26' },
   },
   {

@@ -122,6 +122,7 @@ export const PYTHON: readonly Library[] = [
     read: valueLike(new RegExp(`^(?<job>${UUID})$`)),
     trace: { triesOnce: true, releasesByDelete: true },
     shows: ['job'],
+    hasNoExpiry: true,
     expiry: 'none by default',
     unlock: { ...PLAIN, ranWith: '0.3.1' },
   },
@@ -180,6 +181,7 @@ export const PYTHON: readonly Library[] = [
     // Results of tasks, queues and schedules.
     helpers: [{ name: /^huey\.(?:r\.(?!.*\.lock\.)|redis\.|schedule\.)/s }],
     shows: ['job'],
+    hasNoExpiry: true,
     expiry: 'none, unless ttl is given',
     note: 'The locks of an application are fields of one hash, which counts as one key and expires with its last lock. Beside about a thousand stored results, or large ones, the hash is shown as too large to read.',
     unlock: {

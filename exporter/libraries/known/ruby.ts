@@ -44,6 +44,7 @@ export const RUBY: readonly Library[] = [
       { name: /^uniquejobs\}?:(?!.*:(?:LOCKED|EXISTS)$)/s },
     ],
     shows: ['job', 'name', 'start'],
+    hasNoExpiry: true,
     expiry: 'none unless lock_ttl is given',
     note: 'The lock ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
     unlock: {

@@ -38,13 +38,13 @@ interface MeasuredEnd {
   readonly peakUse: number | undefined;
 }
 
-/** Reacts to the end of each hold whose length is known: by a release, or by the expiry of a watched lock. */
+/** Reacts to the end of each hold whose length is known: by a release, or by an expiry whose holder was seen alive. */
 function atEnd<S>(react: (end: MeasuredEnd, series: S) => void) {
   const onEnd = (end: ReleaseEvent | ObservedEnd, series: S) => {
     // The renewals of a hold are known whenever its length is.
     if (end.holdMs !== undefined) react(end as MeasuredEnd, series);
   };
-  return { release: onEnd, expired: onEnd, length: onEnd };
+  return { release: onEnd, length: onEnd };
 }
 
 /**
@@ -114,7 +114,7 @@ export const EVENT_FAMILIES = {
     ...SECONDS,
     ...OR_WATCHED,
     buckets: HOLD_SECONDS,
-    help: 'Time from the send of the granting command until the work settled, also after a loss. Of a watched lock: from its grant until its release or expiry. Of a traced lock: until its release, also a late one.',
+    help: 'Time from the send of the granting command until the work settled, also after a loss. Of a watched lock: from its grant until its release, or until its expiry if its holder was seen alive afterwards. Of a traced lock: until its release, also a late one.',
     onAny: atEnd(({ holdMs }, series) => series.get().observe(holdMs / MS_PER_SECOND)),
   },
   hold_lease_ratio: {
@@ -174,10 +174,10 @@ export const EVENT_FAMILIES = {
   lost_total: {
     type: 'counter',
     ...COUNT,
-    ...OR_TRACED,
+    sources: ['client', 'trace', 'watch'],
     labels: [...RESOURCE, 'detected_by'],
     seeds: [...LOST_BY, 'sample'].map((by) => [by]),
-    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command with its token after the end of the lock.',
+    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command with its token after the end of the lock. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction; this is the only loss that the watch counts, and its series appears with the first.',
     on: {
       lost: ({ by }, series) => series.get(by).inc(),
       ghost_holder: (_, series) => series.get('sample').inc(),

@@ -52,13 +52,13 @@ export const LEDGER_FAMILIES = {
     type: 'counter',
     ...LAZY,
     sources: ['watch'],
-    help: 'Locks of other libraries that expired while their holder was alive: its process took, renewed or released a lock afterwards. A lower bound. Only for libraries whose locks name one run of a process, and 0 for cron and leader resources.',
+    help: 'Locks of other libraries that expired while their holder was alive: its process took, renewed or released a lock afterwards. A lower bound. Only for libraries whose locks name one run of a process, and 0 for resources of the kinds cron and unknown.',
   },
   likely_lost_total: {
     type: 'counter',
     ...LAZY,
-    sources: ['trace'],
-    help: 'Traced holds whose connection came back for the lock after its end, with a command that has no token, such as a plain DEL. Another thread may have sent it, so no alert pages on it.',
+    sources: ['trace', 'watch'],
+    help: 'Holds that were probably lost: they were open at a failover and missing on the new master, or their traced connection came back after their end with a command that has no token, such as a plain DEL. Neither is proof, so no alert pages on it.',
   },
   orphan_keys: {
     ...GAUGE,

@@ -44,6 +44,13 @@ export const SAMPLE_FAMILIES = {
     help: 'Lock keys without an expiry at the last sample: nothing but a release or a person ends them.',
     value: { resource: ({ withoutExpiry }) => withoutExpiry },
   },
+  troubled_keys: {
+    ...RESOURCE_GAUGE,
+    created: 'lazy',
+    labels: [...RESOURCE, 'reason'],
+    help: 'Lock keys at the last sample that need attention, whatever the policy of their resource says. reason="stuck": one holder has renewed it for more than 30 leases. reason="no_expiry": it has no expiry, and its library is not one that works without expiries, such as celery-singleton. Absent without any.',
+    value: { resource: ({ troubled }) => troubled },
+  },
   foreign_keys: {
     ...RESOURCE_GAUGE,
     created: 'lazy',
@@ -133,8 +140,17 @@ export const SAMPLE_FAMILIES = {
   observed_unknown_ends_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Lock keys that ended, and count as neither released nor expired: they were read too late to tell, or were evicted or lost with the data of their server.',
-    onObserved: { unwatched: ({ hasEnded }, series) => series.get().inc(Number(hasEnded)) },
+    help: 'Holds whose end no source knows: they were read too late to tell, ended in a gap of the watch, may have been evicted or lost with the data of their server, or were deleted by somebody else as the trace saw. Holds that a lock client reports are left out.',
+    // The series appears with its resource. The store counts, because the count depends on the other sources.
+    onObserved: {},
+  },
+  unwatched_seconds_total: {
+    type: 'counter',
+    ...RESOURCE_COUNTER,
+    sources: ['watch'],
+    created: 'lazy',
+    unit: 'seconds',
+    help: 'Time in which locks of a watched resource may have been lost unseen, as while Redis could not be reached. Gaps shorter than a second are left out, and so is time in which a lock client or --trace always covered the resource. Appears with the first gap.',
   },
   observed_unreported_expired_total: {
     type: 'counter',

@@ -22,7 +22,7 @@ type MeasuredFinding =
 /** The calls of holders, Redis's answers to them, and the findings made from both. */
 type HolderOccurrence = LockEvent | MetricFinding | CallEvent | LateCommand;
 
-/** The length of a hold whose end was counted before, when its holder could still come back and lengthen it. */
+/** The length of a hold whose end was counted before, when it was not known whether its holder was alive. */
 type HoldLength = ObservedEnd & { readonly kind: 'length' };
 
 /** The grant, a renewal or the end of a hold. */
@@ -83,14 +83,17 @@ interface Reacting<S extends Series> {
   readonly onObserved?: Reactions<S, ObservedEvent>;
 }
 
+/** One value, or one for each value of the metric's last label. */
+export type GaugeValue = number | Readonly<Record<string, number>>;
+
 /** Gives the value from a periodic report. Without a value there is no series. */
 type Values<K extends keyof ValueInputs> = {
-  readonly [I in K]?: (input: ValueInputs[I]) => number | undefined;
+  readonly [I in K]?: (input: ValueInputs[I]) => GaugeValue | undefined;
 };
 
-/** Gives the value from a sample, or one for each value of the metric's last label. */
+/** Gives the value from a sample. */
 interface SampleValue {
-  readonly sample?: (sample: SampleReport) => number | Readonly<Record<string, number>>;
+  readonly sample?: (sample: SampleReport) => GaugeValue;
 }
 
 export type Seeds = readonly (readonly string[])[];

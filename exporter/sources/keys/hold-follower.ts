@@ -1,4 +1,10 @@
-import { expiryUs, type Observation, type ObservedEnd, type ObservedEvent } from '../../model/events.js';
+import {
+  type DroppedEvent,
+  expiryUs,
+  type Observation,
+  type ObservedEnd,
+  type ObservedEvent,
+} from '../../model/events.js';
 import { type ChangeTime, isLate, mayBeRelease } from './expired-or-released.js';
 import type { KnownKey, ReadingTime } from './known-key.js';
 
@@ -96,17 +102,31 @@ export class HoldFollower {
     key.hold = { state: 'released', sinceMs, extendedMs: sinceMs, renewals: 0, peakUse: 0 };
   }
 
-  /** Stops following a hold, because changes of its key may be missed. */
+  /** Stops following a hold, because changes of its key may be missed. One that was released has had its end. */
   unwatched(key: KnownKey): void {
-    if (key.hold && key.hold.state !== 'released')
-      this.#emit({ kind: 'unwatched', hasEnded: false, ...observe(key, 'watch') });
+    if (key.hold === undefined || key.hold.state === 'released') return;
+    this.#emit({ kind: 'unwatched', hasEnded: false, ...observe(key, 'watch') });
     key.hold = undefined;
   }
 
-  /** The hold is over, and nothing shows how it ended. */
+  /** The hold is over or out of sight, and nothing shows how it ended. */
   vanished(key: KnownKey): void {
     if (key.hold?.state !== 'released')
       this.#emit({ kind: 'unwatched', hasEnded: true, ...observe(key, key.hold ? 'watch' : 'sweep') });
+    key.hold = undefined;
+  }
+
+  /** Redis has dropped the lock, which was open at the monotonic time `openMs`. */
+  dropped(key: KnownKey, cause: DroppedEvent['cause'], openMs: number): void {
+    // Where a release leaves the key, it may be only that which was dropped.
+    if (key.hold?.state === 'released' || mayBeRelease(key)) {
+      this.vanished(key);
+      return;
+    }
+    const time = { ...key.lastSeen, monoMs: Math.max(openMs, key.lastSeen.monoMs) };
+    const openUs = time.serverUs + Math.round((time.monoMs - key.lastSeen.monoMs) * 1000);
+    const end = measuredEnd(key, 'released', time) ?? unmeasuredEnd(key, 'watch', openUs);
+    this.#emit({ kind: 'dropped', cause, ...end });
     key.hold = undefined;
   }
 

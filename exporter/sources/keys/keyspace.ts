@@ -2,7 +2,7 @@ import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts
 import { LockReader, type ReadLock, UNREAD } from '../../libraries/lock-reader.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { US_PER_MS } from '../../model/basics.js';
-import { expiryUs, isRenewal } from '../../model/events.js';
+import { type DroppedEvent, expiryUs, isRenewal } from '../../model/events.js';
 import {
   type ChangeTime,
   hadExpired,
@@ -13,10 +13,19 @@ import {
 } from './expired-or-released.js';
 import { type EmitEvent, HoldFollower } from './hold-follower.js';
 import {
+  continuityOf,
+  INTERRUPTED_MS,
+  type InterruptedHold,
+  type Interruption,
+  type ServerNow,
+  startMsOf,
+} from './interruption.js';
+import {
   expiryMonoMs,
   hasCompanionExpiry,
+  isRunning,
   isUnreadCollection,
-  type KeyspacePart,
+  KeyspacePart,
   type KnownKey,
   type LockReading,
   newKey,
@@ -27,16 +36,25 @@ import {
 
 /** The watch reads a lock within this time after its expiry. */
 const WATCH_LAG_MS = 5000;
+/** The next stream reads all interrupted holds at once, so their number is limited. Sweeps judge the others. */
+const MAX_INTERRUPTED = 10_000;
+
+/** The part of locks that are hidden until a sweep or the watch finds them again. */
+const NOWHERE = new KeyspacePart();
+NOWHERE.end = { kind: 'left' };
 
 /**
  * State of all lock keys, from sample to sample. A key stays known until a whole round through its part of the keyspace has
  * passed without it, or until its expiry. A key that moves to another part is still the same key.
+ *
+ * Every hold that is reported as granted or found is later reported with exactly one end, so no key is removed silently.
  */
 export class KeyspaceView {
   readonly #classify: (key: Buffer) => string;
   readonly #reader: LockReader;
   readonly #follower: HoldFollower;
   readonly #keys = new Map<string, KnownKey>();
+  readonly #interrupted = new Map<string, InterruptedHold>();
 
   /**
    * @param classify names the resource of a key seen for the first time
@@ -109,12 +127,13 @@ export class KeyspaceView {
       if (before && now && before.part !== part) {
         this.#follower.unwatched(before);
         updateKey(before, now);
-      } else this.forget(name);
+      } else this.vanish(name);
       return undefined;
     }
     if (before && now) {
       const isRelease = isRewritten(before, now, time);
       if (isRelease || isSameHold(before, now, time)) {
+        this.#interrupted.delete(name);
         if (!isValid(before)) Object.assign(before, { part, sweep: part.sweep });
         if (isRelease) this.#linger(before, now, time);
         else this.#updateFollowed(before, now, time);
@@ -130,12 +149,12 @@ export class KeyspaceView {
     return key;
   }
 
-  /** Records a hold that began and ended before its key was read. It was released, unless it was read late. */
+  /** Records a hold that began and ended before its key was read. It was released, unless it was read late or may be evicted. */
   missed(part: KeyspacePart, name: string, time: ChangeTime): void {
     if (this.#reader.isHelper(name)) return;
     const unread = { type: null, leftMs: null, owner: null, facts: UNREAD, time };
     const key = newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, unread);
-    if (isLate(time)) this.#follower.vanished(key);
+    if (isLate(time) || part.isEvicting) this.#follower.vanished(key);
     else this.#follower.ended(key, 'released', time);
   }
 
@@ -145,24 +164,59 @@ export class KeyspaceView {
       if ((resource ?? key.resource) === key.resource) this.#follower.unwatched(key);
   }
 
-  /** Called after a flush of any database. The next sweep finds the remaining locks. */
-  forgetAll(): void {
-    this.forgetFollowed();
-    this.#keys.clear();
-  }
-
-  /** Removes a lock without counting it as released or expired. */
-  forget(name: string): void {
-    const key = this.#keys.get(name);
-    if (key) this.#follower.unwatched(key);
-    this.#keys.delete(name);
-  }
-
-  /** Removes a lock that has ended in an unknown way. */
+  /** Removes a lock that has ended in an unknown way, or whose end will not be seen. */
   vanish(name: string): void {
     const key = this.#keys.get(name);
     if (key) this.#follower.vanished(key);
-    this.#keys.delete(name);
+    this.#remove(name);
+  }
+
+  /** Removes a lock that Redis has dropped, and that was open at the monotonic time `openMs`. */
+  drop(name: string, cause: DroppedEvent['cause'], openMs: number): void {
+    const key = this.#interrupted.get(name)?.key ?? this.#keys.get(name);
+    if (key) this.#follower.dropped(key, cause, openMs);
+    this.#remove(name);
+  }
+
+  /** Whether a reading shows the known holder of a lock. */
+  isStillHeld(key: KnownKey, reading: KeyReading, time: ReadingTime): boolean {
+    return reading.state === 'there' && this.#read(key.name, reading, time, key)?.owner === key.owner;
+  }
+
+  /** Keeps a followed hold for the next stream of changes. A sweep cannot say what a restart or failover did to it. */
+  interrupt(key: KnownKey, interruption: Interruption, { wasOpen }: { readonly wasOpen: boolean }): void {
+    if (this.#interrupted.has(key.name) || this.#interrupted.size >= MAX_INTERRUPTED) return;
+    this.#interrupted.set(key.name, { key: { ...key }, interruption, wasOpen, continuity: 'unknown' });
+  }
+
+  get hasInterrupted(): boolean {
+    return this.#interrupted.size > 0;
+  }
+
+  /** A new stream follows the keys that it `owns`. Ends the holds that a restart has dropped, and returns the others to be read. */
+  resume(server: ServerNow, owns: (name: string) => boolean): string[] {
+    const names: string[] = [];
+    for (const [name, hold] of this.#interrupted) {
+      if (!owns(name)) continue;
+      hold.continuity = continuityOf(hold.interruption, server);
+      if (hold.continuity !== 'restart') names.push(name);
+      else if (hold.wasOpen && isRunning(hold.key, startMsOf(server)))
+        this.drop(name, 'restart', hold.interruption.heardMs);
+      else this.vanish(name);
+    }
+    return names;
+  }
+
+  /** Takes over the holds of the view that this one replaces. */
+  inherit(old: KeyspaceView): void {
+    for (const [name, key] of old.#keys) {
+      const resource = this.#classify(Buffer.from(name, 'latin1'));
+      this.#keys.set(name, Object.assign(key, { resource, part: NOWHERE }));
+      const hold = old.#interrupted.get(name);
+      if (hold) this.#interrupted.set(name, { ...hold, key: { ...hold.key, resource } });
+    }
+    old.#keys.clear();
+    old.#interrupted.clear();
   }
 
   /** The resource of a key, whether it is known or not. */
@@ -184,8 +238,9 @@ export class KeyspaceView {
   recheckGone(name: string, serverUs: number): void {
     const known = this.#keys.get(name);
     if (known === undefined || serverUs < known.lastSeen.serverUs) return;
+    if (this.#interrupted.has(name)) return;
     this.#foundEnded(known, serverUs);
-    this.#keys.delete(name);
+    this.#remove(name);
   }
 
   /**
@@ -205,18 +260,30 @@ export class KeyspaceView {
         ? nowMs - expiresMs < WATCH_LAG_MS
         : hasVanished && sweep === part.roundBegan - 1;
       if (key.hold && isWatchDue) continue;
+      if (this.#interrupted.size > 0 && this.#awaitsWatch(key, nowMs)) {
+        if (!hasVanished) continue;
+        if (!end.isExplained) {
+          key.part = NOWHERE;
+          continue;
+        }
+      }
       const isEvicted = sweep < part.sweep && (hasExpired || this.#keys.size > maxKeys);
       const isRemoved = hasVanished || isEvicted || end.kind === 'left';
       if (!isRemoved) continue;
       if (hasVanished && end.isExplained && !key.hold) this.#foundEnded(key, end.serverUs);
-      else if (hasVanished || hasExpired) this.#follower.vanished(key);
-      this.forget(key.name);
+      else this.#follower.vanished(key);
+      this.#remove(key.name);
     }
   }
 
   /** All known keys, except those of a part that failed or whose data was replaced. */
   *values(): IterableIterator<KnownKey> {
     for (const key of this.#keys.values()) if (isValid(key)) yield key;
+  }
+
+  /** All known keys, including those that {@link values} hides. */
+  all(): IterableIterator<KnownKey> {
+    return this.#keys.values();
   }
 
   /** One of {@link values}, by its name. */
@@ -237,13 +304,16 @@ export class KeyspaceView {
   #update(known: KnownKey, live: LiveKey, lock: ReadLock, time: ReadingTime): void {
     // Changes of a followed hold are left to the watch. A sweep's reading may be newer than the watch's, or older.
     const reading = readingOf(live, lock, time);
-    if (known.hold && isValid(known) && (lock.owner !== known.owner || hasMoved(known, reading))) return;
+    const isFollowed = known.hold !== undefined && known.hold.state !== 'released';
+    if (isFollowed && isValid(known) && (lock.owner !== known.owner || hasMoved(known, reading))) return;
+    if (lock.owner !== known.owner && this.#interrupted.has(known.name)) return;
     const ended = lock.owner === known.owner ? undefined : { ...known };
     const change = updateKey(known, reading);
     if (change === 'renewals') this.#follower.foundRenewed(known);
     if (ended === undefined) return;
     if (change === 'handovers') {
-      this.#foundEnded(ended, time.serverUs);
+      if (isValid(ended)) this.#foundEnded(ended, time.serverUs);
+      else this.#follower.vanished(ended);
       this.#follower.found(known, { isHandover: true });
     } else this.#follower.unwatched(ended);
   }
@@ -262,10 +332,28 @@ export class KeyspaceView {
   }
 
   #endFollowed(part: KeyspacePart, key: KnownKey, time: ChangeTime): void {
-    const how = whyEnded(key, time);
+    const { name } = key;
+    const interrupted = this.#interrupted.get(name);
+    if (interrupted?.continuity === 'failover' && interrupted.wasOpen && isRunning(key, time.monoMs)) {
+      this.drop(name, 'failover', interrupted.interruption.heardMs);
+      return;
+    }
+    const isSameData = interrupted ? interrupted.continuity === 'same' : isOfSameData(key, time);
+    const how = isSameData ? whyEnded(key, time) : undefined;
     if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
     else this.#follower.ended(key, how, time);
-    this.#keys.delete(key.name);
+    this.#remove(name);
+  }
+
+  #awaitsWatch({ name }: KnownKey, nowMs: number): boolean {
+    const heardMs = this.#interrupted.get(name)?.interruption.heardMs;
+    if (heardMs !== undefined && nowMs - heardMs >= INTERRUPTED_MS) this.#interrupted.delete(name);
+    return this.#interrupted.has(name);
+  }
+
+  #remove(name: string): void {
+    this.#keys.delete(name);
+    this.#interrupted.delete(name);
   }
 
   #foundEnded(key: KnownKey, goneUs: number): void {
@@ -281,6 +369,12 @@ function hasMoved(known: KnownKey, { leftMs, time: lastSeen }: LockReading): boo
 function isSameHold(before: KnownKey, lock: ReadLock, time: ChangeTime): boolean {
   const isNextHold = time.writes > 0 && !hasCompanionExpiry(before) && hadExpired(before, time);
   return !isNextHold && lock.owner === before.owner;
+}
+
+/** Whether a lock was last read from the data that the server has now. A followed hold has missed no change, and may have moved. */
+function isOfSameData({ hold, lastSeen, part, sweep }: KnownKey, { serverId }: ReadingTime): boolean {
+  if (hold !== undefined) return true;
+  return (lastSeen.serverId ?? serverId) === serverId && part.end.kind !== 'left' && sweep >= part.validFrom;
 }
 
 function isValid({ part, sweep }: KnownKey): boolean {

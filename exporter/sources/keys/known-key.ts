@@ -1,6 +1,9 @@
 import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
+import { worksWithoutExpiry } from '../../libraries/all.js';
 import type { LockFacts, ReadLock } from '../../libraries/lock-reader.js';
+import { MS_PER_SECOND } from '../../model/basics.js';
 import { expiryUs, isRenewal } from '../../model/events.js';
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
 
 /** State of a lock key from sample to sample. */
 export interface KnownKey {
@@ -99,6 +102,11 @@ export function expiryMonoMs({ lastSeen, leftMs }: KnownKey): number | null {
   return leftMs === null ? null : lastSeen.monoMs + leftMs;
 }
 
+/** Whether the lease of a lock still runs at this monotonic time. */
+export function isRunning(key: KnownKey, monoMs: number): boolean {
+  return monoMs < (expiryMonoMs(key) ?? Number.POSITIVE_INFINITY);
+}
+
 /** A reading of a key that is a lock. */
 export interface LockReading extends ReadLock {
   readonly type: string | null;
@@ -178,6 +186,18 @@ export function updateKey(key: KnownKey, reading: LockReading): 'renewals' | 'ha
 /** A hash or set that is too large to read may have any number of holds, or none. */
 export function isUnreadCollection({ type, facts }: Pick<KnownKey, 'type' | 'facts'>): boolean {
   return facts.isTooLarge && type !== 'string';
+}
+
+/** `stuck`: it was renewed for many leases. `no_expiry`: it has none, although its library could give it one. */
+export function troubleOf(key: KnownKey, nowMs: number): 'stuck' | 'no_expiry' | undefined {
+  if (key.leftMs === null)
+    return isUnreadCollection(key) || hasCompanionExpiry(key) || worksWithoutExpiry(key.facts.library)
+      ? undefined
+      : 'no_expiry';
+  const leaseMs = Math.max(key.longestLeftMs, MS_PER_SECOND);
+  return key.isRenewed && nowMs - key.heldSince.monoMs > TROUBLE_LIMITS.stuckLeases * leaseMs
+    ? 'stuck'
+    : undefined;
 }
 
 export function hasCompanionExpiry({ facts }: KnownKey): boolean {

@@ -1,9 +1,11 @@
-import { expiryMonoMs, isUnreadCollection, type KnownKey } from './known-key.js';
+import { expiryMonoMs, isUnreadCollection, type KnownKey, troubleOf } from './known-key.js';
 
 export interface SampledResource {
   readonly resource: string;
   readonly keys: number;
   readonly withoutExpiry: number;
+  /** Keys by their trouble; left out when none has any. */
+  readonly troubled?: Readonly<Record<string, number>>;
   /** Wall times in ms by this machine's clock; left out when no key expires. */
   readonly earliestExpiryMs?: number;
   readonly latestExpiryMs?: number;
@@ -23,6 +25,7 @@ interface SnapshotTime {
 interface Totals {
   keys: number;
   withoutExpiry: number;
+  troubled: Record<string, number> | undefined;
   earliestMonoMs: number;
   latestMonoMs: number;
   oldestMonoMs: number;
@@ -35,7 +38,7 @@ export class SnapshotBuilder {
   readonly libraries: Record<string, number> = {};
   readonly #totals = new Map<string, Totals>();
 
-  add(key: KnownKey): void {
+  add(key: KnownKey, nowMs: number): void {
     const totals = this.#totalsOf(key.resource);
     const expiresMonoMs = expiryMonoMs(key);
     totals.keys += 1;
@@ -45,6 +48,8 @@ export class SnapshotBuilder {
     totals.oldestMonoMs = Math.min(totals.oldestMonoMs, monoMs);
     if (key.isRenewed) totals.oldestRenewedMonoMs = Math.min(totals.oldestRenewedMonoMs, monoMs);
     if (key.waiters !== undefined) totals.waiters = (totals.waiters ?? 0) + key.waiters;
+    const trouble = troubleOf(key, nowMs);
+    if (trouble) totals.troubled = { ...totals.troubled, [trouble]: (totals.troubled?.[trouble] ?? 0) + 1 };
     if (expiresMonoMs === null) totals.withoutExpiry += Number(!isUnreadCollection(key));
     else {
       totals.earliestMonoMs = Math.min(totals.earliestMonoMs, expiresMonoMs);
@@ -55,7 +60,7 @@ export class SnapshotBuilder {
   /** One summary for each resource, with expiries as wall times. */
   finish({ wallMs, monoMs }: SnapshotTime): SampledResource[] {
     return [...this.#totals].map(([resource, totals]) => {
-      const { keys, withoutExpiry, earliestMonoMs, latestMonoMs, oldestMonoMs, waiters } = totals;
+      const { keys, withoutExpiry, troubled, earliestMonoMs, latestMonoMs, oldestMonoMs, waiters } = totals;
       const expiries = {
         earliestExpiryMs: wallMs + earliestMonoMs - monoMs,
         latestExpiryMs: wallMs + latestMonoMs - monoMs,
@@ -67,6 +72,7 @@ export class SnapshotBuilder {
         keys,
         withoutExpiry,
         oldestHoldS,
+        ...(troubled && { troubled }),
         ...(Number.isFinite(earliestMonoMs) ? expiries : {}),
         ...(renewed <= monoMs ? { oldestRenewedHoldS: (monoMs - renewed) / 1000 } : {}),
         ...(waiters === undefined ? {} : { waiters }),
@@ -81,6 +87,7 @@ export class SnapshotBuilder {
       totals = {
         keys: 0,
         withoutExpiry: 0,
+        troubled: undefined,
         earliestMonoMs: never,
         latestMonoMs: -never,
         oldestMonoMs: never,

@@ -118,6 +118,7 @@ export class KeyspaceSource implements SampleSource {
       incomplete: this.#whyIncomplete(outcomes, counts, missing),
       faults,
       failedNodes: failures.map(({ name }) => name),
+      evictionPolicy: [...this.#sweepers.values()].find((one) => one.evictionPolicy)?.evictionPolicy,
     };
   }
 

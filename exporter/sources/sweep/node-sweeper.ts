@@ -53,6 +53,11 @@ export class NodeSweeper {
     return this.#resumedAfter;
   }
 
+  /** The server's `maxmemory-policy` at the last sweep, if it lets the server evict locks. */
+  get evictionPolicy(): string | undefined {
+    return this.#data?.evictionPolicy;
+  }
+
   /** Runs one sweep. Rejects only for an internal error. */
   async sweep(node: SampledNode, limits: SweepLimits, signal: AbortSignal): Promise<SweepOutcome> {
     await node.redis.untilReady(READY_MS);

@@ -59,6 +59,8 @@ export interface SampleGaps {
   readonly faults: readonly RedisReason[];
   /** Addresses of the cluster nodes that failed. */
   readonly failedNodes: readonly string[];
+  /** The `maxmemory-policy` of a server that may evict locks. */
+  readonly evictionPolicy?: string | undefined;
 }
 
 /** How one sample of all lock keys, or of all held ones, ended. */

@@ -216,12 +216,12 @@ export class Sampler {
     const summaries = new SnapshotBuilder();
     let known = 0;
     for (const key of source.view.values()) {
-      summaries.add(key);
+      summaries.add(key, startMs);
       known += 1;
       if (known % KEYS_PER_TURN === 0) await nextTurn();
     }
     if (this.#state.status === 'stopped') return;
-    const { counts, incomplete, faults, failedNodes } = outcome;
+    const { counts, incomplete, faults, failedNodes, evictionPolicy } = outcome;
     const truncated = incomplete.length > 0;
     const takenAtMs = clock.wallMs();
     const monoMs = clock.monoMs();
@@ -240,7 +240,8 @@ export class Sampler {
     });
     for (const reason of faults) port.sampleError(reason);
     if (counts.unreadable > 0) port.sampleError('no_permission');
-    const last = { ...counts, takenAtMs, durationMs, truncated, incomplete, faults, failedNodes, known };
+    const gaps = { incomplete, faults, failedNodes, ...(evictionPolicy && { evictionPolicy }) };
+    const last = { ...counts, takenAtMs, durationMs, truncated, ...gaps, known };
     this.#restartStaleTimer();
     this.#setState({ status: 'ok', reason: undefined, failedNodes: undefined, last })();
   }
@@ -273,5 +274,5 @@ export class Sampler {
 /** Identifies the gaps of a sample. Ignores `time_limit`, which can differ from one sample to the next. */
 function gapsOf(last: LastSample | undefined): string {
   const lasting = last?.incomplete.filter((reason) => reason !== 'time_limit') ?? [];
-  return [...lasting, ...(last?.failedNodes ?? [])].join();
+  return [...lasting, ...(last?.failedNodes ?? []), last?.evictionPolicy].join();
 }

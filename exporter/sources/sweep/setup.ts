@@ -1,6 +1,7 @@
 import type { Clock, Random } from '../../../contract/clock.js';
 import { writeRedisAddress } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
+import { CAUSES } from '../../findings/causes.js';
 import type { LockKeys } from '../../libraries/patterns.js';
 import type { Log, LogFields } from '../../model/log.js';
 import type { Deployment } from '../../redis/deployment.js';
@@ -148,6 +149,9 @@ function logSampling(
     else if (last?.incomplete.some((reason) => reason !== 'time_limit')) {
       log.warn('sampling does not see every lock', { ...facts, ...describeGaps(last, settings) });
     } else log.info('sampling works', facts);
+    const policy = last?.evictionPolicy;
+    if (policy !== undefined && policy !== before.last?.evictionPolicy)
+      log.warn('Redis may evict held locks when its memory is full', { policy, hint: CAUSES.eviction.fix });
     return;
   }
   const redisReason = reason === 'starting' || reason === 'stale' ? undefined : reason;

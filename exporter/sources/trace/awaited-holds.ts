@@ -91,10 +91,11 @@ export class AwaitedHolds {
 
   /** The watch has reported a release, a renewal, or an end of unknown kind. */
   observed({ kind, key, owner }: ObservedEvent): void {
+    const isUnknown = kind === 'unwatched' || kind === 'dropped';
     for (const awaited of this.#ofOwner(key, owner)) {
       // The watch knew this holder, so it is no guess of the stream. Only a seed could be outdated.
-      if (kind === 'unwatched' && awaited.certainty === 'suspected') this.#confirm(awaited);
-      else if (kind !== 'unwatched' && !isReported(awaited)) this.#remove(awaited);
+      if (isUnknown && awaited.certainty === 'suspected') this.#confirm(awaited);
+      else if (!isUnknown && !isReported(awaited)) this.#remove(awaited);
     }
   }
 

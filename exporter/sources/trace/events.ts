@@ -198,4 +198,6 @@ export interface Tracing {
   state(): TraceState;
   /** Takes each event of the watch and the sweep whose hold no client reports. Emits nothing while it runs. */
   observed(event: ObservedEvent): TraceAnswer;
+  /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
+  tracedSinceUs(key: string): number | undefined;
 }

@@ -87,6 +87,10 @@ export class StoreTracing implements Tracing {
     return { tracedSinceUs, isFollowed, confirmed };
   }
 
+  tracedSinceUs(key: string): number | undefined {
+    return this.#nodes.of(key)?.tracedSinceUs;
+  }
+
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
     const { port } = this.#options;
     const { kind, key, source } = event;
@@ -165,6 +169,7 @@ export function makeTracing(
     return {
       state: () => state,
       observed: () => NOT_TRACED,
+      tracedSinceUs: () => undefined,
       start: () => {},
       stop: async () => {},
     };

@@ -6,9 +6,17 @@ import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import { ExpiryQueue } from '../expiry-queue.js';
 import { type ChangeTime, isLate } from '../keys/expired-or-released.js';
+import type { Interruption } from '../keys/interruption.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
-import { expiryMonoMs, hasCompanionExpiry, KeyspacePart, type KnownKey } from '../keys/known-key.js';
+import {
+  expiryMonoMs,
+  hasCompanionExpiry,
+  isRunning,
+  KeyspacePart,
+  type KnownKey,
+} from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
+import { judgeFlush } from './flush.js';
 import { ShortHolds } from './short-holds.js';
 
 interface ChangeReaderOptions {
@@ -20,9 +28,15 @@ interface ChangeReaderOptions {
   readonly isNotified: boolean;
   /** Whether a message may be about the same key name in another store. Default: never. */
   readonly isMixed?: () => boolean;
+  /** Whether this reader gets the changes of a key. Default: of all. */
+  readonly owns?: (name: string) => boolean;
+  /** Updates `part.isEvicting` before an end counts as a release. Returns undefined if there is nothing to wait for. */
+  readonly checkEvictions?: () => Promise<void> | undefined;
   readonly clock: Clock;
   /** Called with Redis's time for each reading, in µs. */
   readonly onRead: (costUs: number) => void;
+  /** Called when Redis has evicted a lock before its grant was read. */
+  readonly onUnreadEviction?: () => void;
   /** Called when changes were lost. */
   readonly onBroken: () => void;
   readonly onInternalError: (error: unknown) => void;
@@ -61,6 +75,11 @@ interface Change {
   hasEnd: boolean;
 }
 
+/** A change whose reading showed an end that no message has confirmed yet. */
+type Doubt = Change & { readonly readMs: number };
+
+type Batch = readonly (readonly [string, Change])[];
+
 /**
  * Reads locks right after they change, and at their expiry, which Redis may not report for minutes. One reader serves
  * one uninterrupted stream of messages.
@@ -77,8 +96,10 @@ export class ChangeReader {
   readonly #serverClock = new ServerClock();
   /** Oldest first. */
   readonly #unread = new Map<string, Change>();
-  /** Changes whose reading showed an end that no message has confirmed yet. */
-  readonly #doubted = new Map<string, Change>();
+  readonly #inFlight = new Set<Batch>();
+  readonly #doubted = new Map<string, Doubt>();
+  /** Flushes that are not judged yet. No reading is applied meanwhile, because it would take a flush for a release. */
+  #flushes = 0;
   /** Changes before this time may have been missed: of all resources, and of those that were set aside. */
   readonly #sinceMs: number;
   readonly #resumedMs = new Map<string, number>();
@@ -125,11 +146,35 @@ export class ChangeReader {
 
   /** Handles a message about a lock. */
   changed(name: string, message: Message): void {
+    if (this.#doubted.size > 0) this.#settleDoubt(name);
     const change = this.#enqueue(name);
     change.lastMs = this.#options.clock.monoMs();
     if (message !== 'ttl') change.writes += 1;
     change.hasEnd ||= message === 'end';
     this.#hasHeard = true;
+  }
+
+  /** Redis has named an evicted key. */
+  evicted(name: string): void {
+    const { view, clock } = this.#options;
+    const key = view.get(name);
+    const nowMs = clock.monoMs();
+    const isPending = this.#pending().get(name)?.lastMs !== undefined;
+    if (key && !isPending && this.#isCurrent(key) && isRunning(key, nowMs))
+      view.drop(name, 'eviction', nowMs);
+    else if (key) view.vanish(name);
+    else if (isPending) this.#options.onUnreadEviction?.();
+  }
+
+  /** Some database was flushed. Finds out whether that has dropped these locks. */
+  flushed(): void {
+    this.#flushes += 1;
+    if (this.#flushes === 1) void this.#judgeFlushes().catch(this.#options.onInternalError);
+  }
+
+  /** Reads locks that no message names. */
+  reread(names: readonly string[]): void {
+    for (const name of names) this.#enqueue(name);
   }
 
   /** Follows a lock that a sweep has found to its expiry. */
@@ -149,7 +194,7 @@ export class ChangeReader {
     for (const key of view.values()) {
       if (key.resource !== resource) continue;
       this.#expiries.delete(key.name);
-      if (key.part === this.part) view.forget(key.name);
+      if (key.part === this.part) view.vanish(key.name);
     }
   }
 
@@ -157,7 +202,19 @@ export class ChangeReader {
     this.#resumedMs.set(resource, this.#options.clock.monoMs());
   }
 
-  /** Drops pending changes, and the locks that no sweep has found, because their end would not be noticed. */
+  /** Leaves the followed holds to the next reader. Call it before {@link close}. */
+  interrupt(data: Interruption['data'], { isLost }: { readonly isLost: boolean }): void {
+    const { view, clock } = this.#options;
+    const heardMs = this.#heardMs;
+    const interruption = { data, heardMs, isSudden: isLost && clock.monoMs() - heardMs <= LAG_MS };
+    const pending = this.#pending();
+    for (const key of this.#ownKeys()) {
+      const wasOpen = pending.get(key.name)?.lastMs === undefined;
+      if (this.#isCurrent(key)) view.interrupt(key, interruption, { wasOpen });
+    }
+  }
+
+  /** Drops pending changes, and hides the locks that no sweep has found. */
   close(): void {
     this.#isClosed = true;
     this.part.end = { kind: 'left' };
@@ -213,33 +270,44 @@ export class ChangeReader {
     if (this.#isReading) return;
     this.#isReading = true;
     try {
-      while (this.#unread.size > 0 && (this.#batchTimer === undefined || this.#unread.size > KEYS_PER_QUERY))
+      while (this.#flushes === 0 && this.#unread.size > (this.#batchTimer === undefined ? 0 : KEYS_PER_QUERY))
         await Promise.all(Array.from({ length: QUERIES }, () => this.#read(this.#takeUnread())));
     } finally {
       this.#isReading = false;
     }
   }
 
-  #takeUnread(): readonly (readonly [string, Change])[] {
+  #takeUnread(): Batch {
     const some: [string, Change][] = [];
     for (const entry of this.#unread) if (some.push(entry) === KEYS_PER_QUERY) break;
     for (const [name] of some) this.#unread.delete(name);
     return some;
   }
 
-  async #read(changes: readonly (readonly [string, Change])[]): Promise<void> {
+  async #read(changes: Batch): Promise<void> {
     if (changes.length === 0) return;
-    const { node, clock, onRead, onBroken } = this.#options;
+    const { node, clock, onRead, onBroken, checkEvictions } = this.#options;
     const sentMs = clock.monoMs();
-    const reply = await node.query(changes.map(([name]) => Buffer.from(name, 'latin1'))).catch(ignoreFailure);
+    this.#inFlight.add(changes);
+    const reply = await node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
+    const answeredMs = clock.monoMs();
+    const checked = reply?.readings.some(({ state }) => state === 'gone') ? checkEvictions?.() : undefined;
+    if (checked) await checked;
     if (this.#isClosed) return;
     if (reply === undefined) return onBroken();
+    this.#inFlight.delete(changes);
     onRead(reply.costUs);
-    this.#serverClock.learn(reply.serverUs, sentMs, clock.monoMs());
+    this.#serverClock.learn(reply.serverUs, sentMs, answeredMs);
     for (const [index, [name, change]] of changes.entries()) {
       const reading = reply.readings[index];
-      if (reading) this.#apply(name, change, reading, reply);
+      if (this.#flushes > 0) this.#putBack(name, change);
+      else if (reading) this.#apply(name, change, reading, reply);
     }
+  }
+
+  #putBack(name: string, change: Change): void {
+    const later = this.#unread.get(name);
+    this.#unread.set(name, later ? addChange(change, later) : change);
   }
 
   #apply(name: string, latest: Change, reading: KeyReading, reply: QueryReply): void {
@@ -255,20 +323,72 @@ export class ChangeReader {
     if (known === undefined && change.lastMs === undefined) return;
     const isOutdated = known !== undefined && this.#isOutdated(known);
     if (!isOutdated && isLate(this.#timeOf(latest, reply))) this.#lateMs = clock.monoMs();
-    if (known !== undefined && !change.hasEnd && hasEnded(known, reading)) {
+    // The message of an outdated lock's end may have come before this reader did.
+    if (known !== undefined && !isOutdated && !change.hasEnd && hasEnded(known, reading)) {
       if (doubted === undefined) {
-        this.#doubted.set(name, change);
+        this.#doubted.set(name, { ...change, readMs: clock.monoMs() });
         this.#expiries.set(name, clock.monoMs() + DOUBT_MS);
         return;
       }
       // A replica reports an expiry only when its master does, so with tracking the reading of a followed hold is enough.
       if (isNotified || known.hold === undefined) view.vanish(name);
-      this.#hasMissed ||= isNotified && !isOutdated;
+      this.#hasMissed ||= isNotified;
     }
     const time = this.#timeOf(change, reply, isOutdated ? known.lastSeen.serverUs : undefined);
     if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
     const key = view.follow(this.part, name, reading, time);
     if (key) this.#readAtExpiry(key);
+  }
+
+  /** A message that comes after a ping that followed the reading is about a later hold, so the doubted one ended silently. */
+  #settleDoubt(name: string): void {
+    const { view } = this.#options;
+    const { readMs = Number.POSITIVE_INFINITY } = this.#doubted.get(name) ?? {};
+    const key = view.get(name);
+    if (key === undefined || this.#heardMs <= readMs || !isRunning(key, readMs) || this.#unread.has(name))
+      return;
+    this.#doubted.delete(name);
+    view.vanish(name);
+  }
+
+  async #judgeFlushes(): Promise<void> {
+    const { view, node, clock, ping, isNotified, onRead, onBroken } = this.#options;
+    while (this.#flushes > 0) {
+      const flushes = this.#flushes;
+      const isJudged = await judgeFlush([...this.#ownKeys()], {
+        ...{ view, clock, isNotified },
+        read: async (names) => {
+          const reply = await node.query(names.map(bytesOf)).catch(ignoreFailure);
+          if (reply) onRead(reply.costUs);
+          return reply && (await ping()) && !this.#isClosed ? reply : undefined;
+        },
+        pending: () => this.#pending(),
+        isFollowed: (key) => this.#isCurrent(key) && (this.#hasHeard || !isNotified),
+      });
+      if (this.#isClosed) return;
+      if (!isJudged) return onBroken();
+      this.#flushes -= flushes;
+    }
+    await this.#readAll();
+  }
+
+  *#ownKeys(): Iterable<KnownKey> {
+    const { view, owns = () => true } = this.#options;
+    for (const key of view.all()) if (owns(key.name)) yield key;
+  }
+
+  /** All changes that are not applied yet. */
+  #pending(): ReadonlyMap<string, Change> {
+    const all = new Map<string, Change>();
+    for (const changes of [this.#doubted, ...this.#inFlight, this.#unread])
+      for (const [name, change] of changes) all.set(name, addChange(all.get(name), change));
+    return all;
+  }
+
+  /** Whether every change since the lock's last reading was reported. Redis's clock is not known before the first reading. */
+  #isCurrent(key: KnownKey): boolean {
+    const sinceMs = this.#resumedMs.get(key.resource) ?? this.#sinceMs;
+    return !this.#isOutdated(key) || key.lastSeen.monoMs > sinceMs + LAG_MS;
   }
 
   /** Whether the lock may have changed unheard since a sweep read it. Redis's clock decides, because a reply may come late. */
@@ -327,6 +447,15 @@ class ServerClock {
 function hasEnded(known: KnownKey, reading: KeyReading): boolean {
   if (reading.state !== 'there') return reading.state === 'gone';
   return reading.owner !== null && reading.owner !== known.owner && !known.facts.staysAfterRelease;
+}
+
+function bytesOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
+}
+
+/** Joins two changes of which no reading was applied. */
+function addChange(first: Change | undefined, second: Change): Change {
+  return first ? { ...joinChanges(first, second), hasEnd: first.hasEnd || second.hasEnd } : second;
 }
 
 function joinChanges(first: Change, second: Change): Change {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { ChangeListener } from '../../redis/change-listener.js';
-import { type DataSet, wasReplaced } from '../../redis/data-set.js';
+import { type DataSet, wasFlushed } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
@@ -12,12 +12,11 @@ import {
   type WatchMethod,
 } from '../../redis/subscription.js';
 import { WatchBudget } from './budget.js';
+import { Evictions } from './evictions.js';
 import type { Follower } from './follower.js';
 import { joinPrefixes } from './watched-prefixes.js';
 
 const CHECK_MS = 1000;
-/** After an eviction, locks that disappear early count as unknown for this long. */
-const EVICTING_MS = 5000;
 /** Pings that several stores ask for within this time are sent as one. */
 const PING_BATCH_MS = 2;
 
@@ -57,6 +56,7 @@ export class ChangeStream {
   readonly #options: ChangeStreamOptions;
   readonly #followers = new Set<Follower>();
   readonly #check = new ServerCheck();
+  readonly evictions: Evictions;
   readonly #budget: WatchBudget;
   readonly #unread: ReturnType<ChangeStreamOptions['joinUnread']>;
   #subscription: ActiveSubscription | undefined;
@@ -68,10 +68,10 @@ export class ChangeStream {
   #isEnded = false;
   #isChecking = false;
   #checkedMs = Number.NEGATIVE_INFINITY;
-  #evictedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ChangeStreamOptions) {
     this.#options = options;
+    this.evictions = new Evictions(this.#followers, options.clock);
     this.#budget = new WatchBudget(options.clock.monoMs());
     this.#unread = options.joinUnread(() => this.#countUnread());
   }
@@ -79,6 +79,11 @@ export class ChangeStream {
   /** Whether a message may be about the database of another store, because tracking does not name the database. */
   get isMixed(): boolean {
     return this.#subscription?.method !== 'notifications' && this.#databases > 1;
+  }
+
+  /** The server's data at the last check. */
+  get data(): DataSet | undefined {
+    return this.#check.data;
   }
 
   /** `failed`: the server cannot be asked now. */
@@ -217,14 +222,16 @@ export class ChangeStream {
     for (const { reader } of this.#followers) reader.shortHolds.otherDatabaseUsed(nowMs);
   }
 
-  async #checkServer({ method, host, listener }: ActiveSubscription, nowMs: number): Promise<void> {
+  async #checkServer(active: ActiveSubscription, nowMs: number): Promise<void> {
+    const { method, host, listener } = active;
     this.#checkedMs = nowMs;
-    if (await this.#check.hasEvicted(host)) this.#evictedMs = nowMs;
-    for (const { reader } of this.#followers) reader.part.isEvicting = nowMs - this.#evictedMs < EVICTING_MS;
+    const change = await this.#check.compareData(host);
+    if (change === 'flushed' && method === 'notifications') this.#onNames(null);
+    if (this.#check.data) await this.evictions.review(this.#check.data, active);
     const isDeclared = [...this.#followers].every((follower) => follower.areNotificationsOn);
     const isConfigured = method === 'notifications' && !isDeclared;
     const isTurnedOff = isConfigured && !(await areNotificationsOn(host, { areNotificationsOn: false }));
-    if (isTurnedOff || (await this.#check.hasOtherData(host))) this.#end('starting');
+    if (isTurnedOff || change === 'replaced') this.#end('starting');
     else if ((await listener.isDeposed()) && listener === this.#subscription?.listener) {
       for (const { node } of this.#followers) node.redis.reconnect();
       this.#end('starting');
@@ -257,6 +264,8 @@ export class ChangeStream {
   }
 
   #onEvent(name: string, event: string, channels: string): void {
+    // Beside tracking, notifications serve only to name evictions.
+    if (this.#subscription?.method !== 'notifications' && event !== 'evicted') return;
     let isChange = false;
     for (const follower of this.#followers) isChange = follower.onEvent(name, event, channels) || isChange;
     if (isChange) this.#budget.heard(1);
@@ -292,27 +301,21 @@ function unsubscribe({ method, listener, host, releaseHost }: ActiveSubscription
 
 /** Asks a server for what its messages do not say. Its methods reject only with `StepFailure`. */
 class ServerCheck {
-  #data: DataSet | undefined;
-  #evicted: number | undefined;
+  /** The data at the last comparison, or before it was replaced. */
+  data: DataSet | undefined;
   /** Asking again would fill the server's ACL LOG. */
   #isRefused = false;
 
-  /** Whether the data was replaced since the last call, as by SWAPDB or by a new master of a replica. */
-  async hasOtherData(node: SampledNode): Promise<boolean> {
-    if (this.#isRefused) return false;
-    const before = this.#data;
+  /** What has happened since the last call. `replaced`: as by SWAPDB or by a new master of a replica. */
+  async compareData(node: SampledNode): Promise<'replaced' | 'flushed' | undefined> {
+    if (this.#isRefused) return undefined;
     const now = await node.readDataSet();
-    this.#data = now;
+    const before = this.data ?? now;
     this.#isRefused = now.name === null;
-    return before !== undefined && wasReplaced(before, now, () => 0);
-  }
-
-  /** Whether keys were evicted since the last call. */
-  async hasEvicted(node: SampledNode): Promise<boolean> {
-    const evicted = (await this.#info(node, 'stats'))?.number('evicted_keys') ?? 0;
-    const before = this.#evicted ?? evicted;
-    this.#evicted = evicted;
-    return evicted > before;
+    if (this.#isRefused) return undefined;
+    if (before.name !== now.name) return 'replaced';
+    this.data = now;
+    return wasFlushed(before, now) ? 'flushed' : undefined;
   }
 
   /** Whether another database than this one has keys. True if the server does not say. */

@@ -1,10 +1,11 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import { channelsOf, type WatchMethod } from '../../redis/subscription.js';
+import { channelsOf, evictionChannelOf, type WatchMethod } from '../../redis/subscription.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
 import { ChangeRate, WatchAccount } from './budget.js';
 import { ChangeReader, type Message } from './change-reader.js';
+import type { Evictions } from './evictions.js';
 
 /** Options of one store, for all its nodes. */
 export interface FollowerOptions {
@@ -19,6 +20,8 @@ export interface FollowerOptions {
   readonly clock: Clock;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;
+  /** Called when locks may have been lost unseen since this monotonic time. */
+  readonly onBlind: (sinceMs: number) => void;
   /** Asks for a sweep, because changes were missed. */
   readonly sweepSoon: () => void;
   /** Called for an internal error. */
@@ -29,12 +32,17 @@ export interface FollowerOptions {
 interface FollowerLink {
   readonly node: SampledNode;
   readonly method: WatchMethod;
-  readonly stream: { readonly isMixed: boolean; ping(): Promise<boolean> };
+  readonly stream: { readonly isMixed: boolean; readonly evictions: Evictions; ping(): Promise<boolean> };
+  /** Whether this server has the key, or had it until a failover. */
+  readonly hasKey: (name: string) => boolean;
   readonly stop: (why: 'starting' | 'too_many_changes') => void;
 }
 
 /** Other keys with a watched prefix have a higher limit. They cost the server as much as locks, but are never read. */
 const OTHERS_PER_LOCK = 10;
+
+/** The server is checked every second, so a check may be late by about this time. */
+const MISSED_MS = 2000;
 
 /** Notifications that are no plain write. `undefined`: no change, or one that another notification reports too. */
 const MESSAGES = new Map<string, Message | undefined>([
@@ -52,19 +60,22 @@ export class Follower {
   readonly account = new WatchAccount();
   readonly stop: FollowerLink['stop'];
   readonly #options: FollowerOptions;
+  readonly #hasKey: FollowerLink['hasKey'];
   readonly #channels: ReadonlySet<string>;
   readonly #rates: Readonly<Record<'locks' | 'keys', ChangeRate>>;
 
-  constructor({ node, method, stream, stop }: FollowerLink, options: FollowerOptions) {
+  constructor({ node, method, stream, hasKey, stop }: FollowerLink, options: FollowerOptions) {
     const { clock, prefixes, limit = Number.POSITIVE_INFINITY } = options;
     this.node = node;
     this.prefixes = prefixes;
     this.areNotificationsOn = options.areNotificationsOn;
     this.stop = stop;
     this.#options = options;
-    this.#channels = new Set(
-      channelsOf(node.db, prefixes).map((one) => Buffer.from(one, 'latin1').toString()),
-    );
+    this.#hasKey = hasKey;
+    this.#channels = new Set([
+      ...channelsOf(node.db, prefixes).map((one) => Buffer.from(one, 'latin1').toString()),
+      evictionChannelOf(node.db),
+    ]);
     this.#rates = {
       locks: new ChangeRate(limit, clock.monoMs()),
       keys: new ChangeRate(limit * OTHERS_PER_LOCK, clock.monoMs()),
@@ -75,9 +86,27 @@ export class Follower {
       ping: () => stream.ping(),
       isNotified: method === 'notifications',
       isMixed: () => stream.isMixed,
+      owns: (name) => this.owns(name),
+      checkEvictions: () => stream.evictions.check(node),
+      onUnreadEviction: () => this.missedEnds(),
       onRead: (costUs) => this.account.read(costUs),
       onBroken: () => stop('starting'),
     });
+  }
+
+  /** Whether the changes of this key are read here. */
+  owns(name: string): boolean {
+    return (
+      this.#hasPrefix(name) &&
+      this.#hasKey(name) &&
+      !this.account.isAside(this.#options.view.resourceOf(name))
+    );
+  }
+
+  /** Locks may have been dropped just now, and counted as released. */
+  missedEnds(): void {
+    const { clock, onBlind } = this.#options;
+    onBlind(clock.monoMs() - MISSED_MS);
   }
 
   isOverLimit(nowMs: number): boolean {
@@ -94,24 +123,27 @@ export class Follower {
     this.#options.sweepSoon();
   }
 
-  /** @param names `null` when any database was flushed, which does not count as a release */
+  /** @param names `null` when any database was flushed */
   onNames(names: readonly string[] | null): void {
-    const { view, sweepSoon } = this.#options;
     if (names === null) {
-      view.forgetAll();
-      sweepSoon();
+      this.reader.flushed();
+      this.#options.sweepSoon();
     }
-    for (const name of names ?? [])
-      if (this.prefixes.some((prefix) => name.startsWith(prefix))) this.#onChange(name, 'end');
+    for (const name of names ?? []) if (this.#hasPrefix(name)) this.#onChange(name, 'end');
   }
 
   /** Returns whether the notification reports a change of this store. @param channels the pattern that matched */
   onEvent(name: string, event: string, channels: string): boolean {
     const message = MESSAGES.has(event) ? MESSAGES.get(event) : 'write';
     if (message === undefined || !this.#channels.has(channels)) return false;
-    if (event === 'evicted') this.#options.view.vanish(name);
-    else this.#onChange(name, message);
+    if (!this.#hasPrefix(name)) return false;
+    if (event !== 'evicted') this.#onChange(name, message);
+    else if (this.#options.lockKeys.matches(name)) this.reader.evicted(name);
     return true;
+  }
+
+  #hasPrefix(name: string): boolean {
+    return this.prefixes.some((prefix) => name.startsWith(prefix));
   }
 
   #onChange(key: string, message: Message): void {

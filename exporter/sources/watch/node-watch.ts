@@ -1,6 +1,9 @@
 import type { Timer } from '../../../contract/clock.js';
+import { readOrigin } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
+import { ignoreFailure } from '../../redis/errors.js';
 import type { WatchMethod } from '../../redis/subscription.js';
+import type { ServerNow } from '../keys/interruption.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import type { ChangeStream } from './change-stream.js';
@@ -26,6 +29,10 @@ export type WatchReason =
 export interface NodeWatchOptions extends FollowerOptions {
   /** Finds the stream that other stores have of this server, or makes one. @param serverId `null` if unknown */
   readonly streamOf: (node: SampledNode, serverId: string | null) => ChangeStream;
+  /** Whether this server has the key, or had it until a failover. */
+  readonly hasKey: (node: SampledNode, name: string) => boolean;
+  /** Called when a stream has ended, with the monotonic time up to which it was complete. */
+  readonly onInterrupted: (heardMs: number) => void;
   /** Called when the state may have changed. */
   readonly onChange: () => void;
 }
@@ -111,38 +118,61 @@ export class NodeWatch {
   }
 
   async #start(): Promise<void> {
-    const { clock, streamOf, prefixes, areNotificationsOn, sweepSoon } = this.#options;
+    const { clock, streamOf, prefixes, areNotificationsOn, sweepSoon, view } = this.#options;
     const node = this.#node;
     this.#connection = node.redis.connections();
     if (this.#connection === 0) return;
     this.#retryMs = clock.monoMs() + RETRY_MS;
     const { id } = await node.readServerInfo();
+    const server = view.hasInterrupted ? await this.#readServer() : undefined;
     // After a failed SELECT the connection would read the wrong database.
     if (this.#isClosed || node.redis.errorReason() !== undefined) {
       this.#whyNot = 'starting';
       return;
     }
     const stream = streamOf(node, id);
-    const follow = (method: WatchMethod) => (this.#isClosed ? undefined : this.#follow(stream, method));
+    const follow = (method: WatchMethod) =>
+      this.#isClosed ? undefined : this.#follow(stream, method, server);
     const outcome = await stream.join({ node, prefixes, areNotificationsOn, follow });
     if (outcome !== 'joined') this.#whyNot = outcome === 'refused' ? 'refused' : 'starting';
     else if (this.#following) sweepSoon();
   }
 
-  #follow(stream: ChangeStream, method: WatchMethod): Follower {
-    const link = { node: this.#node, method, stream, stop: this.#stop.bind(this) };
-    this.#following = { stream, follower: new Follower(link, this.#options) };
-    return this.#following.follower;
+  /** Undefined if the server cannot be asked now. */
+  async #readServer(): Promise<ServerNow | undefined> {
+    const node = this.#node;
+    const [data, origin] =
+      (await Promise.all([node.readDataSet(), readOrigin(node.redis)]).catch(ignoreFailure)) ?? [];
+    return data && origin && { data, origin, monoMs: this.#options.clock.monoMs() };
+  }
+
+  #follow(stream: ChangeStream, method: WatchMethod, server: ServerNow | undefined): Follower {
+    const { view, hasKey } = this.#options;
+    const node = this.#node;
+    const link = {
+      node,
+      method,
+      stream,
+      hasKey: (name: string) => hasKey(node, name),
+      stop: this.#stop.bind(this),
+    };
+    const follower = new Follower(link, this.#options);
+    this.#following = { stream, follower };
+    if (server) follower.reader.reread(view.resume(server, (name) => follower.owns(name)));
+    return follower;
   }
 
   /** Changes are missed from now on, so the start times of followed holds are discarded. */
   #stop(why: 'starting' | 'too_many_changes'): void {
     if (this.#following === undefined) return;
-    const { clock, view, onChange } = this.#options;
+    const { clock, view, onChange, onInterrupted } = this.#options;
     const { stream, follower } = this.#following;
     this.#following = undefined;
     this.#whyNot = why;
     this.#retryMs = why === 'starting' ? 0 : clock.monoMs() + OVERLOAD_PAUSE_MS;
+    // After an overload the next stream is too far off.
+    if (why === 'starting') follower.reader.interrupt(stream.data, { isLost: !this.#isClosed });
+    onInterrupted(follower.reader.heardMs);
     follower.reader.close();
     stream.leave(follower);
     view.forgetFollowed();

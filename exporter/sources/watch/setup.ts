@@ -51,6 +51,7 @@ function logWatching({ log, port, clock }: WatchContext): WatchPort {
   let logged: WatchReason | undefined;
   let lagLoggedMs = Number.NEGATIVE_INFINITY;
   return {
+    watchWasBlind: port.watchWasBlind,
     watchChanged: (reason, sinceMs) => {
       port.watchChanged(reason, sinceMs);
       if (reason === logged || (reason === 'lagging' && clock.monoMs() - lagLoggedMs < LAG_LOG_MS)) return;

@@ -10,9 +10,12 @@ import { WatchedPrefixes } from './watched-prefixes.js';
 export interface WatchPort {
   /** @param sinceMs wall time since which no change was missed; undefined unless `reason` is `ok`, `learned` or `partly` */
   watchChanged(reason: WatchReason, sinceMs: number | undefined): void;
+  /** Locks may have been lost unseen from this monotonic time until now. A gap that lasts is reported again and again. */
+  watchWasBlind(sinceMs: number): void;
 }
 
-export interface LiveWatchOptions extends Omit<NodeWatchOptions, 'prefixes' | 'onChange'> {
+export interface LiveWatchOptions
+  extends Omit<NodeWatchOptions, 'prefixes' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey'> {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
   /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
@@ -36,6 +39,8 @@ export class LiveWatch {
   #timer: Timer | undefined;
   #published: WatchReason | undefined;
   #hasStarted = false;
+  /** Monotonic time since which the changes of some master are missed. */
+  #blindSinceMs: number | undefined;
 
   constructor(options: LiveWatchOptions) {
     this.#options = options;
@@ -50,6 +55,11 @@ export class LiveWatch {
   /** Whether the changes of this key are read now. @param name one character for each byte */
   watches(name: string): boolean {
     return this.#watchOf(name)?.follows(this.#options.view.resourceOf(name)) ?? false;
+  }
+
+  /** Continues the gap of the watch that this one replaces. */
+  inherit(old: LiveWatch): void {
+    this.#blindSinceMs = old.#blindSinceMs;
   }
 
   start(): void {
@@ -104,6 +114,12 @@ export class LiveWatch {
       ...this.#options,
       prefixes: this.#prefixes.watched,
       onChange: () => this.#publish(),
+      onBlind: (sinceMs) => this.#options.port.watchWasBlind(sinceMs),
+      onInterrupted: (heardMs) => {
+        this.#blindSinceMs = Math.min(heardMs, this.#blindSinceMs ?? heardMs);
+      },
+      // A master that has just taken over has no watch yet.
+      hasKey: (node, name) => this.#nodes.masterOf(name) === node || this.#nodes.of(name) === undefined,
       // At the first start the sampler sweeps by itself.
       sweepSoon: () => (this.#hasStarted ? this.#options.sweepSoon() : this.#adoptSwept()),
     };
@@ -122,6 +138,8 @@ export class LiveWatch {
 
   #publish(): void {
     const reason = this.#reason();
+    if (this.#blindSinceMs !== undefined) this.#options.port.watchWasBlind(this.#blindSinceMs);
+    if (WORKING.has(reason) || reason === 'lagging') this.#blindSinceMs = undefined;
     if (reason === this.#published) return;
     this.#published = reason;
     this.#options.port.watchChanged(reason, WORKING.has(reason) ? this.#options.clock.wallMs() : undefined);

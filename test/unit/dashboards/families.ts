@@ -16,7 +16,7 @@ const OF_PROMETHEUS: readonly FamilySpec[] = [
     name: 'ALERTS',
     type: 'gauge',
     unit: 'info',
-    labels: ['alertname', 'alertstate', 'severity', 'page', 'store', 'resource'],
+    labels: ['alertname', 'alertstate', 'severity', 'page', 'signal', 'store', 'resource'],
   },
 ];
 

@@ -63,7 +63,7 @@ const CASES: Record<string, readonly [Series, Record<string, string | number>]> 
   ],
   'a hold given up on purpose': [
     { ...HEALTHY, ...once('lost', `${LOCK}, detected_by="max_hold"`) },
-    { [SAFE]: 'Safe: no lock was lost' },
+    { [SAFE]: 'Safe, but a holder may be stuck' },
   ],
   'dropped events': [
     { ...HEALTHY, ...once('exporter_producer_dropped', TARGET) },
@@ -112,10 +112,26 @@ const CASES: Record<string, readonly [Series, Record<string, string | number>]> 
   ],
   'an expiry of a cron job': [
     { ...WATCHED, ...EXPIRY, [`redis_lock_resource_info{${LOCK}, kind="cron"}`]: ALWAYS },
-    { [SAFE]: 'Safe: no lock expired' },
+    { [SAFE]: 'Not judged: expires by your setting' },
   ],
   'an overrun': [{ ...WATCHED, ...EXPIRY, ...once('overruns') }, { [SAFE]: 'Unsafe: a holder overran' }],
-  'a traced expiry without a holder': [{ ...TRACED, ...EXPIRY }, { [SAFE]: 'Not known: holders vanished' }],
+  'a traced expiry without a holder': [{ ...TRACED, ...EXPIRY }, { [SAFE]: 'Not known: locks expired' }],
+  'an unknown end before the trace came back': [
+    { ...TRACED, ...once('observed_unknown_ends') },
+    { [SAFE]: 'Not known: some ends were missed' },
+  ],
+  'a restart of the exporter': [
+    { ...WATCHED, [`process_start_time_seconds{${TARGET}}`]: '1x20 2x19' },
+    { [SAFE]: 'Safe since the exporter started' },
+  ],
+  'a page that the time shown hides': [
+    {
+      ...HEALTHY,
+      [`ALERTS{${LOCK}, alertname="RedisLockAcquireFailing", alertstate="firing", page="true", signal="state"}`]:
+        ALWAYS,
+    },
+    { [SAFE]: 'Needs attention: an alert pages' },
+  ],
   'a likely loss': [{ ...WATCHED, ...once('likely_lost') }, { [SAFE]: 'Not known: a loss is likely' }],
   'a traced loss': [
     { ...TRACED, ...EXPIRY, ...once('lost') },

@@ -77,7 +77,7 @@ const RULES: readonly Rule[] = [
     packages: ['fastest-levenshtein'],
     types: ['ioredis'],
   },
-  { path: 'alerts/', ours: ['contract/', 'exporter/metrics/'], packages: ['yaml'] },
+  { path: 'alerts/', ours: ['contract/', 'exporter/metrics/', 'exporter/model/'], packages: ['yaml'] },
   { path: 'docs/', ours: ['contract/', 'exporter/', 'dashboards/'], packages: ['typescript'] },
   {
     path: 'dashboards/preview/',

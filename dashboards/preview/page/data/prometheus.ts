@@ -37,11 +37,11 @@ export function queryInstant(expr: string, atMs: number): Promise<Series[]> {
 
 /** The values of a label among the series of a selector. */
 export function queryLabelValues(selector: string, label: string): Promise<string[]> {
-  return get(`label/${label}/values?${new URLSearchParams({ 'match[]': selector })}`);
+  return ask(`label/${label}/values?${new URLSearchParams({ 'match[]': selector })}`);
 }
 
 async function query(path: string, parameters: Record<string, string>): Promise<Series[]> {
-  const { result } = await get<{ result: ResultSeries[] }>(`${path}?${new URLSearchParams(parameters)}`);
+  const { result } = await ask<{ result: ResultSeries[] }>(path, new URLSearchParams(parameters));
   return result.map(({ metric, value, values = value ? [value] : [] }) => ({
     labels: metric,
     times: values.map(([seconds]) => seconds * 1000),
@@ -49,8 +49,9 @@ async function query(path: string, parameters: Record<string, string>): Promise<
   }));
 }
 
-async function get<T>(path: string): Promise<T> {
-  const response = await fetch(`${API}/${path}`);
+/** Queries are posted, as Grafana does, because the longest do not fit into a URL. */
+async function ask<T>(path: string, body?: URLSearchParams): Promise<T> {
+  const response = await fetch(`${API}/${path}`, body && { method: 'POST', body });
   const answer = await response.json();
   if (answer.status !== 'success') throw new Error(answer.error);
   return answer.data;

@@ -2,7 +2,9 @@ import {
   type DataFrame,
   type DisplayValue,
   type Field,
+  FieldColorModeId,
   type GrafanaTheme2,
+  getActiveThreshold,
   getFieldDisplayName,
 } from '@grafana/data';
 import { LegendDisplayMode, type VizLegendOptions } from '@grafana/schema';
@@ -28,7 +30,7 @@ export function StateTimelinePanel({ panel, data, theme, width, height }: PanelP
   const legendOptions = panel.options?.legend as VizLegendOptions;
   const { showLegend, placement } = legendOptions;
   // The first series is at the top, while rows count from the bottom.
-  const rows = useMemo(() => toRows(data.frames).reverse(), [data]);
+  const rows = useMemo(() => toRows(data.frames, theme).reverse(), [data, theme]);
   const names = useMemo(() => rows.map(({ name }) => name), [rows]);
   const draw = useCallback(
     (plot: uPlot) => {
@@ -64,13 +66,31 @@ export function StateTimelinePanel({ panel, data, theme, width, height }: PanelP
   );
 }
 
-function toRows(frames: DataFrame[]): { name: string; states: readonly State[] }[] {
+function toRows(frames: DataFrame[], theme: GrafanaTheme2): { name: string; states: readonly State[] }[] {
   return frames.flatMap((frame) =>
     valueFields(frame).map((field) => ({
       name: getFieldDisplayName(field, frame, frames),
-      states: toStates(field, frame.fields[0]),
+      states: toStates(byThresholds(field, theme) ?? field, frame.fields[0]),
     })),
   );
+}
+
+/** Where thresholds give the colours, Grafana replaces each number by its step, and so skips the value mappings. */
+function byThresholds(field: Field, theme: GrafanaTheme2): Field | undefined {
+  const { color, thresholds } = field.config;
+  const isByThresholds = (color?.mode ?? FieldColorModeId.Thresholds) === FieldColorModeId.Thresholds;
+  if (!isByThresholds || !thresholds?.steps.length) return undefined;
+  const stepOf = (value: number) => getActiveThreshold(value, thresholds.steps);
+  return {
+    ...field,
+    values: field.values.map((value) => (value === null ? null : stepOf(value))),
+    display: (value) => {
+      const step = value as ReturnType<typeof stepOf> | null;
+      if (step === null) return { text: '', numeric: Number.NaN };
+      const text = `${Number.isFinite(step.value) ? step.value : '-∞'}+`;
+      return { text, numeric: Number.NaN, color: theme.visualization.getColorByName(step.color) };
+    },
+  };
 }
 
 /** Joins equal neighbours. A missing point ends a state. */

@@ -90,6 +90,32 @@ it.each([
   expect(error).not.toContain(SECRET);
 });
 
+it('names a stuck holder, a lock without expiry and a lease that is nearly used up before the next step', async () => {
+  const at = (second: number, client: string, ...words: string[]) =>
+    line('0.0', client, ...words).replace(/^\d+/, String(1_798_223_130 + second));
+  const renewal = (seconds: number) => [
+    at(seconds, '10.0.0.1:1', 'EVAL', 'renew', '1', 'stuck:1', A, '1500'),
+    at(seconds, 'lua', 'get', 'stuck:1'),
+    at(seconds, 'lua', 'pexpire', 'stuck:1', '1500'),
+  ];
+  const capture = [
+    at(0, '10.0.0.1:1', 'SET', 'stuck:1', A, 'NX', 'PX', '1500'),
+    at(0, '10.0.0.2:1', 'SET', 'endless:1', B, 'NX'),
+    at(0, '10.0.0.3:1', 'SET', 'tight:1', `${B}0`, 'NX', 'PX', '1100'),
+    at(1, '10.0.0.3:1', 'EVAL', 'unlock', '1', 'tight:1', `${B}0`),
+    at(1, 'lua', 'get', 'tight:1'),
+    at(1, 'lua', 'del', 'tight:1'),
+    ...Array.from({ length: 50 }, (_, second) => renewal(second + 1)).flat(),
+  ];
+  const { out } = await traceFile(
+    capture.join(''),
+    ...['stuck', 'endless', 'tight'].flatMap((name) => ['--key-pattern', `${name}:*`]),
+  );
+  expect(out).toMatch(
+    /First, look at this:\n {2}In stuck, .*stuck.*In endless, .*no expiry.*In tight, .*nearly all.*Next, /s,
+  );
+});
+
 it('names a folder and a missing file', async () => {
   expect((await runCommand(server.url, ['trace', '--file', folder])).error).toContain('is a folder');
   expect((await runCommand(server.url, ['trace', '--file', join(folder, 'no')])).error).toContain(

@@ -69,6 +69,7 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
       withdrawSample: (reason) => samples.withdrawSample(reason),
       sampleError() {},
       sampleSkipped() {},
+      watchWasBlind: () => {},
       watchChanged: (reason) => seen.watchChanged(reason),
     },
   });

@@ -8,6 +8,7 @@ const EVENTS = [
     'SplitBrain',
     'Lost',
     'MassLost',
+    'LikelyLost',
     'FenceRegression',
     'DuplicateExecution',
     'ReleaseNotOwned',

@@ -5,9 +5,12 @@ import { runCli } from './run-cli.js';
 const LOCK = '0123456789abcdef';
 const NOW_MS = 1_796_000_000_000;
 
-const runWith = (argv: string[], answer: unknown) => {
+/** Without a verdict the exporter is one of an older version. */
+const runWith = (argv: string[], answer: unknown, verdict?: object) => {
   const asked: { address: string; path: string }[] = [];
   const ask = async (request: { address: string; path: string }) => {
+    if (request.path.startsWith('/api/v1/verdict'))
+      return { status: verdict ? 200 : 404, text: JSON.stringify(verdict ?? {}) };
     asked.push(request);
     return { status: 200, text: JSON.stringify(answer) };
   };
@@ -36,6 +39,24 @@ it('findings are a table, newest first', async () => {
   expect(out).toMatch(/^2m5s {2}overlap {2}stock +0123456789abcdef {2}shop pod-1 {2}bbbbbbbb {2}pause$/m);
   expect((await runWith(['findings', '--resource', 'order'], FINDINGS)).out).not.toContain('stock');
   expect((await runWith(['findings'], { ...FINDINGS, findings: [] })).out).toMatch(/^Nothing was found/);
+});
+
+it('without findings it says what may have been missed, and names a stuck holder', async () => {
+  const held = { lock: LOCK, key: 'ledger:1', ownerInfo: { host: 'pod-1' }, heldMs: 1_200_000, locks: 1 };
+  const { out } = await runWith(
+    ['findings', '--resource', 'ledger'],
+    { ...FINDINGS, findings: [] },
+    {
+      ...{ answer: 'unknown', sinceAtMs: 0, warnings: [], resources: [] },
+      reasons: [{ answer: 'unknown', statement: 'locks were not watched for a while' }],
+      troubles: [
+        { kind: 'stuck', resource: 'ledger', statement: 'a holder may be stuck', advice: 'Look.', held },
+      ],
+    },
+  );
+  expect(out).toContain("Nothing was found since the exporter's start 1h ago.");
+  expect(out).toContain('does not mean that locks are safe: locks were not watched for a while.');
+  expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });
 
 it('after a restart, the list begins with the number of all findings', async () => {

@@ -23,10 +23,12 @@ const GRANT = { kind: 'acquire', outcome: 'acquired', atMs: 1, serverUs: 1000, s
 /** Runs a command against exporters that answer with these bodies. `null` is a 404; a missing one is down. */
 function ask(argv: string[], answers: Record<string, object | null>) {
   return runCli([...argv, '--exporter', 'a:1', '--exporter', 'b:1, watcher:1'], {
-    ask: async ({ address }) => {
+    ask: async ({ address, path }) => {
       const answer = answers[address];
       if (answer === undefined) throw new Error('ECONNREFUSED');
-      return answer ? { status: 200, text: JSON.stringify(answer) } : { status: 404, text: '{}' };
+      return answer && !path.startsWith('/api/v1/verdict')
+        ? { status: 200, text: JSON.stringify(answer) }
+        : { status: 404, text: '{}' };
     },
   });
 }

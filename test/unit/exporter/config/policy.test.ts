@@ -68,7 +68,7 @@ describe('resources: in the settings file', () => {
     ],
     [
       'resources:\n  stock: { kind: mutx }\n',
-      'c.yaml:2 resources: "stock" kind must be mutex, try, cron or leader',
+      'c.yaml:2 resources: "stock" kind must be mutex, try, cron, leader or unknown',
     ],
     ['resources:\n  stock: { events: maybe }\n', '"stock" events must be expected or none'],
     ['resources:\n  stock: { knd: mutex }\n', 'has an unknown field "knd" (did you mean kind?)'],
@@ -90,7 +90,7 @@ describe('resources: in the settings file', () => {
       'c.yaml:2 resources: "scheduler" interval is allowed only with kind cron',
       expect.stringMatching(/^c\.yaml:3 resources: the name of a resource must be text/),
       'c.yaml:3 resources: "1" page must be true or false',
-      'c.yaml:4 resources: "job" kind must be mutex, try, cron or leader',
+      'c.yaml:4 resources: "job" kind must be mutex, try, cron, leader or unknown',
       'c.yaml:5 resources: "try" interval must be from 1m to 800h',
       'c.yaml:5 resources: "try" interval is allowed only with kind cron',
     ]);

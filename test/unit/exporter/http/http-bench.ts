@@ -57,6 +57,7 @@ export function serveLocal(
     findings: () => ({ findings: [] }),
     finding: () => undefined,
     timeline: (lock) => ({ lock }),
+    verdict: (resource) => ({ resource }),
     resources: () => ({ resources: [] }),
     timelineOfKey: (key) => ({ key: key.toString('latin1') }),
     hot: (limit) => ({ limit }),

@@ -33,7 +33,7 @@ function makeOverruns(limits: UnreleasedLimits = {}) {
       },
       findings: store.findings,
       findingLog: new FindingLog(createLog('info', () => {}, clock)),
-      expiresByDesign: () => false,
+      kindOf: () => 'mutex',
       note: () => {},
     },
     limits,

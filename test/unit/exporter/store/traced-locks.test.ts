@@ -99,7 +99,7 @@ describe.each(['after-expiry', 'always'] as const)('with --trace %s', (mode) => 
     expect(await total('overlaps_total')).toBeUndefined();
   });
 
-  it('a holder that is not seen again is not lost, and its hold counts up to the expiry', async () => {
+  it('a holder that is not seen again is not lost, and its lease is no hold time', async () => {
     const { expire, see, total, listed, facts, sources } = traced(mode);
     await expire('order:1', TOKEN);
     expect(facts().Meaning).toContain('not been seen again yet');
@@ -107,7 +107,7 @@ describe.each(['after-expiry', 'always'] as const)('with --trace %s', (mode) => 
     expect(listed()).toMatchObject([{ kind: 'expired', trace: { holder: 'not_seen' } }]);
     expect(facts().Meaning).toContain('was not seen again within 30s');
     expect(await sources()).toContain('trace');
-    expect([await total('lost_total'), await total('hold_seconds_sum')]).toEqual([0, 1]);
+    expect([await total('lost_total'), await total('hold_seconds_sum')]).toEqual([0, 0]);
     expect(await total('observed_unreported_expired_total')).toBe(1);
   });
 
@@ -145,13 +145,13 @@ describe('with --trace after-expiry', () => {
     expect((await readSeries(metrics)).get(name)).toBe(1);
   });
 
-  it('calls stay unknown, and an expiry without a window counts at once', async () => {
+  it('calls stay unknown, and so does the time of an expired hold without a window', async () => {
     const { expire, trace, total, listed, sources } = traced('after-expiry');
     trace.follows = false;
     await expire('order:1', TOKEN);
     expect(await sources()).toEqual(['trace', 'watch', 'sweep']);
     expect(listed()[0]).not.toHaveProperty('trace');
-    expect(await total('hold_seconds_count')).toBe(1);
+    expect(await total('hold_seconds_count')).toBe(0);
     expect([await total('acquire_total'), await total('release_total')]).toEqual([undefined, undefined]);
   });
 });

@@ -66,7 +66,7 @@ const STORIES: Readonly<Record<string, Story>> = {
   'a silent holder': {
     watch: EXPIRY,
     trace: [LAPSED, SILENT],
-    totals: { lost_total: 0, overruns_total: 0, hold_seconds_sum: 1 },
+    totals: { lost_total: 0, overruns_total: 0, hold_seconds_count: 0 },
     finding: { kind: 'expired', other: null, trace: { holder: 'not_seen', untilUs: at(31_000) } },
   },
   'a holder that is still awaited': {
@@ -78,7 +78,7 @@ const STORIES: Readonly<Record<string, Story>> = {
   'an unfollowed holder': {
     watch: EXPIRY,
     trace: [LAPSED, { kind: 'unfollowed', ...ENDED, atUs: at(4000) }],
-    totals: { lost_total: 0, hold_seconds_sum: 1 },
+    totals: { lost_total: 0, hold_seconds_count: 0 },
     finding: { kind: 'expired', trace: { holder: 'unfollowed', untilUs: at(4000) } },
   },
   'a late release': {

@@ -103,8 +103,9 @@ describe('an expiry is a finding', () => {
 
   it.each([
     ['resources: { order: { kind: cron } }', 0],
-    ['resources: { "*": { kind: leader } }', 0],
-    ['resources: { "*": { kind: leader }, order: { kind: mutex } }', 1],
+    ['resources: { "*": { kind: leader } }', 1],
+    ['resources: { "*": { kind: unknown } }', 1],
+    ['resources: { "*": { kind: cron }, order: { kind: mutex } }', 1],
   ])('unless its resource expires by design: %s', async (config, findings) => {
     const bench = makeStore({ config });
     await bench.expire('order:1');

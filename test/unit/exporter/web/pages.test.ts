@@ -7,6 +7,7 @@ import type { ResourceFigures } from '../../../../exporter/model/figures.js';
 import { Ledger } from '../../../../exporter/sources/client/ledger.js';
 import type { ShownLock } from '../../../../exporter/store/locks-answer.js';
 import type { StoreStatus } from '../../../../exporter/store/status.js';
+import { judgeStore, mergeVerdicts } from '../../../../exporter/store/verdict.js';
 import { html } from '../../../../exporter/web/html.js';
 import { lockPage } from '../../../../exporter/web/lock-page.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
@@ -54,12 +55,29 @@ function pageOf({ stores = [STORE], resources = [WATCHED], findings = [], locks 
   const common = { store: status.store, keysRevealed: false };
   const window = { windowMs: 60_000, windowComplete: true, endedAtMs: NOW_MS, nextAtMs: NOW_MS };
   const sample = { sample: 'ok', reason: null, takenAtMs: NOW_MS, truncated: false } as const;
+  const verdictOf = (status: StoreStatus, resource?: string) => {
+    const own = resources.filter(({ store }) => store === status.store);
+    const counts = own.map(
+      ({ resource, overruns, unknownEnds }) =>
+        [resource, [{ overruns: overruns ?? 0, unknownEnds: unknownEnds ?? 0 }]] as const,
+    );
+    return judgeStore({
+      ...{ status, resource, resources: own, troubles: [], kindOf: () => 'mutex', nowMs: NOW_MS },
+      recent: { periodMs: 600_000, steps: new Map(counts) },
+      findings: findings.filter(({ store }) => store === status.store),
+    });
+  };
   return overviewPage(
     {
       status: () => status,
       findings: () => ({ ...common, findings, sinceAtMs: 0, total: findings.length, saving: 'off' }),
       finding: () => undefined,
       resources: () => ({ resources }),
+      verdict: (resource) =>
+        mergeVerdicts(
+          stores.map((one) => verdictOf(one, resource)),
+          resource,
+        ),
       hot: () => ({ ...common, ...window, attempts: 0, errorBound: 0, locks: [] }),
       locks: () => ({ ...common, ...sample, matching: 100_000 * locks.length, locks }),
     },

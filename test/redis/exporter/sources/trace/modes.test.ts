@@ -63,6 +63,7 @@ async function trace(url: string, ...flags: string[]) {
       sampleError() {},
       sampleSkipped() {},
       watchChanged() {},
+      watchWasBlind() {},
     },
   });
   const { stop } = stopLater({ stop: () => sampling.stop().then(sampling.close) });

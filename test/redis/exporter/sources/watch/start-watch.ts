@@ -35,6 +35,8 @@ export class Seen implements WatchPort {
     return this.events.counts();
   }
 
+  watchWasBlind() {}
+
   watchChanged(reason: WatchReason) {
     if (reason === 'lagging' || reason === this.reason) return;
     this.reason = reason;
@@ -53,8 +55,8 @@ export interface TestWatch {
   watch: LiveWatch;
   seen: Seen;
   view: KeyspaceView;
-  /** Runs a flush, and waits for the new subscription that follows it. Changes in between may be missed. */
-  acrossFlush(flush: () => Promise<unknown>): Promise<void>;
+  /** Waits for the next check of the server's data, to which the one after it is compared. */
+  isChecked(): Promise<void>;
   /** Ends the watch and closes the deployment. */
   stop(): void;
 }
@@ -91,17 +93,12 @@ export async function startWatch(
     deployment.close();
   };
   await waitFor(() => seen.reason === until, { what: `the watch to be ${until}` });
-  const acrossFlush = async (flush: () => Promise<unknown>) => {
+  const isChecked = async () => {
     const { masters } = await deployment.knownNodes();
-    const reads = masters.map((master) => vi.spyOn(master, 'readDataSet'));
+    const reads = masters.map((master) => vi.spyOn(master, 'readDataSet').mockClear());
     const isRead = () =>
-      reads.every(({ mock }) => mock.settledResults.some(({ type }) => type === 'fulfilled'));
-    await waitFor(isRead, { what: 'a check of the data before the flush' });
-    const before = seen.reasons.length;
-    await flush();
-    await waitFor(() => seen.reasons.length > before && seen.reason === until, {
-      what: 'the new subscription',
-    });
+      reads.every(({ mock }) => mock.settledResults.filter(({ type }) => type === 'fulfilled').length > 1);
+    await waitFor(isRead, { what: 'a check of the data' });
   };
-  return { seen, view, watch, acrossFlush, stop };
+  return { seen, view, watch, isChecked, stop };
 }

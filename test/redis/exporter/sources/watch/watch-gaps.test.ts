@@ -68,14 +68,31 @@ describe.each(['tracking with REDIRECT', 'tracking over RESP3', 'notifications']
     expect(await countsOf(seen)).toMatchObject({ released: 2, expired: 0 });
   });
 
-  it('a flushed lock was neither released nor has it expired', async () => {
-    const { seen, acrossFlush } = await watch(way);
+  it.each(['FLUSHALL', 'FLUSHDB'])(
+    '%s drops a held lock, also if another takes it at once',
+    async (flush) => {
+      const { seen, isChecked } = await watch(way);
+      await grant(seen, 'one');
+      await grant(seen, 'one', 'lock:b');
+      await isChecked();
+      await redis.multi().call(flush).set('lock:a', 'two', 'PX', LONG_MS).exec();
+      await waitFor(() => seen.events.of('dropped').length === 2, { what: 'both drops' });
+      expect(seen.events.of('dropped').map(({ cause }) => cause)).toEqual(['flush', 'flush']);
+      expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
+    },
+  );
+
+  it('a flush of another database leaves the holds as they are', async () => {
+    const { seen, isChecked } = await watch(way);
     await grant(seen, 'one');
-    await acrossFlush(async () => {
-      await redis.flushall();
-      await redis.set('lock:a', 'two', 'PX', LONG_MS);
-    });
-    expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
+    await isChecked();
+    await redis.multi().select(1).flushdb().select(0).exec();
+    await waitFor(() => seen.sweeps === 1, { what: 'the flush to be noticed' });
+    await isChecked();
+    await redis.del('lock:a');
+    await waitFor(() => seen.ends.length === 1, { what: 'the release' });
+    expect(seen.events.of('dropped', 'unwatched')).toEqual([]);
+    expect(seen.counts.released).toBe(1);
   });
 
   it('a lock that was released while the listener was cut has not expired, and a sweep follows', async () => {

@@ -32,9 +32,9 @@ afterAll(() => server.stop());
 
 async function watch(options: TestSamplerOptions & { limit?: number } = {}, until: WatchReason = 'ok') {
   const node = connectNode(server.port, options);
-  const { seen, stop, acrossFlush } = await startWatch(singleServer(node), { ...options, until });
+  const { seen, stop } = await startWatch(singleServer(node), { ...options, until });
   ended.push(stop);
-  return { seen, node, acrossFlush };
+  return { seen, node };
 }
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -101,16 +101,6 @@ it('a thread of Redisson that takes a lock again and again holds it many times',
     await waitFor(() => seen.ends.length > hold, { what: 'the release' });
   }
   expect([seen.grants.length, seen.renewals.length]).toEqual([5, 0]);
-});
-
-it('keys that go with FLUSHALL were not released', async () => {
-  const { seen, acrossFlush } = await watch();
-  await redis.set('lock:a', 'one', 'PX', 30_000);
-  await waitFor(() => seen.grants.length === 1, { what: 'the grant' });
-  await acrossFlush(() => redis.flushall());
-  await redis.set('lock:b', 'one', 'PX', 30_000);
-  await waitFor(() => seen.grants.length === 2, { what: 'the next grant' });
-  expect([seen.ends, seen.counts.released]).toEqual([[], 0]);
 });
 
 describe('a watch goes on', () => {

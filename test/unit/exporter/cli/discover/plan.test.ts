@@ -238,7 +238,27 @@ it('each resource is listed with the kind that was seen', () => {
   }
   expect(Object.fromEntries(story.file().policies)).toMatchObject({
     order: { kind: 'mutex', pageOn: 'overruns' },
-    mail: { kind: 'cron' },
+    mail: { kind: 'unknown', pageOn: 'expiries' },
     scheduler: { kind: 'leader' },
   });
+});
+
+it.each([
+  [
+    'a task that Laravel runs on one server',
+    `cache:framework/schedule-${'0a'.repeat(20)}1305`,
+    { kind: 'cron' },
+  ],
+  [
+    'any other lock of a library',
+    'cache:laravel_unique_job:Invoice',
+    { kind: 'unknown', pageOn: 'overruns' },
+  ],
+])('locks that only expire: %s', (_, key, policy) => {
+  const story = new Story();
+  for (const token of ['aB3dE5gH7jK9mN1p', 'qR3tU5wX7zA9cD1f']) {
+    story.set(key, token, 1000);
+    story.gone(key, 1000);
+  }
+  expect([...story.file().policies.values()]).toMatchObject([policy]);
 });

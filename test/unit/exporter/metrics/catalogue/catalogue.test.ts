@@ -109,6 +109,7 @@ describe('the page and the catalogue agree', () => {
           latestExpiryMs: 1_796_000_002_000,
           oldestHoldS: 4,
           oldestRenewedHoldS: 3,
+          troubled: { stuck: 1 },
           waiters: 2,
         },
       ],
@@ -121,6 +122,7 @@ describe('the page and the catalogue agree', () => {
     metrics.recordFinding({ kind: 'overlap_end', resource: 'stock', lengthMs: 1500 });
     metrics.countOverruns('stock', 1);
     metrics.countLikelyLost('stock');
+    metrics.countUnwatched('stock', 1500);
     metrics.publishTracing({ mode: 'always', reason: 'ok' });
     metrics.publishHolders([{ resource: 'stock', holders: 3, unsure: 1 }]);
     metrics.publishStandings([{ resource: 'stock', unreported: 2, orphans: 1, reportingWithoutExpiry: 0 }]);

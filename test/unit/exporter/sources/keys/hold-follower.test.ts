@@ -126,12 +126,12 @@ it('a renewal that a sweep reads before the watch does still belongs to the watc
   expect(events.of('renew', 'release')).toMatchObject([{ source: 'watch' }, { holdMs: 1400, renewals: 1 }]);
 });
 
-it('a hash that grows too large to read has neither been released nor granted', () => {
+it('a hash that grows too large to read has an unknown end', () => {
   const { view, part, events } = follow();
   const hash = { ...held(), type: 'hash', reply: ['holder', '1'].map((text) => Buffer.from(text)) };
   view.follow(part, 'k', hash, at(0));
   view.follow(part, 'k', { ...hash, reply: undefined, unread: 'too_large' }, at(100));
-  expect(events.all).toMatchObject([{ kind: 'acquire' }, { kind: 'unwatched', hasEnded: false }]);
+  expect(events.all).toMatchObject([{ kind: 'acquire' }, { kind: 'unwatched', hasEnded: true }]);
 });
 
 it('a sweep of a replica that lags behind does not undo a renewal', () => {

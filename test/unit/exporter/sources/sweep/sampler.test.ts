@@ -43,7 +43,14 @@ function make(step: Queries['step'], options: Partial<SamplerOptions> & { classi
   };
   const query = async () => ({ serverUs: 1, serverId: null, readings: [], costUs: 0 });
   const ask = async () => ({ replies: [], costUs: 0 });
-  const readDataSet = async () => ({ name: 'data', flushes: 0, keys: 0, connection: 1 });
+  const readDataSet = async () => ({
+    name: 'data',
+    fullFlushes: 0,
+    flushes: 0,
+    keys: 0,
+    evicted: 0,
+    connection: 1,
+  });
   const { classify = () => 'r', ...rest } = options;
   const source = new KeyspaceSource({
     deployment: singleServer({

@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { CommandReader } from '../../../../../../exporter/sources/trace/parser.js';
+import { runs } from '../../../../../support/properties.js';
 import { tracing } from './stream.js';
 
 const KINDS = ['granted', 'failed_call', 'renewed', 'released', 'lost'];
@@ -29,4 +31,33 @@ it.each([
     tracer.interrupt();
     expect(KINDS.map((kind) => events.filter((event) => event.kind === kind).length)).toEqual(counts);
   }
+});
+
+it('every hold that is granted has exactly one last event, wherever the stream has a gap', () => {
+  const folder = new URL('../../../../../captures/', import.meta.url);
+  const captures = readdirSync(folder)
+    .filter((name) => name.endsWith('.txt'))
+    .map((name) => readFileSync(new URL(name, folder), 'latin1').split('\n'));
+  fc.assert(
+    fc.property(fc.constantFrom(...captures), fc.array(fc.nat(), { maxLength: 3 }), (lines, gaps) => {
+      const { tracer, events } = tracing({ selection: undefined });
+      const reader = new CommandReader({ onCommand: (unit) => tracer.apply(unit) });
+      for (const [at, line] of lines.entries()) {
+        reader.push(Buffer.from(`${line}\n`, 'latin1'));
+        if (gaps.some((gap) => gap % lines.length === at)) tracer.interrupt();
+      }
+      reader.flush();
+      tracer.interrupt();
+      const holdsOf = (...kinds: string[]) =>
+        events
+          .flatMap((event) =>
+            kinds.includes(event.kind) && 'hold' in event && event.hold.grantedUs
+              ? [`${event.hold.key} ${event.hold.owner} ${event.hold.grantedUs}`]
+              : [],
+          )
+          .sort();
+      expect(holdsOf('released', 'late_release', 'silent', 'unfollowed')).toEqual(holdsOf('granted'));
+    }),
+    { numRuns: runs(60) },
+  );
 });

@@ -1,0 +1,80 @@
+import { ABORT_REASONS } from '../../contract/wire/outcomes.js';
+
+/** One thing that is counted, as every reader of the metrics must understand it. */
+export interface Count {
+  /** Counters without their prefix, which are added up. */
+  readonly metrics: readonly [string, ...string[]];
+  /** Only the series with this label value count, or only those with none of these values. */
+  readonly where?: { readonly label: string } & (
+    | { readonly is: string }
+    | { readonly isNot: readonly string[] }
+  );
+  /**
+   * Who counts it. Each `client` reports to one exporter, so exporters add up. Every exporter that reads a `redis` sees
+   * the same, so the largest count is taken. `both`: the two may see the same event.
+   */
+  readonly from: 'client' | 'redis' | 'both';
+}
+
+/** The counts behind the figures and the verdict. The web UI, dashboards, alerts and the report all read them from here. */
+export const COUNTS = {
+  calls: { metrics: ['acquire_total'], from: 'both' },
+  /** A contended try is a normal answer, and what the caller gave up itself is no failure of the lock. */
+  failedCalls: {
+    metrics: ['acquire_failures_total'],
+    where: { label: 'reason', isNot: ['contended', ...ABORT_REASONS] },
+    from: 'both',
+  },
+  renewals: { metrics: ['renewals_total'], from: 'both' },
+  notOwned: { metrics: ['release_not_owned_total'], from: 'both' },
+  /** A hold that ends at `maxHoldMs` is given up on purpose. */
+  lost: { metrics: ['lost_total'], where: { label: 'detected_by', isNot: ['max_hold'] }, from: 'both' },
+  givenUp: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'max_hold' }, from: 'client' },
+  overlaps: { metrics: ['overlaps_total'], from: 'client' },
+  splitBrains: { metrics: ['split_brains_total'], where: { label: 'certain', is: 'true' }, from: 'client' },
+  likelySplitBrains: {
+    metrics: ['split_brains_total'],
+    where: { label: 'certain', is: 'false' },
+    from: 'client',
+  },
+  duplicates: {
+    metrics: ['duplicate_executions_total'],
+    where: { label: 'absorbed', is: 'false' },
+    from: 'client',
+  },
+  fenceRegressions: { metrics: ['fence_regressions_total'], from: 'client' },
+  abandoned: { metrics: ['abandoned_total'], from: 'client' },
+  zombieRenewals: { metrics: ['zombie_renewals_total'], from: 'client' },
+  missingEvents: {
+    metrics: ['exporter_producer_dropped_total', 'exporter_seq_gaps_total', 'exporter_events_rejected_total'],
+    from: 'client',
+  },
+  overruns: { metrics: ['overruns_total'], from: 'redis' },
+  likelyLost: { metrics: ['likely_lost_total'], from: 'redis' },
+  expired: { metrics: ['observed_unreported_expired_total'], from: 'redis' },
+  unknownEnds: { metrics: ['observed_unknown_ends_total'], from: 'redis' },
+  unwatchedS: { metrics: ['unwatched_seconds_total'], from: 'redis' },
+} as const satisfies Readonly<Record<string, Count>>;
+
+/** Hold time against the lease: the share of a lease that passed before the next renewal or the release. */
+export const LEASE_USE = { metric: 'lease_peak_use_ratio', quantile: 0.99 } as const;
+
+export type CountName = keyof typeof COUNTS;
+export const COUNT_NAMES = Object.keys(COUNTS) as readonly CountName[];
+
+/** The values of counts. One without a series is absent. */
+export type Counts = Partial<Record<CountName, number>>;
+
+/** Whether a series with these labels belongs to the count. */
+export function isCounted({ where }: Count, labels: Readonly<Record<string, string | undefined>>): boolean {
+  if (where === undefined) return true;
+  const value = labels[where.label] ?? '';
+  return 'is' in where ? value === where.is : !where.isNot.includes(value);
+}
+
+/** {@link isCounted} as matchers of PromQL. */
+export function matchersOf({ where }: Count): string[] {
+  if (where === undefined) return [];
+  if ('is' in where) return [`${where.label}="${where.is}"`];
+  return [`${where.label}${where.isNot.length > 1 ? '!~' : '!='}"${where.isNot.join('|')}"`];
+}

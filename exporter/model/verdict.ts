@@ -1,0 +1,169 @@
+import type { CountName } from './counts.js';
+
+// The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and the dashboards turn it into PromQL.
+
+/**
+ * The answers to "are the locks safe?", the worst first. `safe`: every hold was released in time, and none can have been
+ * missed. `trouble`: the same, but something else pages. `unjudged`: the settings say that the locks are meant to expire.
+ */
+export const ANSWERS = ['unsafe', 'unknown', 'trouble', 'safe', 'unjudged'] as const;
+export type Answer = (typeof ANSWERS)[number];
+
+/** The words for one thing that the verdict reports. */
+export interface Wording {
+  /** A clause. */
+  readonly statement: string;
+  /** The same in a few words, for a tile or a table cell. */
+  readonly brief: string;
+  readonly advice: string;
+}
+
+/** A count that is not 0 in a safe resource. Only `unsafe` ones apply to a resource that is meant to expire. */
+export interface Sign extends Wording {
+  readonly count: CountName;
+  readonly answer: 'unsafe' | 'unknown';
+}
+
+const CHECK_WRITES = 'Check the writes of the resource, and compare its lease with its slowest work.';
+const LOST = {
+  answer: 'unsafe',
+  statement: 'a holder lost its lock',
+  brief: 'locks were lost',
+  advice: CHECK_WRITES,
+} as const;
+const CUT_OFF = 'Cut clients off from the old master, then check what both holders wrote.';
+
+/** Every end of a hold other than a release in time raises one of these counts. The gravest comes first. */
+export const SIGNS: readonly Sign[] = [
+  {
+    count: 'overlaps',
+    answer: 'unsafe',
+    statement: 'two holders worked under the same lock at once',
+    brief: 'two held one lock',
+    advice: CHECK_WRITES,
+  },
+  {
+    count: 'splitBrains',
+    answer: 'unsafe',
+    statement: 'two Redis masters granted the same lock',
+    brief: 'two masters granted it',
+    advice: CUT_OFF,
+  },
+  {
+    count: 'duplicates',
+    answer: 'unsafe',
+    statement: 'an action ran twice',
+    brief: 'an action ran twice',
+    advice: 'Reconcile the data of the resource, then make the action idempotent.',
+  },
+  { count: 'lost', ...LOST },
+  { count: 'notOwned', ...LOST },
+  {
+    count: 'overruns',
+    answer: 'unsafe',
+    statement: 'a holder outlived its lock',
+    brief: 'a holder overran',
+    advice: CHECK_WRITES,
+  },
+  {
+    count: 'fenceRegressions',
+    answer: 'unsafe',
+    statement: 'a fencing number went back',
+    brief: 'a fence went back',
+    advice: 'Look for a failover or lost data in Redis, and check the fenced writes.',
+  },
+  {
+    count: 'likelySplitBrains',
+    answer: 'unknown',
+    statement: 'two Redis masters probably granted the same lock',
+    brief: 'two masters are likely',
+    advice: CUT_OFF,
+  },
+  {
+    count: 'likelyLost',
+    answer: 'unknown',
+    statement: 'a holder probably lost its lock',
+    brief: 'a loss is likely',
+    advice: 'Look for a failover or a late release in the exporter’s findings.',
+  },
+  {
+    count: 'expired',
+    answer: 'unknown',
+    statement: 'a lock expired, and its holder may have kept working',
+    brief: 'locks expired',
+    advice: 'Find out whether the holders were killed. --trace after-expiry shows whether they come back.',
+  },
+  {
+    count: 'abandoned',
+    answer: 'unknown',
+    statement: 'a holder stopped reporting while it held a lock',
+    brief: 'a holder fell silent',
+    advice: 'Find out whether its process died or cannot reach the exporter.',
+  },
+  {
+    count: 'zombieRenewals',
+    answer: 'unknown',
+    statement: 'a lock was renewed after its release',
+    brief: 'renewed after release',
+    advice: 'Find the timer that still renews it, or restart the holder’s process.',
+  },
+  {
+    count: 'missingEvents',
+    answer: 'unknown',
+    statement: 'events of lock clients were dropped or refused',
+    brief: 'events are missing',
+    advice: 'Read the logs of the exporter and of the clients, which say why.',
+  },
+  {
+    count: 'unknownEnds',
+    answer: 'unknown',
+    statement: 'a lock disappeared, and may have been released or lost',
+    brief: 'some ends were missed',
+    advice: 'Check whether Redis restarted or evicted keys, and whether the exporter is short of CPU.',
+  },
+  {
+    count: 'unwatchedS',
+    answer: 'unknown',
+    statement: 'locks were not watched for a while, and some may have been lost',
+    brief: 'the watch had a gap',
+    advice: 'Read in the exporter’s log why Redis was not watched.',
+  },
+];
+
+/** Limits that the verdict shares with the alerts. `alerts/source/thresholds.ts` gives their reasons. */
+export const TROUBLE_LIMITS = {
+  stuckLeases: 30,
+  nearLease: 0.8,
+  failingShare: 0.5,
+  failingCalls: 20,
+  failingWindowMs: 300_000,
+} as const;
+
+/** Trouble that is no loss, the most urgent first. It is shown beside the verdict, and replaces `safe` only if it pages. */
+export const TROUBLES = {
+  failing_calls: {
+    statement: 'most calls to acquire a lock fail',
+    brief: 'most calls fail',
+    advice: 'Look for a holder that keeps the lock, then check the connection to Redis.',
+  },
+  stuck: {
+    statement: 'a holder keeps renewing its lock, and may be stuck',
+    brief: 'a holder may be stuck',
+    advice:
+      'Find out why its work does not end. If the lock is meant to be kept, give its resource the kind leader.',
+  },
+  no_expiry: {
+    statement: 'a lock has no expiry, so it stays forever if its holder dies',
+    brief: 'a lock has no expiry',
+    advice: 'Give the lock a lease. If it is meant to have none, set "expiry: none" for its resource.',
+  },
+  near_lease: {
+    statement: 'holds use nearly all of their lease',
+    brief: 'leases are nearly used up',
+    advice: 'Lengthen the lease, or renew it earlier, because one pause would lose the lock.',
+  },
+} as const satisfies Readonly<Record<string, Wording>>;
+
+export type TroubleKind = keyof typeof TROUBLES;
+
+export const UNJUDGED = 'expires by your setting';

@@ -1,0 +1,64 @@
+import { type DataSet, type Origin, wasFlushed } from '../../redis/data-set.js';
+import type { KnownKey } from './known-key.js';
+
+/** The end of a server's stream of changes. Times are monotonic. */
+export interface Interruption {
+  /** The server's data shortly before; undefined if it was never read. */
+  readonly data: DataSet | undefined;
+  /** Every change up to this time was reported. */
+  readonly heardMs: number;
+  /** The stream worked until its connection was closed from outside, as when the server's process ends. */
+  readonly isSudden: boolean;
+}
+
+/**
+ * What has become of the data since an interruption. `same`: the server has dropped nothing. `restart`: it has
+ * certainly dropped everything. `failover`: a replica has taken over, which may lack the latest locks.
+ */
+export type Continuity = 'same' | 'restart' | 'failover' | 'unknown';
+
+/** A hold that was followed when its stream ended, and that the next stream has yet to read. */
+export interface InterruptedHold {
+  /** A copy of the lock's state at that time. */
+  readonly key: KnownKey;
+  readonly interruption: Interruption;
+  /** No change of it was waiting to be read, so it was open at `heardMs`. */
+  readonly wasOpen: boolean;
+  continuity: Continuity;
+}
+
+/** The server behind a new stream. */
+export interface ServerNow {
+  readonly data: DataSet;
+  readonly origin: Origin;
+  /** When both were read. */
+  readonly monoMs: number;
+}
+
+/** A hold waits this long for the next stream. Sentinels need more than 30 s for a failover by default. */
+export const INTERRUPTED_MS = 90_000;
+/** A run that begins later may have followed a time in which only the exporter was cut off, and holders released. */
+const RESTART_MS = 30_000;
+/** A server counts its uptime in whole seconds. */
+const UPTIME_ERROR_MS = 1100;
+
+/** Compares the server with the one from before an interruption. */
+export function continuityOf({ data, heardMs, isSudden }: Interruption, now: ServerNow): Continuity {
+  if (!data?.name || !now.data.name) return 'unknown';
+  if (data.name === now.data.name)
+    return wasFlushed(data, now.data) || data.evicted !== now.data.evicted ? 'unknown' : 'same';
+  if (runOf(data) === runOf(now.data)) return 'unknown';
+  const downMs = startMsOf(now) - heardMs;
+  if (now.origin.kind === 'promoted' && downMs <= UPTIME_ERROR_MS) return 'failover';
+  const isNewRun = downMs >= -UPTIME_ERROR_MS && downMs <= RESTART_MS;
+  return now.origin.kind === 'empty' && isNewRun && isSudden ? 'restart' : 'unknown';
+}
+
+/** Monotonic time at which the server's run began, to within a second. */
+export function startMsOf({ origin, monoMs }: ServerNow): number {
+  return monoMs - origin.uptimeMs;
+}
+
+function runOf({ name }: DataSet): string | undefined {
+  return name?.split(' ')[0];
+}

@@ -1,0 +1,275 @@
+import type { ResourcePolicy } from '../config/policy.js';
+import { CAUSES } from '../findings/causes.js';
+import { judgeFinding, kindRank } from '../findings/kinds.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
+import { WHOLE_STORE } from '../metrics/totals.js';
+import { groupBy } from '../model/basics.js';
+import { followsHolds, RECENT_MS, type ResourceFigures } from '../model/figures.js';
+import { ANSWERS, type Answer, SIGNS } from '../model/verdict.js';
+import { type RecentCounts, sumOf } from './figures.js';
+import type { StoreStatus } from './status.js';
+import { byUrgency, type Trouble } from './troubles.js';
+
+/** The answer of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */
+export interface Verdict {
+  readonly answer: Answer;
+  /** Wall time from which on the verdict knows. */
+  readonly sinceAtMs: number;
+  /** The gravest first. */
+  readonly reasons: readonly Reason[];
+  readonly troubles: readonly Trouble[];
+  readonly warnings: readonly Warning[];
+  readonly resources: readonly {
+    readonly store: string;
+    readonly resource: string;
+    readonly answer: Answer;
+  }[];
+}
+
+/** A reason why a store, or one resource of it, is not known to be safe. */
+export interface Reason {
+  readonly answer: Exclude<Answer, 'safe' | 'unjudged'>;
+  /** A clause. Reasons with the same statement are shown together. */
+  readonly statement: string;
+  readonly advice: string;
+  readonly store: string;
+  /** Left out if the whole store is concerned. */
+  readonly resource?: string;
+  /** The latest of the listed findings with this reason, and their number. */
+  readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & { readonly count: number };
+}
+
+/** A setting of Redis that can lose locks. */
+type Warning = Pick<Reason, 'store' | 'statement' | 'advice'>;
+
+export interface VerdictInput {
+  readonly status: StoreStatus;
+  readonly resources: readonly Omit<ResourceFigures, 'traceProblem'>[];
+  readonly recent: RecentCounts;
+  /** The latest first. */
+  readonly findings: readonly ShownFinding[];
+  readonly troubles: readonly Trouble[];
+  readonly kindOf: (resource: string) => ResourcePolicy['kind'];
+  readonly nowMs: number;
+  /** Only this resource is judged. */
+  readonly resource?: string | undefined;
+}
+
+/** Judges the last 15 minutes of one store, by the tables of `model/verdict.ts`. */
+export function judgeStore(all: VerdictInput): Verdict {
+  const input = narrowed(all);
+  const { status, resources, troubles, recent, kindOf, nowMs } = input;
+  const { store } = status;
+  const found = findingReasons(input);
+  const unread = unreadReason(status);
+  const counted = [WHOLE_STORE, ...resources.map(({ resource }) => resource)].flatMap((resource) =>
+    countedReasons(resource, input, found),
+  );
+  const blind = unread
+    ? [unread]
+    : [...resources.flatMap((one) => sourceReason(one, input) ?? []), ...emptyReasons(input)];
+  const critical = troubles
+    .filter((one) => one.critical)
+    .map(
+      ({ statement, advice, resource }): Reason => ({
+        answer: 'trouble',
+        statement,
+        advice,
+        store,
+        resource,
+      }),
+    );
+  const reasons = [...found, ...blind, ...counted, ...critical]
+    .filter(
+      ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
+    )
+    .sort(byAnswer);
+  const answers = resources.map(({ resource }) => {
+    const reason = reasons.find((one) => concerns(one, store, resource));
+    return {
+      store,
+      resource,
+      answer: reason?.answer ?? (kindOf(resource) === 'cron' ? 'unjudged' : 'safe'),
+    } as const;
+  });
+  const followed = resources.filter(({ sources }) => followsHolds(sources));
+  const knownMs = Math.min(recent.periodMs, ...followed.map(({ followedMs }) => followedMs));
+  return {
+    answer: worstOf([...reasons, ...answers]),
+    sinceAtMs: nowMs - knownMs,
+    reasons,
+    troubles,
+    warnings: warningsOf(status),
+    resources: answers,
+  };
+}
+
+/** The verdict of several stores, or of several exporters. For one resource, only those that have it count. */
+export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): Verdict {
+  const knowing = verdicts.filter(
+    ({ resources, reasons }) => resources.length > 0 || reasons.some((one) => one.resource),
+  );
+  const all = resource !== undefined && knowing.length > 0 ? knowing : verdicts;
+  return {
+    answer: worstOf(all),
+    sinceAtMs: Math.max(...all.map(({ sinceAtMs }) => sinceAtMs)),
+    reasons: all.flatMap(({ reasons }) => reasons).sort(byGravityOfReason),
+    troubles: all.flatMap(({ troubles }) => troubles).sort(byUrgency),
+    warnings: all.flatMap(({ warnings }) => warnings),
+    resources: all.flatMap(({ resources }) => resources),
+  };
+}
+
+/** Where nothing was judged, nothing is known. */
+export function worstOf(parts: readonly { readonly answer: Answer }[]): Answer {
+  return ANSWERS.find((answer) => parts.some((part) => part.answer === answer)) ?? 'unknown';
+}
+
+/** A reason of a whole store concerns each of its resources. */
+export function concerns(reason: Reason, store: string, resource: string): boolean {
+  return reason.store === store && (reason.resource ?? resource) === resource;
+}
+
+export function byAnswer(a: { readonly answer: Answer }, b: { readonly answer: Answer }): number {
+  return ANSWERS.indexOf(a.answer) - ANSWERS.indexOf(b.answer);
+}
+
+export function byGravity(a: ShownFinding, b: ShownFinding): number {
+  return byAnswer(judgeFinding(a), judgeFinding(b)) || kindRank(a.kind) - kindRank(b.kind);
+}
+
+function byGravityOfReason(a: Reason, b: Reason): number {
+  if (!a.finding || !b.finding) return byAnswer(a, b) || Number(!a.finding) - Number(!b.finding);
+  return (
+    byAnswer(a, b) ||
+    kindRank(a.finding.kind) - kindRank(b.finding.kind) ||
+    b.finding.foundAtMs - a.finding.foundAtMs
+  );
+}
+
+function narrowed(input: VerdictInput): VerdictInput {
+  const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
+    items.filter(({ resource }) => (input.resource ?? resource) === resource);
+  return {
+    ...input,
+    resources: chosen(input.resources),
+    findings: chosen(input.findings),
+    troubles: chosen(input.troubles),
+  };
+}
+
+/** Findings say more than the counters, and include those from before a restart. A hold that was given up is no loss. */
+function findingReasons({ findings, status: { store }, nowMs }: VerdictInput): Reason[] {
+  const recent = findings
+    .filter(
+      ({ kind, loss, foundAtMs }) =>
+        nowMs - foundAtMs < RECENT_MS && !(kind === 'lost' && loss?.by === 'max_hold'),
+    )
+    .sort(byGravity);
+  return [
+    ...groupBy(recent, (one) => JSON.stringify([one.resource, judgeFinding(one).statement])).values(),
+  ].map((group) => {
+    const [latest] = group;
+    const { id, kind, foundAtMs, resource } = latest;
+    return {
+      ...judgeFinding(latest),
+      store,
+      resource,
+      finding: { id, kind, foundAtMs, count: group.length },
+    };
+  });
+}
+
+/** The gravest count of a resource that its findings do not explain. Counters also cover findings that a storm has evicted. */
+function countedReasons(
+  resource: string,
+  { recent, status: { store } }: VerdictInput,
+  found: readonly Reason[],
+): Reason[] {
+  const steps = recent.steps.get(resource) ?? [];
+  const sign = SIGNS.find(({ count }) => sumOf(steps, count) > 0);
+  if (sign === undefined) return [];
+  const { answer, statement, advice } = sign;
+  if (resource === WHOLE_STORE) return [{ answer, statement, advice, store }];
+  const isExplained = found.some((one) => one.resource === resource && byAnswer(one, sign) <= 0);
+  return isExplained ? [] : [{ answer, statement, advice, store, resource }];
+}
+
+type Doubt = Pick<Reason, 'answer' | 'statement' | 'advice'>;
+
+function unknown(statement: string, advice: string): Doubt {
+  return { answer: 'unknown', statement, advice };
+}
+
+function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreStatus): Reason | undefined {
+  if (status === 'ok' && !last?.failedNodes.length) return undefined;
+  if (status === 'ok')
+    return {
+      store,
+      ...unknown('a node of the cluster cannot be read', 'Check the node that the exporter’s log names.'),
+    };
+  if (mode === 'off')
+    return { store, ...unknown('Redis is not read', 'Start the exporter without --sample-mode off.') };
+  if (status === 'starting')
+    return { store, ...unknown('Redis has not been read yet', 'Wait a few seconds for the first sample.') };
+  const advice =
+    reason === 'no_auth' || reason === 'no_permission'
+      ? 'Check the exporter’s Redis user, password and permissions. Its log has the details.'
+      : 'Check that Redis is up and that --redis-url is right. The exporter’s log has the details.';
+  return { store, ...unknown(`Redis cannot be read (${reason ?? status})`, advice) };
+}
+
+function emptyReasons({ status: { store }, resources, resource }: VerdictInput): Reason[] {
+  if (resources.length > 0) return [];
+  const doubt =
+    resource === undefined
+      ? unknown(
+          'no lock has been seen',
+          'Select your lock keys. While the application works, run `redis-lock-exporter discover > locks.yml`, then start the exporter with `--config locks.yml`.',
+        )
+      : unknown(
+          'no lock of this resource has been seen since the exporter started',
+          'Check the name of the resource, and that this is the exporter that reads its Redis.',
+        );
+  return [{ store, ...doubt }];
+}
+
+/** Why the present sources of a resource do not show how its holds end. */
+function sourceReason(
+  figures: VerdictInput['resources'][number],
+  { status }: VerdictInput,
+): Reason | undefined {
+  const { store, resource, reportsElsewhere } = figures;
+  // A resource keeps the source `client` after its last client has gone.
+  const sources = figures.sources.filter((source) => source !== 'client' || status.producers > 0);
+  if (!followsHolds(sources))
+    return {
+      store,
+      resource,
+      ...unknown(
+        'locks are only sampled, so most expiries would be missed',
+        'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why these keys are not watched.',
+      ),
+    };
+  if (!reportsElsewhere) return undefined;
+  return {
+    store,
+    resource,
+    ...unknown(
+      'a lock client does not report to this exporter',
+      'Open the page of the exporter that it reports to, or give the client an emitter.',
+    ),
+  };
+}
+
+function warningsOf({ store, sampler }: StoreStatus): Warning[] {
+  const policy = sampler.last?.evictionPolicy;
+  if (policy === undefined) return [];
+  return [
+    {
+      store,
+      statement: `Redis may evict held locks, because its maxmemory-policy is ${policy}`,
+      advice: CAUSES.eviction.fix,
+    },
+  ];
+}

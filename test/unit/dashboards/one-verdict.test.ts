@@ -1,0 +1,293 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import type { LockEvent } from '../../../contract/wire/event.js';
+import type { Answer } from '../../../exporter/model/verdict.js';
+import { overviewPage } from '../../../exporter/web/overview.js';
+import { queryPanels, shippedDashboards, substitute } from '../../support/panel-queries.js';
+import { promtool } from '../../support/promtool.js';
+import { makeTempDir } from '../../support/temp-dir.js';
+import { readSeries } from '../exporter/metrics/page-reader.js';
+import { acquired, BATCH, HOLD, lost, release } from '../exporter/sources/client/events.js';
+import { simulatedStore } from '../exporter/store/simulated-store.js';
+
+const RULES = fileURLToPath(new URL('../../../alerts/alert-rules.yml', import.meta.url));
+const TARGET = 'job="redis-lock",instance="a:9722"';
+const SCRAPE_MS = 30_000;
+const SCRAPES = 20;
+const TOKEN = 'd'.repeat(32);
+
+type Bench = ReturnType<typeof simulatedStore>;
+
+interface Situation {
+  /** The policy of the resource `stock`. */
+  readonly policy?: string;
+  /** Happens once, after healthy holds. */
+  readonly once?: (bench: Bench) => unknown;
+  /** Happens before each scrape. */
+  readonly always?: (bench: Bench) => unknown;
+  readonly answer: Answer;
+  /** Words of the dashboard's tile. */
+  readonly tile: string;
+  readonly pages?: readonly string[];
+  readonly tickets?: readonly string[];
+}
+
+const take = ({ server }: Bench, leaseMs = 20_000, key = 'lock:stock:1') => server.take(key, TOKEN, leaseMs);
+
+function whileHeld(act: (bench: Bench) => void) {
+  return async (bench: Bench) => {
+    take(bench);
+    await bench.clock.advance(1500);
+    act(bench);
+  };
+}
+
+function reports(...events: object[]) {
+  return ({ store, producers, metrics, clock }: Bench) => {
+    producers.set('default', 1);
+    metrics.setProducers(1);
+    store.applyEvents(events as LockEvent[], { ...BATCH, receivedMonoMs: clock.monoMs() });
+  };
+}
+
+const IN_TIME = release({ outcome: 'released', holdMs: 100, peakUse: 0.1, lost: false });
+const HEALTHY_CLIENT = reports(acquired(), IN_TIME);
+const failedCalls = (failure: object) =>
+  reports(...Array.from({ length: 10 }, () => ({ ...acquired(), mode: 'wait', ...failure })));
+const expiries = (bench: Bench) => [1, 2, 3].map((id) => take(bench, 2000, `lock:stock:${id}`));
+const LOST = { answer: 'unsafe', tile: 'Unsafe: locks were lost', pages: ['Lost'] } as const;
+const MISSED = { answer: 'unknown', tile: 'Not known: some ends were missed' } as const;
+const EXPIRED = { once: expiries, answer: 'unknown', tile: 'Not known: locks expired' } as const;
+
+const SITUATIONS: Readonly<Record<string, Situation>> = {
+  'healthy holds': { answer: 'safe', tile: 'Safe: no lock expired' },
+  'a flush of another database': {
+    once: whileHeld(({ server }) => {
+      server.flush('other');
+    }),
+    always: ({ server }) => server.release('lock:stock:1', TOKEN),
+    answer: 'safe',
+    tile: 'Safe: no lock expired',
+  },
+  'a reload': {
+    once: whileHeld(({ reload }) => reload('key-pattern: ["other:*"]')),
+    always: ({ server }) => server.release('lock:stock:1', TOKEN),
+    answer: 'safe',
+    tile: 'Safe: no lock expired',
+  },
+  'a flush': { once: whileHeld(({ server }) => server.flush('own')), ...LOST },
+  'a restart without data': { once: whileHeld(({ server }) => server.replace('empty', 2000)), ...LOST },
+  'a flush of a lock that is no mutex': {
+    policy: 'kind: leader',
+    once: whileHeld(({ server }) => server.flush('own')),
+    ...MISSED,
+  },
+  'a flush that pages nobody': {
+    policy: 'page: false',
+    once: whileHeld(({ server }) => server.flush('own')),
+    ...LOST,
+    pages: [],
+    tickets: ['Lost'],
+  },
+  'an eviction that is not named': {
+    once: async (bench) => {
+      bench.server.policy = 'allkeys-lru';
+      await whileHeld(({ server }) => server.evict())(bench);
+    },
+    ...MISSED,
+  },
+  'a failover': {
+    once: whileHeld(({ server }) => server.replace('replica', 2000)),
+    answer: 'unknown',
+    tile: 'Not known: a loss is likely',
+    tickets: ['LikelyLost'],
+  },
+  'a gap in the watch': {
+    once: ({ server }) => server.cut(5000),
+    answer: 'unknown',
+    tile: 'Not known: the watch had a gap',
+  },
+  'Redis stays down': {
+    once: ({ server }) => server.cut(3_600_000),
+    answer: 'unknown',
+    tile: 'Not known: a Redis is not read',
+    pages: ['RedisDown'],
+  },
+  'three expiries': { ...EXPIRED, pages: ['LocksExpired'] },
+  'expiries of a leader': { policy: 'kind: leader', ...EXPIRED },
+  'expiries of a lock that was never seen released': { policy: 'kind: unknown', ...EXPIRED },
+  'expiries of a cron job': {
+    policy: 'kind: cron',
+    once: expiries,
+    answer: 'unjudged',
+    tile: 'Not judged: expires by your setting',
+  },
+  'a lock without expiry': {
+    once: (bench) => take(bench, Infinity),
+    answer: 'safe',
+    tile: 'Safe, but a lock has no expiry',
+    tickets: ['WithoutExpiry'],
+  },
+  'a lock that needs no expiry': {
+    policy: 'expiry: none',
+    once: (bench) => take(bench, Infinity),
+    answer: 'safe',
+    tile: 'Safe: no lock expired',
+  },
+  'a lock that must have an expiry': {
+    policy: 'expiry: required',
+    once: (bench) => take(bench, Infinity),
+    answer: 'trouble',
+    tile: 'Needs attention: a lock has no expiry',
+    pages: ['WithoutExpiry'],
+  },
+  'a stuck holder': {
+    once: (bench) => {
+      take(bench, 9000);
+      for (let atMs = 3000; atMs < SCRAPES * SCRAPE_MS; atMs += 3000)
+        bench.clock.setTimer(() => bench.server.renew('lock:stock:1', TOKEN, 9000), atMs);
+    },
+    answer: 'safe',
+    tile: 'Safe, but a holder may be stuck',
+  },
+  'a lease that is nearly used up': {
+    once: reports(acquired(), { ...IN_TIME, holdMs: 2800, peakUse: 0.93 }),
+    answer: 'safe',
+    tile: 'Safe, but leases are nearly used up',
+    tickets: ['LastHoldNearLease'],
+  },
+  'a healthy client': { always: HEALTHY_CLIENT, answer: 'safe', tile: 'Safe: no lock was lost' },
+  'a loss of a client': { once: reports(acquired(), lost(), { ...IN_TIME, lost: true }), ...LOST },
+  'a hold given up on purpose': {
+    once: reports(acquired(), lost({ by: 'max_hold' }), IN_TIME),
+    answer: 'safe',
+    tile: 'Safe, but a holder may be stuck',
+    tickets: ['WatchdogRunaway'],
+  },
+  'a split brain': {
+    once: ({ metrics }) => metrics.recordFinding({ kind: 'split_brain', certain: true, resource: 'stock' }),
+    answer: 'unsafe',
+    tile: 'Unsafe: two masters granted it',
+    pages: ['SplitBrain'],
+  },
+  'an action that ran twice': {
+    once: reports({ ...HOLD, kind: 'duplicate', outcome: 'unabsorbed' }),
+    answer: 'unsafe',
+    tile: 'Unsafe: an action ran twice',
+    pages: ['DuplicateExecution'],
+  },
+  'failing calls': {
+    always: failedCalls({ outcome: 'timeout', reason: 'wait_limit' }),
+    answer: 'trouble',
+    tile: 'Needs attention: most calls fail',
+    pages: ['AcquireFailing'],
+  },
+  'calls that their callers abort': {
+    always: failedCalls({ outcome: 'aborted', reason: 'signal' }),
+    answer: 'safe',
+    tile: 'Safe: no lock was lost',
+  },
+  'dropped events': {
+    once: ({ metrics }) => metrics.count('exporter_seq_gaps_total', 1),
+    answer: 'unknown',
+    tile: 'Not known: events are missing',
+  },
+};
+
+/** Plays ten minutes, and returns what Prometheus has scraped and what the web UI shows at the end. */
+async function play({ policy = '', once, always }: Situation) {
+  const bench = simulatedStore(`resources: { stock: { ${policy} } }`);
+  const { clock, metrics } = bench;
+  const values = new Map<string, string[]>();
+  await clock.advance(500);
+  await bench.healthy();
+  // Counters that appear late show 0 first, as --first-increment-hold makes them.
+  for (let scrape = 0; scrape <= SCRAPES; scrape += 1) {
+    const series = await readSeries(metrics);
+    for (const name of series.keys())
+      if (!values.has(name))
+        values.set(
+          name,
+          Array.from({ length: scrape }, (_, at) =>
+            at === scrape - 1 && /_(total|bucket|count)\{/.test(name) ? '0' : '_',
+          ),
+        );
+    for (const [name, all] of values) all.push(String(series.get(name) ?? 'stale'));
+    if (scrape === SCRAPES) break;
+    if (scrape === 1) await once?.(bench);
+    await clock.advance(2000);
+    always?.(bench);
+    await clock.advance(SCRAPE_MS - 2000);
+  }
+  const answers = bench.answers();
+  const page = overviewPage(answers, {}, clock.wallMs());
+  const { answer } = answers.verdict();
+  await bench.store.close();
+  expect(bench.faults).toEqual([]);
+  const scraped = [...values].map(([name, all]) => ({
+    series: name.includes('{') ? name.replace('{', `{${TARGET},`) : `${name}{${TARGET}}`,
+    values: all.join(' '),
+  }));
+  return { page, answer, input_series: [...scraped, { series: `up{${TARGET}}`, values: `1x${SCRAPES}` }] };
+}
+
+function tileQuery(words: string) {
+  const overview = shippedDashboards().find(({ uid }) => uid === 'redis-lock-overview');
+  const tile = overview && queryPanels(overview).find(({ title }) => title === 'Are the locks safe?');
+  const texts = Object.entries(tile?.fieldConfig.defaults.mappings?.[0]?.options ?? {}) as [
+    string,
+    { text: string },
+  ][];
+  const expr = substitute(tile?.targets[0]?.expr ?? '', {
+    rateInterval: '2m',
+    range: '10m',
+    intervalMs: SCRAPE_MS,
+  });
+  return {
+    expr,
+    exp_samples: [{ labels: '{}', value: Number(texts.find(([, { text }]) => text === words)?.[0]) }],
+  };
+}
+
+function alertsQuery(matcher: string, names: readonly string[]) {
+  return {
+    expr: `group by (alertname) (ALERTS{alertstate="firing",${matcher}})`,
+    exp_samples: names.map((name) => ({ labels: `{alertname="RedisLock${name}"}`, value: 1 })),
+  };
+}
+
+const OPENINGS: Readonly<Record<Answer, string>> = {
+  unsafe: 'Unsafe',
+  unknown: 'Not known',
+  trouble: 'Needs attention',
+  safe: 'Safe',
+  unjudged: 'Not judged',
+};
+
+it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %s', async (_, situation) => {
+  const { answer, tile, pages = [], tickets } = situation;
+  const shown = await play(situation);
+  expect([shown.answer, /class="verdict (\w+)"/.exec(shown.page)?.[1]]).toEqual([answer, answer]);
+  expect(tile.startsWith(OPENINGS[answer]) && !(answer === 'safe' && pages.length > 0)).toBe(true);
+  if (answer === 'safe')
+    expect(shown.page.includes('Next step:</b> none')).toBe(!tile.startsWith('Safe, but'));
+
+  const queries = [
+    tileQuery(tile),
+    alertsQuery('page="true"', pages),
+    ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
+  ];
+  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: '10m' }));
+  const tests = [{ interval: '30s', input_series: shown.input_series, promql_expr_test }];
+  const dir = makeTempDir('verdict');
+  try {
+    const file = join(dir.path, 'tests.yml');
+    writeFileSync(file, JSON.stringify({ rule_files: [RULES], evaluation_interval: '30s', tests }));
+    const { ok, output } = await promtool(['test', 'rules', file]);
+    expect(ok, output.replace(/expr: ".{300,}"/, 'the tile')).toBe(true);
+  } finally {
+    dir.remove();
+  }
+});

@@ -1,0 +1,82 @@
+import { loadConfig } from '../../../../exporter/config/load.js';
+import { policiesOf } from '../../../../exporter/config/settings.js';
+import { answersFrom } from '../../../../exporter/http/answers.js';
+import { createLog } from '../../../../exporter/model/log.js';
+import { createSources } from '../../../../exporter/sources/redis-sources.js';
+import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
+import type { Sampler } from '../../../../exporter/sources/sweep/sampler.js';
+import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
+import { statusOfStores } from '../../../../exporter/store/status.js';
+import { Store } from '../../../../exporter/store/store.js';
+import type { Stores } from '../../../../exporter/store/stores.js';
+import { FakeClock, seededRandom } from '../../../support/clocks.js';
+import { ObservedEvents } from '../../../support/observed-events.js';
+import { makeMetrics } from '../metrics/page-reader.js';
+import { START_MS } from './make-store.js';
+import { SimulatedServer } from './simulated-server.js';
+
+const SWEEP_MS = 7000;
+
+function settingsOf(config: string) {
+  const reading = loadConfig({ argv: ['--config', 'x.yml'], env: {}, readFile: () => config });
+  if (!reading.ok) throw new Error(reading.problems.join('; '));
+  return reading.config.settings;
+}
+
+/** A store with its real sweep and watch, on a simulated Redis. Locks are named as `lock:stock:1`. */
+export function simulatedStore(config = '{}') {
+  const clock = new FakeClock(START_MS);
+  const server = new SimulatedServer(clock);
+  const settings = settingsOf(config);
+  const metrics = makeMetrics({ clock, policies: policiesOf(settings) });
+  const events = new ObservedEvents();
+  const faults: unknown[] = [];
+  const producers = new Map<string, number>();
+  const servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
+  const context = {
+    ...{ clock, random: seededRandom(1), log: createLog('error', () => {}, clock) },
+    onInternalError: (fault: unknown) => void faults.push(fault),
+  };
+  const store = new Store(settings, {
+    ...{ ...context, metrics, memory: new MemoryLimits() },
+    connect: (current, ports) => {
+      const emit: typeof ports.emit = (event) => {
+        events.emit(event);
+        ports.emit(event);
+      };
+      const connection = { deployment: server.connect(), lastError: () => undefined };
+      return createSources(current, { ...context, ...ports, emit, servers }, connection);
+    },
+  });
+  const stores = { byName: new Map([[settings.store, store]]) } as unknown as Stores;
+  const statusOf = (chosen: readonly Store[]) => ({
+    ...statusOfStores(chosen, producers),
+    version: '1',
+    uptimeS: 60,
+  });
+  let reloads = Promise.resolve();
+  // The schedule of sweeps follows the real clock.
+  const sweepLater = () =>
+    clock.setTimer(() => {
+      void (store.sampling?.sampler as Sampler | undefined)?.tick();
+      sweepLater();
+    }, SWEEP_MS);
+  store.start();
+  sweepLater();
+  return {
+    ...{ clock, server, store, metrics, events, faults, producers },
+    answers: () => answersFrom(stores, statusOf, clock)(),
+    reload: (next: string) => {
+      reloads = reloads.then(() => store.reconfigure(settingsOf(next)));
+    },
+    /** Three holds in time, which show that the resource is normally released. */
+    healthy: async (resource = 'stock') => {
+      for (const token of ['a', 'b', 'c'].map((letter) => letter.repeat(32))) {
+        server.take(`lock:${resource}:0`, token, 5000);
+        await clock.advance(700);
+        server.release(`lock:${resource}:0`, token);
+        await clock.advance(100);
+      }
+    },
+  };
+}
