@@ -65,6 +65,11 @@ inhibit_rules:
       - 'alertname=~"RedisLock(Lost|ReleaseNotOwned|GhostHolder|HoldBeyondLease|LastHoldNearLease|LocksExpired|ForeignExpired)"'
     equal: [cluster, namespace, store, resource]
 
+  # A trace that is off follows no expiry either.
+  - source_matchers: ['alertname="RedisLockNotTraced"', 'signal="state"']
+    target_matchers: ['alertname="RedisLockNotTraced"', 'signal="event"']
+    equal: [cluster, namespace, store]
+
   # Of one subject, critical mutes warning mutes info.
   - source_matchers: ['alertname=~"RedisLock.+"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock.+"', 'severity=~"warning|info"']

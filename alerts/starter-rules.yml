@@ -16,8 +16,8 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_overlaps_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -37,8 +37,8 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_overlaps_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -56,8 +56,8 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Reports within 15m: about {{ $value | printf "%.0f" }}. Writes after the loss were not protected.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_lost_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -77,8 +77,8 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Reports within 15m: about {{ $value | printf "%.0f" }}. Writes after the loss were not protected.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_lost_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -96,7 +96,7 @@ groups:
           signal: event
         annotations:
           summary: Redis locks were probably lost, as in a failover
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
@@ -236,10 +236,54 @@ groups:
           signal: state
         annotations:
           summary: Redis locks are not watched, so most expiries are not seen
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only swept most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A lost lock of another library would probably not page."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only swept most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A lost lock would probably not page."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockNotTraced
+        expr: |-
+          sum by (cluster, namespace, job, store) (count_over_time(redis_lock_tracing[3m])) > 0
+          unless
+          on (cluster, namespace, job, store) (
+            2 * sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason=~"ok"}[3m]))
+            >=
+            sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m]))
+          )
+          unless
+          (
+            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
+            unless
+            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
+          )
+        for: 5m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+          page: "false"
+          subject: redis
+          signal: state
+        annotations:
+          summary: Redis locks are not traced as --trace asks
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, the trace was off or had fallen back most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{job=%q,store=%q,reason!~'ok'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A late holder may look like a dead one."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockNotTraced
+        expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: redis
+          signal: event
+        annotations:
+          summary: Redis locks are not traced as --trace asks
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks expired, and the trace did not wait for their holders ({{ range $i, $s := query (printf \"group by (reason) (increase(redis_lock_trace_unfollowed_expiries_total{job=%q,store=%q}[15m]) > 0)\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A loss among them would not have paged. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
@@ -325,11 +369,11 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: A lock of another library expired while its holder was alive
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock expired, and its process used a lock afterwards. Overruns within 15m: about {{ $value | printf "%.0f" }}. The holder worked on without the lock, or forgot to release it.'
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverrun.md
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
@@ -351,11 +395,11 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: A lock of another library expired while its holder was alive
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock expired, and its process used a lock afterwards. Overruns within 15m: about {{ $value | printf "%.0f" }}. The holder worked on without the lock, or forgot to release it.'
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverrun.md
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
@@ -367,7 +411,9 @@ groups:
           unless
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
           unless
-          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          unless
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 15m
         labels:
           severity: critical
@@ -375,8 +421,8 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.'
+          summary: Redis locks expired instead of being released
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
@@ -391,9 +437,11 @@ groups:
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+            unless
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
           )
           and
-          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 15m
         labels:
           severity: critical
@@ -401,12 +449,49 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.'
+          summary: Redis locks expired instead of being released
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockLocksExpired
+        expr: |-
+          count by (cluster, namespace, job, store) (
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
+            and
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+            unless
+            on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+            and
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            unless
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
+            unless
+            (
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              and
+              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+              and
+              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+            )
+          ) > 0
+        for: 1m
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: foreign
+          signal: event
+        annotations:
+          summary: Redis locks expired instead of being released
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry ({{ range $i, $s := query (printf \"group by (resource) (increase(redis_lock_observed_unreported_expired_total{job=%q,store=%q}[15m]) > 2.5)\" $labels.job $labels.store) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ end }}), with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m

@@ -4,7 +4,7 @@ import { leaseAlerts } from './alerts-lease.js';
 import { ownershipAlerts } from './alerts-ownership.js';
 import { redisAlerts } from './alerts-redis.js';
 import { lastGrantRule } from './not-acquired.js';
-import { duration, indent, policy, policyInfo, RESOURCE } from './promql.js';
+import { duration, indent, policy } from './promql.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleGroup, RuleOptions, Scope } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -33,7 +33,7 @@ const STARTERS = [
     'HoldNearLease',
     'AcquireFailing',
   ],
-  ...['RedisDown', 'ExporterRefused', 'NotWatched', 'ExporterDown', 'ExporterAbsent'],
+  ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
 ].map((name) => `${PREFIX}${name}`);
 
 /** A subset of {@link alertRules} that needs no recording rule. */
@@ -69,10 +69,7 @@ function toRules(spec: AlertSpec, thresholds: Thresholds, options: RuleOptions):
   if (spec.severity !== 'critical') return [toRule(spec, spec.expr, 'false', thresholds, options)];
   if (spec.scope !== 'resource') return [toRule(spec, spec.expr, 'true', thresholds, options)];
   const { policyWindow } = thresholds.durations;
-  const noPage =
-    spec.ticketFor === undefined
-      ? policy('page="false"', policyWindow)
-      : `on (${RESOURCE}) (${policyInfo('page="false"', policyWindow)} or ${spec.ticketFor})`;
+  const noPage = policy('page="false"', policyWindow);
   return [
     toRule(spec, `${spec.expr}\nunless\n${noPage}`, 'true', thresholds, options),
     toRule(spec, `(\n  ${indent(spec.expr)}\n)\nand\n${noPage}`, 'false', thresholds, options),
@@ -86,7 +83,11 @@ function toRule(
   { durations }: Thresholds,
   { links }: RuleOptions,
 ): AlertRule {
-  const { name, severity, subject, signal, pending, keep } = spec;
+  const { name, severity, subject, signal, scope, pending, keep, runbook = name } = spec;
+  const found = findings(scope, links.exporter);
+  // A pager may show nothing but summary and description.
+  const library = signal === 'event' && scope === 'resource' && spec.needs !== 'client' ? LIBRARY : '';
+  const command = signal === 'event' && found.command ? ` Run: ${found.command}` : '';
   return {
     alert: `${PREFIX}${name}`,
     expr,
@@ -95,11 +96,11 @@ function toRule(
     labels: { severity, page, subject, signal, ...spec.labels },
     annotations: {
       summary: spec.summary,
-      description: `${SUBJECTS[spec.scope]}: ${spec.says}`,
+      description: `${SUBJECTS[scope]}: ${spec.says}${library}${command}`,
       ...(spec.seenBy === undefined ? {} : { seen_by: seenBy(spec.seenBy, durations.eventWindow) }),
-      ...findings(spec.scope, links.exporter),
-      runbook_url: `${links.runbooks}/${PREFIX}${name}.md`,
-      dashboard_url: `${links.grafana}/d/${DASHBOARDS[spec.scope]}`,
+      ...found,
+      runbook_url: `${links.runbooks}/${PREFIX}${runbook}.md`,
+      dashboard_url: `${links.grafana}/d/${DASHBOARDS[scope]}`,
     },
   };
 }
@@ -110,6 +111,11 @@ const SUBJECTS: Readonly<Record<Scope, string>> = {
   job: 'Job {{ $labels.job }}',
   instance: 'Exporter {{ $labels.instance }} (job {{ $labels.job }})',
 };
+
+/** Sets `$own` to the matchers of the alert's series. A label that is missing is an empty one to PromQL. */
+const OWN = `{{ $own := printf "cluster=%q,namespace=%q,job=%q,store=%q,resource=%q" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}`;
+
+const LIBRARY = `${OWN}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ . | first | label "library" }}.{{ end }}`;
 
 const VARIABLES =
   'var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}';
@@ -137,11 +143,10 @@ function findings(scope: Scope, exporter: string): Record<string, string> {
   };
 }
 
-/** Which exporters or applications counted it: of a sidecar, this names the pod. A label that is missing is an empty one to PromQL. */
+/** The sidecars or applications that counted it, which names the pod. An exporter that only read it from Redis names none. */
 function seenBy(counter: string, window: number): string {
-  const labels = ['cluster', 'namespace', 'job', 'store', 'resource'];
-  const matchers = labels.map((label) => `${label}=%q`).join(',');
-  const query = `sum by (instance) (increase(${counter}{${matchers}}[${duration(window)}])) > 0`;
-  const values = labels.map((label) => `$labels.${label}`).join(' ');
-  return `{{ range $i, $s := query (printf "${query}" ${values}) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}`;
+  const sources = 'redis_lock_resource_source_info';
+  const reading = `${sources}{%[1]s} unless on (instance) ${sources}{%[1]s,source=~'client|application'}`;
+  const query = `sum by (instance, role) (increase(${counter}{%[1]s}[${duration(window)}])) > 0 unless on (instance) (${reading})`;
+  return `${OWN}{{ range $i, $s := query (printf "${query}" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role "exporter" }} {{ $s.Labels.instance }}{{ end }}`;
 }

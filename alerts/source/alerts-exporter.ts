@@ -43,7 +43,7 @@ function eventsMissing({ durations }: Thresholds): AlertSpec {
     ].join('\n'),
     pending: durations.eventsMissingFor,
     summary: 'Redis locks change hands, but no client reports',
-    says: `locks went from holder to holder, and not one acquire was reported. Handovers in the busiest resource within ${duration(ticketWindow)}: about {{ $value | printf "%.0f" }}. Lost locks and overlaps would not be seen: everything looks green.`,
+    says: `locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green.`,
   };
 }
 
@@ -67,7 +67,6 @@ function unsureHolders({ durations, limits, floors }: Thresholds): AlertSpec {
 function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
   const happened = (counter: string, by: string) =>
     `${increases(counter, durations.incompleteWindow, by)} > 0`;
-  const within = `within ${duration(durations.incompleteWindow)}`;
   const common = { ...WARNING, subject: 'events', scope: 'job' } as const;
   return [
     {
@@ -78,7 +77,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_producer_dropped_total{reason!="shutdown"}', `${JOB}, reason`),
       pending: durations.eventsDroppedFor,
       summary: 'Lock clients dropped events they could not deliver',
-      says: `clients dropped events (reason {{ $labels.reason }}). Events ${within}: about {{ $value | printf "%.0f" }}. Counts of this time are too low, losses among them.`,
+      says: `clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them.`,
     },
     {
       ...common,
@@ -87,7 +86,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_events_rejected_total', `${JOB}, reason`),
       pending: durations.eventsRejectedFor,
       summary: 'The exporter refuses events that break the contract',
-      says: `events were refused (reason {{ $labels.reason }}). Events ${within}: about {{ $value | printf "%.0f" }}. An emitter of another version, or one written by hand, has a fault.`,
+      says: `events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault.`,
     },
     {
       ...common,
@@ -96,7 +95,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_seq_gaps_total', JOB),
       pending: durations.seqGapsFor,
       summary: 'Batches of lock events were lost on the way',
-      says: `batches never arrived although their client kept sending. Batches ${within}: about {{ $value | printf "%.0f" }}.`,
+      says: `batches never arrived although their client kept sending.`,
     },
     {
       ...common,
@@ -105,7 +104,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_label_overflow_total', `${JOB}, label`),
       pending: durations.labelOverflowFor,
       summary: 'Too many names: lock metrics are folded into "__other__"',
-      says: `events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Cases ${within}: about {{ $value | printf "%.0f" }}. Resources without series of their own are not alerted on by name.`,
+      says: `events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.`,
     },
   ];
 }

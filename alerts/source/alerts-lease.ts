@@ -2,7 +2,6 @@ import { notAcquired } from './not-acquired.js';
 import {
   bridged,
   counted,
-  duration,
   increases,
   policy,
   quantile,
@@ -112,7 +111,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds): AlertSpec[]
       labels: { sign: 'max_hold' },
       expr: `${increases(counted('givenUp'), eventWindow)} > 0\n${noLeader}`,
       keep: eventKeep,
-      says: `a hold reached maxHoldMs and was ended by its client. Holds within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}.`,
+      says: `a hold reached maxHoldMs and was ended by its client.`,
     },
     {
       ...common,

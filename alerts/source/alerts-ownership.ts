@@ -2,10 +2,16 @@ import { counted, duration, increases, LOSSES, RESOURCE, STORE } from './promql.
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
+/** A loss reads the same, whichever source was first to see it. */
+export const LOSS_TEXTS = {
+  summary: 'A Redis lock was lost while its work went on',
+  says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.',
+  runbook: 'Lost',
+} as const;
+
 /** Alerts on the one thing a lock is for: that there is one holder, and the storage hears the right one. */
 export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, eventPageKeep, massWindow } = durations;
-  const within = `within ${duration(eventWindow)}`;
   const event = { subject: 'ownership', signal: 'event', scope: 'resource', keep: eventKeep } as const;
   const happened = (counter: string, by = RESOURCE) => `${increases(counter, eventWindow, by)} > 0`;
   return [
@@ -17,7 +23,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: durations.overlapKeep,
       expr: happened('overlaps_total'),
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
-      says: `a second holder got the lock while the first still worked. Overlaps ${within}: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.`,
+      says: `a second holder got the lock while the first still worked. Treat what both wrote as suspect.`,
       seenBy: 'redis_lock_overlaps_total',
     },
     {
@@ -29,7 +35,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       scope: 'store',
       expr: happened(counted('splitBrains'), STORE),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
-      says: `two masters granted one lock to two holders, and both were confirmed. Cases ${within}: about {{ $value | printf "%.0f" }}. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
+      says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
       seenBy: 'redis_lock_split_brains_total',
     },
     {
@@ -39,8 +45,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       expr: happened(LOSSES),
-      summary: 'A Redis lock was lost while its work went on',
-      says: `a hold lost its lease, or its key, while the work went on. Reports ${within}: about {{ $value | printf "%.0f" }}. Writes after the loss were not protected.`,
+      ...LOSS_TEXTS,
       seenBy: 'redis_lock_lost_total',
     },
     {
@@ -73,7 +78,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened('fence_regressions_total'),
       summary: 'Fencing numbers of a Redis lock went backwards',
-      says: `a grant got a fence that is not above an earlier one. Such grants ${within}: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
+      says: `a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
       seenBy: 'redis_lock_fence_regressions_total',
     },
     {
@@ -85,7 +90,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened(counted('duplicates')),
       summary: 'A business action under a Redis lock ran twice',
-      says: `an action ran twice and nothing made the second one harmless. Duplicates ${within}: about {{ $value | printf "%.0f" }}. Reconcile the data now.`,
+      says: `an action ran twice and nothing made the second one harmless. Reconcile the data now.`,
       seenBy: 'redis_lock_duplicate_executions_total',
     },
     {
@@ -95,7 +100,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('release_not_owned_total', `${RESOURCE}, cause`),
       summary: 'Unlock returned 0: a release found its Redis lock gone',
-      says: `a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). Such releases ${within}: about {{ $value | printf "%.0f" }}. The lease is shorter than the work, or the key was deleted.`,
+      says: `a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.`,
       seenBy: 'redis_lock_release_not_owned_total',
     },
     {
@@ -105,7 +110,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('ghost_holders_total'),
       summary: 'A client believes it holds a Redis lock that Redis no longer gives it',
-      says: `a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds ${within}: about {{ $value | printf "%.0f" }}. The client does not know yet: its work continues unprotected.`,
+      says: `a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected.`,
       seenBy: 'redis_lock_ghost_holders_total',
     },
     {
@@ -115,7 +120,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       expr: happened('abandoned_total{taken_over="true"}'),
       summary: 'A silent holder of a Redis lock was replaced',
-      says: `a holder fell silent beyond the end of its lease, and another now holds the lock. Cases ${within}: about {{ $value | printf "%.0f" }}. If the silent holder is still working, this is an overlap that nobody can prove yet.`,
+      says: `a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet.`,
       seenBy: 'redis_lock_abandoned_total',
     },
     {
@@ -126,7 +131,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       expr: happened('fence_rejections_total'),
       summary: 'The storage refused a stale write: the last line of defence was needed',
-      says: `a write was refused because a later fence had been seen. Refusals ${within}: about {{ $value | printf "%.0f" }}. The data is safe; the lock in front of it is not.`,
+      says: `a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.`,
       seenBy: 'redis_lock_fence_rejections_total',
     },
   ];

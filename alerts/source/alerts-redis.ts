@@ -1,3 +1,4 @@
+import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
   bridged,
   duration,
@@ -21,11 +22,12 @@ export function redisAlerts(thresholds: Thresholds): AlertSpec[] {
     exporterRefused(thresholds),
     notWatched(thresholds),
     notTraced(thresholds),
+    unfollowed(thresholds),
     ...withoutExpiry(thresholds),
     ...strayKeys(thresholds),
     foreignExpired(thresholds),
     overrun(thresholds),
-    locksExpired(thresholds),
+    ...locksExpired(thresholds),
     ...hotLocks(thresholds),
   ];
 }
@@ -98,7 +100,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
       expr: `time() - (\n  ${indent(sampled)}\n) > ${sampleAge}`,
       pending: durations.sampleStaleFor,
       summary: 'The last sample of Redis is old',
-      says: 'the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and foreign locks are not watched.',
+      says: 'the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and expiries are not watched.',
     },
     {
       ...state,
@@ -133,7 +135,10 @@ function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
     pending: durations.notWatchedFor,
     keep: durations.notWatchedKeep,
   } as const;
-  const reasons = `{{ range $i, $s := query (printf "group by (reason) (count_over_time(redis_lock_${gauge}{job=%q,store=%q,reason!~'${fine}'}[${window}]))" $labels.job $labels.store) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}`;
+  const reasons = listOf(
+    'reason',
+    `count_over_time(redis_lock_${gauge}{job=%q,store=%q,reason!~'${fine}'}[${window}])`,
+  );
   return { spec, reasons, since: `for ${duration(durations.notWatchedFor)} or longer` };
 }
 
@@ -145,9 +150,11 @@ function notWatched(thresholds: Thresholds): AlertSpec {
     name: 'NotWatched',
     needs: 'watch',
     summary: 'Redis locks are not watched, so most expiries are not seen',
-    says: `${since}, some or all selected locks were only swept most of the time (${reasons}). A lost lock of another library would probably not page.`,
+    says: `${since}, some or all selected locks were only swept most of the time (${reasons}). A lost lock would probably not page.`,
   };
 }
+
+const NOT_TRACED = 'Redis locks are not traced as --trace asks';
 
 function notTraced(thresholds: Thresholds): AlertSpec {
   const { spec, reasons, since } = mostlyNot('tracing', 'ok', thresholds);
@@ -155,9 +162,31 @@ function notTraced(thresholds: Thresholds): AlertSpec {
     ...spec,
     name: 'NotTraced',
     needs: 'trace',
-    summary: 'Redis locks are not traced as --trace asks',
-    says: `${since}, the trace was off or had fallen back most of the time (${reasons}). A late holder of another library may look like a dead one.`,
+    summary: NOT_TRACED,
+    says: `${since}, the trace was off or had fallen back most of the time (${reasons}). A late holder may look like a dead one.`,
   };
+}
+
+function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): AlertSpec {
+  const counts = (matchers: string) =>
+    `increase(redis_lock_trace_unfollowed_expiries_total${matchers}[${duration(eventWindow)}])`;
+  return {
+    name: 'NotTraced',
+    needs: 'trace',
+    severity: 'warning',
+    subject: 'redis',
+    signal: 'event',
+    scope: 'store',
+    expr: `max by (${STORE}) (${counts('')}) > 0`,
+    keep: eventKeep,
+    summary: NOT_TRACED,
+    says: `locks expired, and the trace did not wait for their holders (${listOf('reason', `${counts('{job=%q,store=%q}')} > 0`)}). A loss among them would not have paged.`,
+  };
+}
+
+/** A template that lists the values of a label in a query, which has `%q` for the alert's job and store. */
+function listOf(label: string, query: string): string {
+  return `{{ range $i, $s := query (printf "group by (${label}) (${query})" $labels.job $labels.store) | sortByLabel "${label}" }}{{ if $i }}, {{ end }}{{ $s.Labels.${label} }}{{ end }}`;
 }
 
 function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
@@ -213,7 +242,7 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
       expr: `${increases('zombie_renewals_total', durations.zombieWindow)} > 0`,
       pending: durations.zombieRenewalFor,
       summary: 'A Redis lock is renewed although its holder released it',
-      says: 'a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about {{ $value | printf "%.0f" }}. A watchdog is still running and blocks the lock forever.',
+      says: 'a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever.',
     },
   ];
 }
@@ -238,13 +267,15 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
       `max by (${RESOURCE}) (\n  ${indent(share)}\n) > ${limits.foreignExpired}`,
       'unless',
       policy('kind=~"leader|cron|unknown"', policyWindow),
+      // There a deploy is one ticket for the store.
+      `unless\n(${listed(policyWindow)} and on (${RESOURCE}) ${bridged('resource_overruns_only', policyWindow)})`,
       // Its window outlasts the alerts on a loss, so inhibition would only delay a second notification.
       `unless\n${increases(LOSSES, foreignWindow)} > 0`,
       `unless\n(\n  ${indent(overruns(foreignWindow, policyWindow))}\n)`,
     ].join('\n'),
     pending: durations.foreignExpiredFor,
-    summary: 'Locks of another library end at their expiry, not by a release',
-    says: '{{ $value | humanizePercentage }} of the locks that no client reports here ended at their expiry: their holders crashed, or worked on without the lock.',
+    summary: 'Many Redis locks end at their expiry, not by a release',
+    says: '{{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock.',
   };
 }
 
@@ -276,35 +307,54 @@ function overrun({ durations }: Thresholds): AlertSpec {
     scope: 'resource',
     expr: `${overruns(eventWindow, policyWindow)}\nunless\n${increases(LOSSES, eventWindow + eventPageKeep)} > 0`,
     keep: durations.overrunKeep,
-    summary: 'A lock of another library expired while its holder was alive',
-    says: `a lock expired, and its process used a lock afterwards. Overruns within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}. The holder worked on without the lock, or forgot to release it.`,
+    ...LOSS_TEXTS,
   };
 }
 
-function locksExpired({ durations, floors }: Thresholds): AlertSpec {
+/** Where a late holder can be told from a dead one, its loss pages, and the other expiries are one ticket for the store. */
+function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, policyWindow, bridge } = durations;
-  const counter = `redis_lock_observed_unreported_expired_total[${duration(eventWindow)}]`;
+  const counts = (matchers: string) =>
+    `increase(redis_lock_observed_unreported_expired_total${matchers}[${duration(eventWindow)}])`;
   const overrunsOnly = bridged('resource_overruns_only', policyWindow);
-  return {
+  const expired = [
+    `max by (${RESOURCE}) (${counts('')}) > ${floors.expiredLocks}`,
+    `and\n${listed(policyWindow)}`,
+    `unless\n${policy('kind=~"leader|cron"', policyWindow)}`,
+    // A lock that was never seen released may be meant to expire, so its policy has to ask for the ticket.
+    `unless\non (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
+  ].join('\n');
+  const toldApart = `on (${RESOURCE}) (${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)})`;
+  const ticket = [
+    `${expired}\nand\n${toldApart}`,
+    `unless\n${increases(LOSSES, eventWindow)} > 0`,
+    `unless\n(\n  ${indent(overruns(eventWindow, policyWindow))}\n)`,
+  ].join('\n');
+  const common = {
     name: 'LocksExpired',
     needs: 'sweep',
-    severity: 'critical',
     subject: 'foreign',
     signal: 'event',
-    scope: 'resource',
-    expr: [
-      `max by (${RESOURCE}) (increase(${counter})) > ${floors.expiredLocks}`,
-      `and\n${listed(policyWindow)}`,
-      `unless\n${policy('kind=~"leader|cron"', policyWindow)}`,
-      // A lock that was never seen released may be meant to expire, so its policy has to ask for the ticket.
-      `unless\non (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
-    ].join('\n'),
     keep: eventKeep,
-    // Where the trace or the application tells late holders from dead ones, RedisLockLost pages.
-    ticketFor: `${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
-    summary: 'Locks of another library expired instead of being released',
-    says: `locks ended at their expiry. Expiries within ${duration(eventWindow)}: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.`,
-  };
+    summary: 'Redis locks expired instead of being released',
+  } as const;
+  return [
+    {
+      ...common,
+      severity: 'critical',
+      scope: 'resource',
+      expr: `${expired}\nunless\n${toldApart}`,
+      says: 'several locks ended at their expiry. Their holders were killed, or worked on without the lock.',
+    },
+    {
+      ...common,
+      severity: 'warning',
+      scope: 'store',
+      expr: `count by (${STORE}) (\n  ${indent(ticket)}\n) > 0`,
+      pending: durations.locksExpiredFor,
+      says: `several locks ended at their expiry (${listOf('resource', `${counts('{job=%q,store=%q}')} > ${floors.expiredLocks}`)}), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.`,
+    },
+  ];
 }
 
 function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {

@@ -66,8 +66,8 @@ export interface AlertSpec {
   readonly summary: string;
   /** The sentence after "Lock resource … in store … (job …): ". */
   readonly says: string;
-  /** Series of the resources for which it opens a ticket, besides those with `page: false`. */
-  readonly ticketFor?: string;
+  /** The alert whose runbook it links to. Default: its own. */
+  readonly runbook?: string;
   /** Labels beyond the usual ones. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Selector of the counter whose exporters are named in the annotation `seen_by`. */

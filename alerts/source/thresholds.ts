@@ -85,6 +85,8 @@ export const THRESHOLDS = {
     notAcquiredFor: 5 * MINUTE,
     watchdogRunawayFor: 10 * MINUTE,
     renewalFailuresFor: 10 * MINUTE,
+    /** The evidence of a live holder follows an expiry, and then a page replaces the ticket. */
+    locksExpiredFor: MINUTE,
     foreignExpiredFor: 15 * MINUTE,
     hotLockSaturatedFor: 30 * MINUTE,
     sampleStaleFor: 5 * MINUTE,

@@ -30,7 +30,7 @@ tests:
               reason: queue_full
             exp_annotations:
               summary: Lock clients dropped events they could not deliver
-              description: "Job redis-lock: clients dropped events (reason queue_full). Events within 30m: about 1. Counts of this time are too low, losses among them."
+              description: "Job redis-lock: clients dropped events (reason queue_full). Counts of this time are too low, losses among them."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

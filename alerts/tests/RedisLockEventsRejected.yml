@@ -30,7 +30,7 @@ tests:
               reason: missing_field
             exp_annotations:
               summary: The exporter refuses events that break the contract
-              description: "Job redis-lock: events were refused (reason missing_field). Events within 30m: about 1. An emitter of another version, or one written by hand, has a fault."
+              description: "Job redis-lock: events were refused (reason missing_field). An emitter of another version, or one written by hand, has a fault."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

@@ -31,8 +31,8 @@ tests:
               subject: fencing
             exp_annotations:
               summary: "The storage refused a stale write: the last line of defence was needed"
-              description: "Lock resource stock in store main (job redis-lock): a write was refused because a later fence had been seen. Refusals within 15m: about 1. The data is safe; the lock in front of it is not."
-              seen_by: 10.0.0.1:9722
+              description: "Lock resource stock in store main (job redis-lock): a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md

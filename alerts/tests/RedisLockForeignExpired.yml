@@ -34,12 +34,46 @@ tests:
               signal: state
               subject: foreign
             exp_annotations:
-              summary: Locks of another library end at their expiry, not by a release
-              description: "Lock resource stock in store main (job redis-lock): 6% of the locks that no client reports here ended at their expiry: their holders crashed, or worked on without the lock."
+              summary: Many Redis locks end at their expiry, not by a release
+              description: "Lock resource stock in store main (job redis-lock): 6% of the locks ended at their expiry: their holders crashed, or worked on without the lock."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+  - name: "fires: a listed resource"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 0.02004+0.02004x79 1.6032
+      - series: redis_lock_observed_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 0.02004+0.02004x79 1.6032
+      - series: redis_lock_observed_released_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0+0.334x69 23.35996+0.31396x79 48.4968
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 140m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", signal="state", subject="foreign"}
+            value: 1
+  - name: "fires: only overruns page, but nobody listed it"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 0.02004+0.02004x79 1.6032
+      - series: redis_lock_observed_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 0.02004+0.02004x79 1.6032
+      - series: redis_lock_observed_released_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0+0.334x69 23.35996+0.31396x79 48.4968
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 140m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", signal="state", subject="foreign"}
+            value: 1
   - name: "fires: a hold was given up on purpose"
     interval: 1m
     input_series:
@@ -330,6 +364,47 @@ tests:
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the ticket of the store covers it"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 10+10x79 800
+      - series: redis_lock_observed_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 10+10x79 800
+      - series: redis_lock_observed_released_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0+10x69 690x79 700
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockForeignExpired", alertstate="firing"}

@@ -30,7 +30,7 @@ tests:
               label: resource
             exp_annotations:
               summary: 'Too many names: lock metrics are folded into "__other__"'
-              description: 'Job redis-lock: events or sampled resources were counted under "__other__" (label resource). Cases within 30m: about 1. Resources without series of their own are not alerted on by name.'
+              description: 'Job redis-lock: events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.'
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

@@ -34,8 +34,8 @@ tests:
               subject: foreign
               page: "false"
             exp_annotations:
-              summary: Locks of another library expired instead of being released
-              description: "Lock resource stock in store main (job redis-lock): locks ended at their expiry. Expiries within 15m: about 3. Their holders crashed, or still worked while others took the locks."
+              summary: Redis locks expired instead of being released
+              description: "Lock resource stock in store main (job redis-lock): several locks ended at their expiry. Their holders were killed, or worked on without the lock. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md

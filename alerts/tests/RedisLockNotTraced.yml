@@ -34,7 +34,7 @@ tests:
               subject: redis
             exp_annotations:
               summary: Redis locks are not traced as --trace asks
-              description: "Store main (job redis-lock): for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder of another library may look like a dead one."
+              description: "Store main (job redis-lock): for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder may look like a dead one."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md

@@ -11,6 +11,8 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+        values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     alert_rule_test:
@@ -34,11 +36,11 @@ tests:
               subject: foreign
               page: "false"
             exp_annotations:
-              summary: A lock of another library expired while its holder was alive
-              description: "Lock resource stock in store main (job redis-lock): a lock expired, and its process used a lock afterwards. Overruns within 15m: about 1. The holder worked on without the lock, or forgot to release it."
+              summary: A Redis lock was lost while its work went on
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: redis-py. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
-              runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverrun.md
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockOverrun", alertstate="firing"}
@@ -107,6 +109,8 @@ tests:
         values: 0x64 stale _x9 1x75
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+        values: 1x64 stale _x9 1x75
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x64 stale _x9 1x75
     promql_expr_test:
@@ -121,6 +125,8 @@ tests:
       - series: redis_lock_overruns_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0x69 1x55 0x24
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x125 stale 1x23
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
         values: 1x125 stale 1x23
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x125 stale 1x23
@@ -141,6 +147,8 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_listed{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
+      - series: redis_lock_resource_library_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+        values: 1x150
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
@@ -155,6 +163,8 @@ tests:
       - series: redis_lock_overruns_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: "0x150"
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150

@@ -32,8 +32,8 @@ tests:
               cause: expired
             exp_annotations:
               summary: "Unlock returned 0: a release found its Redis lock gone"
-              description: "Lock resource stock in store main (job redis-lock): a release found the lock gone (cause expired). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted."
-              seen_by: 10.0.0.1:9722
+              description: "Lock resource stock in store main (job redis-lock): a release found the lock gone (cause expired). The lease is shorter than the work, or the key was deleted. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md

@@ -29,7 +29,7 @@ tests:
               subject: events
             exp_annotations:
               summary: Batches of lock events were lost on the way
-              description: "Job redis-lock: batches never arrived although their client kept sending. Batches within 30m: about 1."
+              description: "Job redis-lock: batches never arrived although their client kept sending."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

@@ -32,7 +32,7 @@ tests:
               sign: max_hold
             exp_annotations:
               summary: A watchdog keeps a Redis lock alive without end
-              description: "Lock resource stock in store main (job redis-lock): a hold reached maxHoldMs and was ended by its client. Holds within 15m: about 1."
+              description: "Lock resource stock in store main (job redis-lock): a hold reached maxHoldMs and was ended by its client. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md

@@ -112,11 +112,15 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   holderSeenAlive: [
     'true or absent',
-    'For an expiry: the process of its holder took, renewed or released a lock afterwards, so this was an overrun. It may appear later. Absent: not known, which does not mean that the holder died.',
+    'For an expiry: the process of its holder took, renewed or released a lock afterwards, or `connections` is `open`, so this was an overrun. It may appear later. Absent: not known, which does not mean that the holder died.',
+  ],
+  connections: [
+    'text or absent',
+    'With `--watch-connections`. `open`: every connection from the time of the last grant or renewal outlived the expiry. `closed`: one has closed that may have been the holder’s. `silent`: a host that may be the holder’s has sent nothing since. `unseen`: the connections of that time are not known. Absent: they were not asked.',
   ],
   trace: [
     'object or absent',
-    'With `--trace`. `holder`: `awaited`, `came_back`, `not_seen` (within `--trace-window`) or `unfollowed` (the stream ended earlier). `by` (`release`, `renew` or `check`) and `backUs`: its first command after the end of the lock. `releasedUs`: its release, which found the lock gone. `untilUs`: until when it was waited for in vain. Absent: the trace did not look for the holder.',
+    'With `--trace`. `holder`: `awaited`, `came_back`, `not_seen` (within `--trace-window`) or `unfollowed` (it got no window, or a shorter one). `by` (`release`, `renew` or `check`) and `backUs`: its first command after the end of the lock. `releasedUs`: its release, which found the lock gone. `untilUs`: until when it was waited for in vain. Absent: the trace did not look for the holder.',
   ],
   traceUrl: ['text or absent', 'With `--trace-link`: the link to the holder’s `traceId`.'],
   takenOver: [

@@ -10,6 +10,11 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   resource: ['text', 'Its name, as in the metrics.'],
   sources: ['list', 'Its present sources, as in `redis_lock_resource_source_info`.'],
   reportsElsewhere: ['true or false', 'Its locks have the token of a lock client that does not report here.'],
+  library: ['text or null', 'The library of its last lock, if that is known.'],
+  paging: [
+    'object',
+    'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` that was free of churn; otherwise null.',
+  ],
   traceProblem: [
     'text or null',
     'Why its store is not traced as `--trace` asks: the reason of `redis_lock_tracing`.',

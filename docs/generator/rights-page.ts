@@ -16,6 +16,8 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
     'reads many keys at once. If the server refuses scripts (also ElastiCache Serverless, Dragonfly and some cluster proxies), the exporter continues with plain commands and logs the answer',
   watch:
     'lets Redis name the locks that change, with the channel `&__redis__:invalidate`. Without it the exporter only sweeps, and says so in `redis_lock_watching`',
+  connections:
+    'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values',
   trace:
     'reads all commands for a trace, and measures the trace’s own output buffer. Without the two `client` permissions, the trace stops when the buffer of any client is large',
   traceLimit:
@@ -34,9 +36,18 @@ export const FORM_RIGHTS =
 /** The groups of commands that each kind of Redis user needs. */
 const USERS: readonly (readonly [title: string, ...Purpose[]])[] = [
   ['Watch and sweep, the default', 'database', 'scan', 'script', 'watch'],
+  ['With `--watch-connections`, as `discover` sets it', 'database', 'scan', 'script', 'watch', 'connections'],
   ['Sweep only (`--sample-mode sweep`)', 'database', 'scan', 'script'],
   ['Sweep by plain commands, where scripts are not allowed', 'database', 'scan'],
   ['Held keys only (`--sample-mode held`)', 'database', 'script'],
+  [
+    'Cluster, on every node: watch, with `--watch-connections`',
+    'cluster',
+    'scan',
+    'script',
+    'watch',
+    'connections',
+  ],
   ['Cluster, on every node: sweep', 'cluster', 'scan', 'script'],
   ['Cluster: held keys only', 'cluster', 'script'],
   ['Cluster: sweep the replicas', 'cluster', 'scan', 'script', 'replica'],

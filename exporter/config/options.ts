@@ -340,6 +340,12 @@ export const SAMPLING_OPTIONS = {
     description:
       'Declare that notify-keyspace-events has KA, for a server that refuses both CLIENT TRACKING and CONFIG GET.',
   }),
+  watchConnections: option('--watch-connections', SWITCH, {
+    default: 'false',
+    description:
+      'Count an expired lock as an overrun if no client of Redis has gone away since its grant or last renewal. ' +
+      'Needs CLIENT LIST and --sample-mode watch. Leave it off behind a proxy that shares its connections among applications.',
+  }),
   sampleFrom: option('--sample-from', choice('master', 'replica'), {
     default: 'master',
     description:
@@ -434,7 +440,7 @@ export const TRACE_OPTIONS = {
   traceShare: option('--trace-share', percentage(0.1, 100), {
     default: '10%',
     description:
-      'The largest share of the time for which after-expiry keeps MONITOR open on a server. Unused time is saved up to one --trace-window.',
+      'The largest share of the time for which after-expiry keeps MONITOR open on a server. Unused time is saved for an hour. When it runs short, windows get shorter.',
   }),
 };
 

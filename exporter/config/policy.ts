@@ -63,7 +63,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: choice('expiries', 'overruns'),
     default: DEFAULT_POLICY.pageOn,
     description:
-      'For locks of other libraries. expiries: three expired locks within 15 minutes page, also those of killed processes. overruns: they open a ticket. With either value, one lock of a listed mutex that expired while its holder was alive pages.',
+      'For locks that no lock client reports. expiries: three expired locks within 15 minutes page, also those of killed processes. overruns: they open one ticket for the store. With either value, one lock of a listed mutex that expired while its holder was alive pages.',
   },
   interval: {
     type: { ...INTERVAL, range: `${INTERVAL.range}; only with kind cron` },

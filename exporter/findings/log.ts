@@ -75,6 +75,7 @@ function fieldsOf(finding: ShownFinding): LogFields {
     ...{ suspectFromUs, suspectUntilUs, serverId, lengthMs, uncertaintyMs, certain, cause, provenBy },
     ...loss,
     holderSeenAlive: finding.holderSeenAlive,
+    connections: finding.connections,
     by: loss?.by ?? finding.trace?.by,
     ...(hold && { ...hold, heldMs: Math.round(hold.heldMs) }),
   };

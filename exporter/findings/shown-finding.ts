@@ -1,4 +1,4 @@
-import type { EventSource, ObservedEvent } from '../model/events.js';
+import type { ConnectionEvidence, EventSource, ObservedEvent } from '../model/events.js';
 import type { ShownKey } from '../model/revealed.js';
 import {
   type Expiry,
@@ -43,6 +43,8 @@ export interface ShownFinding extends ShownKey {
   readonly hold: ExpiredHold | null;
   /** Absent while it is not known, because nothing in Redis proves that a holder is dead. */
   readonly holderSeenAlive?: true;
+  /** Absent unless `--watch-connections` judged this expiry. */
+  readonly connections?: ConnectionEvidence;
   /** Absent unless the trace looked for the holder. */
   readonly trace?: TraceFacts;
   /** Only in answers, and only with `--trace-link`. */

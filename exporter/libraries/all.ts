@@ -9,9 +9,13 @@ import type { Library } from './library.js';
 /** Every library whose locks are understood. To add one, add a row to a file in `known/`. */
 export const LIBRARIES: readonly Library[] = [...JAVA, ...OWN, ...NODE, ...PYTHON, ...RUBY, ...OTHERS];
 
-const WITHOUT_EXPIRY = new Set(LIBRARIES.filter(({ hasNoExpiry }) => hasNoExpiry).map(({ id }) => id));
+const BY_ID = new Map(LIBRARIES.map((library) => [library.id, library]));
+
+export function libraryById(id = ''): Library | undefined {
+  return BY_ID.get(id);
+}
 
 /** See `hasNoExpiry` in {@link Library}. */
-export function worksWithoutExpiry(id = ''): boolean {
-  return WITHOUT_EXPIRY.has(id);
+export function worksWithoutExpiry(id?: string): boolean {
+  return libraryById(id)?.hasNoExpiry ?? false;
 }

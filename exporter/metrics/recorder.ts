@@ -136,8 +136,18 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countOverruns: (resource: string, count: number) =>
       ledger.overruns_total.series(names.shownAs(resource)).inc(count),
     /** Replaces the sources of all resources. Names are those that `nameOf` gave. */
-    publishSources: (all: readonly (readonly [resource: string, source: Source])[]) =>
-      policy.resource_source_info.publish(all.map((values) => ({ values, value: 1 }))),
+    publishSources: (
+      all: readonly (readonly [resource: string, source: Source])[],
+      libraryOf: (resource: string) => string | undefined = () => undefined,
+    ) => {
+      policy.resource_source_info.publish(all.map((values) => ({ values, value: 1 })));
+      const reported = new Set(all.filter(([, source]) => source === 'client').map(([resource]) => resource));
+      const libraries = [...new Set(all.map(([resource]) => resource))].flatMap((resource) => {
+        const library = reported.has(resource) ? undefined : libraryOf(resource);
+        return library === undefined ? [] : [{ values: [resource, library], value: 1 }];
+      });
+      policy.resource_library_info.publish(libraries);
+    },
     /** The name under which a resource is shown. */
     nameOf: (resource: string) => names.shownAs(resource),
     /** @param reason `ok`, or why findings are not saved */

@@ -66,7 +66,22 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly kind: 'expired';
   /** Its library also ends healthy holds this way. */
   readonly mayBeRelease: boolean;
+  /** When its holder was granted it or last renewed it. Only the watch knows that, and not for a shared lock. */
+  readonly sign?: TimeSpan | undefined;
 }
+
+/** Something happened between these two monotonic times. */
+export interface TimeSpan {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/**
+ * What Redis's connections show of the holder of an expired lock. Only `open` is evidence that it was alive.
+ * `closed`: a connection has closed that may have been the holder's. `silent`: a host that may be the holder's has sent
+ * nothing since the expiry. `unseen`: the connections of that time are not known.
+ */
+export type ConnectionEvidence = 'open' | 'closed' | 'silent' | 'unseen';
 
 /**
  * Redis has dropped a lock within its lease. That is certain, except after a `failover`, where the holder may have

@@ -1,12 +1,27 @@
 import type { Source } from './events.js';
 
 /** The figures of one resource over the last 15 minutes. `docs/reference/http-api.md` describes the fields. */
-export interface ResourceFigures {
+export interface ResourceFigures extends CountedFigures {
+  readonly traceProblem: string | null;
+  readonly library: string | null;
+  readonly paging: Paging;
+}
+
+/** Whether a lost lock of a resource would page now. */
+export interface Paging {
+  readonly pages: 'yes' | 'at_times' | 'no';
+  /** On what condition, or what would change it. */
+  readonly text: string;
+  /** Share of the period that was free of churn; `null` unless the connections decide. */
+  readonly calmShare: number | null;
+}
+
+/** The figures that come from the counters. */
+export interface CountedFigures {
   readonly store: string;
   readonly resource: string;
   readonly sources: readonly Source[];
   readonly reportsElsewhere: boolean;
-  readonly traceProblem: string | null;
   readonly periodMs: number;
   readonly followedMs: number;
   readonly calls: number | null;

@@ -76,6 +76,8 @@ export interface TraceAnswer {
   readonly tracedSinceUs: number | undefined;
   /** The event is an expiry whose holder is looked for, so a last {@link UnreleasedEvent} follows or has come. */
   readonly isFollowed: boolean;
+  /** The event is an expiry whose holder should be looked for, and is not. Default false. */
+  readonly isUnfollowed?: boolean;
   /** Events that the trace held back until this one confirmed their hold. Apply them next. */
   readonly confirmed: readonly TracedEvent[];
 }

@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { Decoder, PUSH_TYPE_MAPPING } from 'ioredis/built/resp/decoder.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
-import { type ConnectionSettings, connectionOptions } from './connection-options.js';
+import { CONNECTION_NAME, type ConnectionSettings, connectionOptions } from './connection-options.js';
 import { Info } from './info.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { SentinelMaster } from './sentinel.js';
@@ -67,6 +67,7 @@ export class ChangeListener {
     await this.#redis.connect();
     // ioredis falls back to RESP2 silently, where tracking would succeed and report nothing.
     if (this.#redis.condition?.protocol !== protocol) throw new Error('the server has no RESP3');
+    void this.#redis.client('SETNAME', `${CONNECTION_NAME}-watch`).catch(() => {});
     return new Info(await this.#redis.info('server').catch(() => '')).runId;
   }
 

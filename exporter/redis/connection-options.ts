@@ -2,6 +2,9 @@ import type { ConnectionOptions } from 'node:tls';
 import type { RedisOptions } from 'ioredis';
 import type { Clock, Random } from '../../contract/clock.js';
 
+/** Shown by CLIENT LIST. The name of every connection of the exporter begins with it. */
+export const CONNECTION_NAME = 'redis-lock-exporter';
+
 /** Host name or IP address, and port. */
 export interface HostPort {
   readonly host: string;

@@ -2,7 +2,12 @@ import { Redis } from 'ioredis';
 import type { Clock, Random } from '../../contract/clock.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import type { RedisReason } from '../../contract/wire/outcomes.js';
-import { accessOptions, type ConnectionSettings, connectionOptions } from './connection-options.js';
+import {
+  accessOptions,
+  CONNECTION_NAME,
+  type ConnectionSettings,
+  connectionOptions,
+} from './connection-options.js';
 import { redisReasonOf } from './errors.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 
@@ -10,9 +15,6 @@ export type BatchCommand = readonly [name: string, ...args: (string | Buffer | n
 
 /** Longest wait for a pending connection before the sample fails. */
 export const READY_MS = 1000;
-
-/** Shown by CLIENT LIST. */
-const CONNECTION_NAME = 'redis-lock-exporter';
 
 /** Error codes which show that the peer closed the connection, but not why. */
 const HANG_UPS: ReadonlySet<unknown> = new Set(['ECONNRESET', 'EPIPE']);

@@ -11,6 +11,7 @@ export const COMMANDS = {
   scan: '+scan',
   script: '+evalsha +eval',
   watch: '+client|id +client|tracking +subscribe +ping',
+  connections: '+client|list',
   trace: '+monitor +client|id +client|list',
   traceLimit: '+config|get',
   cluster: '+cluster|slots',

@@ -5,6 +5,7 @@ import { LockRecognizer } from '../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../libraries/selection.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { HeldKeys } from './client/held-keys.js';
+import { ConnectionWatch } from './connections/connection-watch.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
 import type { SharedServers } from './shared-servers.js';
@@ -41,6 +42,8 @@ export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
   readonly watch: LiveWatch;
   readonly tracing: Tracing;
+  /** Undefined without `--watch-connections`. */
+  readonly connections: ConnectionWatch | undefined;
   readonly view: KeyspaceView;
   /** Whether the settings select this key. */
   selects(name: string): boolean;
@@ -104,11 +107,14 @@ export function createSources(
     watches: (key) => watch.watches(key),
   });
 
-  const running = settings.sampleMode === 'watch' ? [sweep, watch, tracing] : [sweep, tracing];
+  const isWatching = settings.sampleMode === 'watch';
+  const connections = isWatching && settings.watchConnections ? new ConnectionWatch(shared) : undefined;
+  const running = [sweep, isWatching ? watch : undefined, tracing, connections];
   return {
     sampler: sweep.sampler,
     watch,
     tracing,
+    connections,
     view,
     selects: (name) => shared.lockKeys.matches(name),
     handOver: (next) => {
@@ -125,10 +131,10 @@ export function createSources(
       });
     },
     start: () => {
-      for (const source of running) source.start();
+      for (const source of running) source?.start();
     },
     stop: async () => {
-      await Promise.all(running.map((source) => source.stop()));
+      await Promise.all(running.map((source) => source?.stop()));
     },
     close: () => {
       server.leave();

@@ -70,11 +70,7 @@ export function createAnswers(
     },
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (key: Buffer) => timeline(lockId(store, key), key.toString('latin1')),
-    resources: () => {
-      const reason = sampling?.tracing?.state().reason ?? 'ok';
-      const traceProblem = reason === 'ok' ? null : reason;
-      return of.history.figures(clock.monoMs()).map((figures) => ({ ...figures, traceProblem }));
-    },
+    resources: () => of.history.figures(clock.monoMs()).map((figures) => of.describe(figures)),
     verdict: (status: StoreStatus, resource?: string): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = of.history.recent(monoMs);

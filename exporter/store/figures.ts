@@ -2,7 +2,7 @@ import { LEASE_RATIO } from '../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
 import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../model/counts.js';
 import type { Source } from '../model/events.js';
-import { type FigureStep, followsHolds, type ResourceFigures, STEP_MS, STEPS } from '../model/figures.js';
+import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../model/figures.js';
 
 type Totals = ReadonlyMap<string, ResourceTotals>;
 
@@ -68,10 +68,7 @@ export class ResourceHistory {
     };
   }
 
-  figures(
-    nowMs: number,
-    { periodMs, steps: allSteps } = this.recent(nowMs),
-  ): Omit<ResourceFigures, 'traceProblem'>[] {
+  figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
     const { store, reportsElsewhere } = this.#context;
     return [...this.#sources].map(([resource, sources]) => {
       const steps = allSteps.get(resource) ?? [];
@@ -146,7 +143,7 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   };
 }
 
-function leaseUseP99(buckets: readonly number[]): ResourceFigures['leaseUseP99'] {
+function leaseUseP99(buckets: readonly number[]): CountedFigures['leaseUseP99'] {
   let left = LEASE_USE.quantile * buckets.reduce((sum, holds) => sum + holds, 0);
   if (left === 0) return null;
   for (const [at, holds] of buckets.entries()) {

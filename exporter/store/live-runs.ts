@@ -1,4 +1,4 @@
-import { LIBRARIES } from '../libraries/all.js';
+import { libraryById } from '../libraries/all.js';
 import type { Observation, ObservedEvent } from '../model/events.js';
 
 const DEFAULT_RUN_LIMITS = {
@@ -13,8 +13,6 @@ export type RunLimits = typeof DEFAULT_RUN_LIMITS;
 export const RELEASE_DELAY_MS = 5000;
 /** How long proof is kept for an expiry that is read after it, and a person's notice for a release that is read after it. */
 export const MEMORY_MS = 60_000;
-
-const LIBRARIES_WITH_RUN_ID = new Set(LIBRARIES.filter(({ hasRunId }) => hasRunId).map(({ id }) => id));
 
 export interface LiveRunsOptions {
   /** Called whenever a run is known to have been alive later than before, by Redis's clock. */
@@ -110,7 +108,7 @@ export class LiveRuns {
  * cluster cannot be compared. Undefined for a pid or a host name, which outlive a restart, and for a sweep, which knows
  * neither when a change happened nor for certain that a lock expired.
  */
-export function runOf({ source, library = '', ownerInfo, serverId }: Observation): string | undefined {
+export function runOf({ source, library, ownerInfo, serverId }: Observation): string | undefined {
   if (source !== 'watch' || serverId === undefined || ownerInfo?.process === undefined) return undefined;
-  return LIBRARIES_WITH_RUN_ID.has(library) ? `${serverId} ${ownerInfo.process}` : undefined;
+  return libraryById(library)?.hasRunId ? `${serverId} ${ownerInfo.process}` : undefined;
 }

@@ -1,7 +1,9 @@
 import { lockId } from '../../contract/lock-id.js';
 import { entryOfObserved } from '../findings/timeline.js';
+import { libraryById } from '../libraries/all.js';
 import type { DroppedEvent, ExpiredEvent, ObservedEvent } from '../model/events.js';
 import type { TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
+import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
 import type { HotKeys } from './hot-locks.js';
 import { ReleaseHabits } from './release-habits.js';
 import type { TraceCoverage } from './trace-coverage.js';
@@ -14,6 +16,7 @@ export interface ObservedHoldsContext
   readonly store: string;
   readonly hotKeys: HotKeys;
   readonly coverage: TraceCoverage;
+  readonly connections: () => ConnectionWatch | undefined;
 }
 
 /**
@@ -23,7 +26,7 @@ export interface ObservedHoldsContext
 export class ObservedHolds {
   readonly #context: ObservedHoldsContext;
   readonly unreleased: UnreleasedHolds;
-  readonly #habits = new ReleaseHabits();
+  readonly habits = new ReleaseHabits();
   readonly #unknownEnds: UnknownEnds;
 
   constructor(context: ObservedHoldsContext) {
@@ -40,18 +43,25 @@ export class ObservedHolds {
 
   /** Applies a change that the watch or a sweep has read. */
   read(event: ObservedEvent, trace: TraceAnswer): void {
-    const { clock, coverage, hotKeys } = this.#context;
+    const { clock, metrics, coverage, hotKeys } = this.#context;
     const isTraced = coverage.covers(event, trace.tracedSinceUs);
     this.unreleased.changeRead(event);
+    const connections = this.#connectionsFor(event);
+    if (connections) metrics.countOverruns(event.resource, 0);
     if (event.kind === 'release' || (event.kind === 'expired' && !event.mayBeRelease))
-      this.#habits.ended(event.resource, event.kind);
+      this.habits.ended(event.resource, event.kind);
     if (event.kind === 'unwatched' && event.hasEnded)
       this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
     if (event.kind === 'dropped') this.#dropped(event);
     else if (event.kind === 'expired') {
       const lock = this.#lockOf(event.key);
       if (!isTraced) hotKeys.applyWatched(event, lock, clock.monoMs());
-      this.unreleased.expiryRead(lock, event, { isFollowed: isTraced || trace.isFollowed });
+      this.unreleased.expiryRead(
+        lock,
+        event,
+        { ...trace, isFollowed: isTraced || trace.isFollowed },
+        connections,
+      );
     } else if (!isTraced) this.#count(event);
   }
 
@@ -73,12 +83,20 @@ export class ObservedHolds {
     } else if (event.kind !== 'unwatched') this.#count(event);
   }
 
+  /** A key that is meant to expire, or a lock that is handed on, ends while all connections are open too. */
+  #connectionsFor({ resource, library }: ObservedEvent): ConnectionWatch | undefined {
+    const connections = this.#context.connections();
+    if (connections === undefined || this.#context.kindOf(resource) !== 'mutex') return undefined;
+    const isJudged = this.habits.isNormallyReleased(resource) && !libraryById(library)?.hasNoOwnConnection;
+    return isJudged ? connections : undefined;
+  }
+
   #dropped(event: DroppedEvent): void {
     const { clock, hotKeys } = this.#context;
     const lock = this.#lockOf(event.key);
     hotKeys.applyWatched(event, lock, clock.monoMs());
     this.unreleased.dropped(lock, event, {
-      isNormallyReleased: this.#habits.isNormallyReleased(event.resource),
+      isNormallyReleased: this.habits.isNormallyReleased(event.resource),
     });
   }
 
@@ -97,6 +115,7 @@ export class ObservedHolds {
     const lock = this.#lockOf(event.key);
     if (event.kind === 'ended' && event.streamMode === 'always')
       hotKeys.applyWatched(event.end, lock, clock.monoMs());
+    if (event.kind === 'lost') this.habits.cameBack(event.resource);
     if (event.kind === 'lost' && event.proof === 'token') coverage.lostWithToken(event.resource);
     else if (event.kind === 'lost') coverage.tokenless(event.resource);
     this.unreleased.traced(lock, event);

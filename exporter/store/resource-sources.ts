@@ -10,6 +10,9 @@ interface Signs {
   isMarked: boolean;
   /** The key of it that was last seen in Redis. */
   key: string | undefined;
+  /** Of the last lock that showed them. */
+  library: string | undefined;
+  leaseMs: number | undefined;
 }
 
 /** The ways in which Redis is read now. */
@@ -32,14 +35,21 @@ export class ResourceSources implements Reports {
     this.#signsOf(resource).hasClient = true;
   }
 
-  observed({ resource, key, reports }: Pick<Observation, 'resource' | 'key' | 'reports'>): void {
+  observed(seen: Pick<Observation, 'resource' | 'key' | 'reports'> & Partial<Observation>): void {
+    const { resource, key, reports } = seen;
     const signs = this.#signsOf(resource);
+    signs.library = seen.library ?? signs.library;
+    signs.leaseMs = seen.leaseMs ?? signs.leaseMs;
     signs.key = key;
     signs.isMarked ||= reports === 'yes';
   }
 
   hasClient(resource: string): boolean {
     return this.#signs.get(resource)?.hasClient ?? false;
+  }
+
+  locksOf(resource: string): Partial<Pick<Signs, 'library' | 'leaseMs'>> {
+    return this.#signs.get(resource) ?? {};
   }
 
   hasResource(resource: string): boolean {
@@ -67,7 +77,13 @@ export class ResourceSources implements Reports {
   #signsOf(resource: string): Signs {
     const known = this.#signs.get(resource);
     if (known) return known;
-    const signs = { hasClient: false, isMarked: false, key: undefined };
+    const signs = {
+      hasClient: false,
+      isMarked: false,
+      key: undefined,
+      library: undefined,
+      leaseMs: undefined,
+    };
     if (this.#signs.size < MAX_RESOURCES) this.#signs.set(resource, signs);
     return signs;
   }

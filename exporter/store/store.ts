@@ -16,8 +16,10 @@ import {
   type TimelineEntry,
   Timelines,
 } from '../findings/timeline.js';
+import { libraryById } from '../libraries/all.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { type ClientEvent, countingSource, type ObservedEvent } from '../model/events.js';
+import type { CountedFigures, ResourceFigures } from '../model/figures.js';
 import type { Log } from '../model/log.js';
 import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
 import type { ReportPort } from '../sources/client/ingest.js';
@@ -29,6 +31,7 @@ import { HotKeys, type HotReport } from './hot-locks.js';
 import { KeyJoin } from './key-join.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
 import { ObservedHolds } from './observed-holds.js';
+import { judgePaging } from './paging.js';
 import { ResourceSources } from './resource-sources.js';
 import { TraceCoverage } from './trace-coverage.js';
 import { WatchGaps } from './watch-gaps.js';
@@ -118,6 +121,7 @@ export class Store implements ReportPort {
       hotKeys: this.#hotKeys,
       findingLog: this.#findingLog,
       coverage: this.#coverage,
+      connections: () => this.sampling?.connections,
       kindOf: (resource) => this.policyOf(resource).kind,
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
@@ -271,6 +275,30 @@ export class Store implements ReportPort {
     return this.settings.policies.get(resource) ?? this.settings.commonPolicy;
   }
 
+  /** Adds what the sources know of a resource besides its counts. */
+  describe(figures: CountedFigures): ResourceFigures {
+    const { resource, sources, notOwned, lost, followedMs } = figures;
+    const { library, leaseMs = 0 } = this.#sources.locksOf(resource);
+    const { tracing, connections } = this.sampling ?? {};
+    const reason = tracing?.state().reason ?? 'ok';
+    const hasUnfollowed = this.#coverage.hasUnfollowed(resource);
+    return {
+      ...figures,
+      ...(hasUnfollowed && { notOwned: notOwned || null, lost: lost || null }),
+      traceProblem: reason === 'ok' ? null : reason,
+      library: library ?? null,
+      paging: judgePaging({
+        ...{ sources, hasUnfollowed, policy: this.policyOf(resource), library: libraryById(library) },
+        isListed: this.settings.policies.has(resource),
+        isNormallyReleased: this.#observed.habits.isNormallyReleased(resource),
+        connections: connections && {
+          state: connections.state,
+          calmShare: connections.calmShare(leaseMs, followedMs),
+        },
+      }),
+    };
+  }
+
   /** The key of a lock that was lately in use, with one character for each byte. */
   keyOf(lock: string): string | undefined {
     return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock);
@@ -309,7 +337,13 @@ export class Store implements ReportPort {
         emit: (event) => this.applyObserved(event),
         traceChanged: metrics.publishTracing,
         countStream: metrics.countTraceStream,
-        countUnfollowed: metrics.countUnfollowed,
+        countUnfollowed: (reason, resource) => {
+          this.#coverage.unfollowed(resource);
+          // Such keys may be meant to expire, and would keep a ticket open forever.
+          if (reason !== 'time_share' || this.policyOf(resource).kind !== 'unknown')
+            metrics.countUnfollowed(reason);
+        },
+        claimWindow: (resource) => this.#observed.habits.claimWindow(resource, clock.monoMs()),
         countEvicted: () => metrics.count('exporter_ledger_evicted_total', 1, 'trace'),
         needsNoWindow: (resource) => this.#expiresByDesign(resource),
       },
@@ -416,7 +450,7 @@ export class Store implements ReportPort {
     const traces = (resource: string, key: string) =>
       this.#coverage.sourcesOf(resource, mode, { isWatched: watches(key) });
     const sources = this.#sources.list({ isSweeping, watches, traces }, metrics.nameOf);
-    metrics.publishSources(sources);
+    metrics.publishSources(sources, (resource) => this.#sources.locksOf(resource).library);
     this.history.tick(clock.monoMs(), sources);
     this.#gaps.tick(clock.monoMs(), this.history.sources);
   }

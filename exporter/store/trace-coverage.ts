@@ -1,5 +1,6 @@
 import type { StoreMetrics } from '../metrics/recorder.js';
 import type { ObservedEvent, Source, TraceMode } from '../model/events.js';
+import { RECENT_MS } from '../model/figures.js';
 import { MAX_RESOURCES } from './resource-sources.js';
 
 /** The rules do not know this way to lock if the watch has seen so many grants in a row, and the trace none. */
@@ -16,6 +17,7 @@ interface Coverage {
   hasLoss: boolean;
   areCallsUnknown: boolean;
   tokenlessUntilMs: number;
+  unfollowedMs: number;
 }
 
 export interface CoverageContext {
@@ -75,6 +77,16 @@ export class TraceCoverage {
     this.#of(resource).tokenlessUntilMs = this.#context.monoMs() + TOKENLESS_MS;
   }
 
+  /** The holder of an expired lock of it was not waited for. */
+  unfollowed(resource: string): void {
+    this.#of(resource).unfollowedMs = this.#context.monoMs();
+  }
+
+  /** Whether the trace may have missed a loss in the period of the figures. */
+  hasUnfollowed(resource: string): boolean {
+    return this.#context.monoMs() - (this.#resources.get(resource)?.unfollowedMs ?? -Infinity) < RECENT_MS;
+  }
+
   knowsCalls(resource: string): boolean {
     return !this.#of(resource).areCallsUnknown;
   }
@@ -111,6 +123,7 @@ export class TraceCoverage {
       hasLoss: false,
       areCallsUnknown: false,
       tokenlessUntilMs: Number.NEGATIVE_INFINITY,
+      unfollowedMs: Number.NEGATIVE_INFINITY,
     };
     if (this.#resources.size < MAX_RESOURCES) this.#resources.set(resource, coverage);
     return coverage;

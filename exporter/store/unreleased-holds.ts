@@ -7,6 +7,7 @@ import { observedParty, type ShownFinding, showFinding } from '../findings/shown
 import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import {
+  type ConnectionEvidence,
   type DroppedEvent,
   type ExpiredEvent,
   isSameExpiry,
@@ -14,7 +15,8 @@ import {
   type ObservedEvent,
 } from '../model/events.js';
 import { withoutNames } from '../model/revealed.js';
-import type { LateCommand, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
+import type { LateCommand, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
+import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 
 const DEFAULT_UNRELEASED_LIMITS = {
@@ -56,6 +58,8 @@ interface UnreleasedHold {
   expiry: ObservedEnd | undefined;
   /** Undefined unless the trace looks for the holder. */
   trace: TraceFacts | undefined;
+  /** Undefined unless the connections were asked. */
+  connections: ConnectionEvidence | undefined;
   /** A copy without key and holder details. It serves the log if a storm evicts the listed finding. */
   finding: ShownFinding | undefined;
 }
@@ -85,7 +89,8 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * `holder` only moves down this list, because stronger evidence wins:
  * - `unknown`: it died, or worked on without the lock.
  * - `likely_alive`: its connection came back without a token. The finding becomes `likely_lost`.
- * - `run_alive`: its process used any lock after the expiry. That is an overrun, which marks the finding.
+ * - `run_alive`: its process used any lock after the expiry or, if its lock names no process, no connection of Redis
+ *   went away. That is an overrun, which marks the finding.
  * - `token_seen`: it came back with its token. The finding becomes `lost`, whatever the end was.
  * Each kind of evidence has a counter, which counts also if stronger evidence came first.
  *
@@ -122,18 +127,30 @@ export class UnreleasedHolds {
     this.runs.observed(run, event, this.#context.clock.monoMs());
   }
 
-  /** Applies an expiry that the watch or a sweep has read. */
-  expiryRead(lock: string, expiry: ExpiredEvent, { isFollowed }: { readonly isFollowed: boolean }): void {
+  /** Applies an expiry that the watch or a sweep has read. @param connections undefined if they are no evidence for this lock */
+  expiryRead(
+    lock: string,
+    expiry: ExpiredEvent,
+    { isFollowed, isUnfollowed }: Pick<TraceAnswer, 'isFollowed' | 'isUnfollowed'>,
+    connections?: Pick<ConnectionWatch, 'ask'>,
+  ): void {
     const hold = this.#holdOf(lock, expiry);
     hold.endUs = expiry.serverUs;
     this.#context.metrics.recordEvent(expiry);
+    if (isUnfollowed && !isFollowed) hold.trace ??= { holder: 'unfollowed' };
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
     else this.#withholdLength(hold, expiry);
     this.#expire(hold, expiry);
     const run = runOf(expiry);
     // A process that never releases such a lock goes on to use others, so that proves nothing.
-    if (run !== undefined && hold.end === 'expired' && this.#context.kindOf(hold.resource) !== 'unknown')
-      this.#awaitRun(hold, run);
+    if (hold.end !== 'expired' || this.#context.kindOf(hold.resource) === 'unknown') return;
+    if (run !== undefined) this.#awaitRun(hold, run);
+    else
+      connections?.ask(expiry.sign, (evidence) => {
+        hold.connections = evidence;
+        this.#amend(hold);
+        if (evidence === 'open') this.#overrun(hold);
+      });
   }
 
   /** Applies a lock that Redis has dropped. Only one of a mutex that is normally released is certain to have had a holder. */
@@ -213,7 +230,7 @@ export class UnreleasedHolds {
     const hold: UnreleasedHold = {
       ...{ lock, resource, sinceUs, endUs: serverUs, trace: undefined, finding: undefined },
       ...{ end: 'unconfirmed', holder: 'unknown', length: 'pending' },
-      ...{ cause: undefined, isLost: false, expiry: undefined },
+      ...{ cause: undefined, isLost: false, expiry: undefined, connections: undefined },
     };
     this.#byOwner.delete(name);
     this.#byOwner.set(name, [...holds.slice(1 - MAX_PER_OWNER), hold]);
@@ -348,7 +365,7 @@ export class UnreleasedHolds {
     learn(hold, 'run_alive');
     this.#countIfAlive(hold);
     if (hold.holder !== 'run_alive' || hold.finding === undefined) return;
-    const finding = findings.seenAlive(hold.finding);
+    const finding = findings.seenAlive({ ...hold.finding, ...holderFacts(hold) });
     if (finding.kind === 'expired') findingLog.write(finding, clock.monoMs());
   }
 
@@ -365,8 +382,12 @@ function learn(hold: UnreleasedHold, holder: UnreleasedHold['holder']): void {
   if (HOLDER_STATES.indexOf(holder) > HOLDER_STATES.indexOf(hold.holder)) hold.holder = holder;
 }
 
-function holderFacts({ holder, trace }: UnreleasedHold): Partial<ShownFinding> {
-  return { ...(trace && { trace }), ...(holder === 'run_alive' && { holderSeenAlive: true }) };
+function holderFacts({ holder, trace, connections }: UnreleasedHold): Partial<ShownFinding> {
+  return {
+    ...(trace && { trace }),
+    ...(connections && { connections }),
+    ...(holder === 'run_alive' && { holderSeenAlive: true }),
+  };
 }
 
 function lateFacts(event: LateCommand): Partial<ShownFinding> {

@@ -4,7 +4,7 @@ import { judgeFinding, kindRank } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy } from '../model/basics.js';
-import { followsHolds, RECENT_MS, type ResourceFigures } from '../model/figures.js';
+import { type CountedFigures, followsHolds, RECENT_MS } from '../model/figures.js';
 import { ANSWERS, type Answer, SIGNS } from '../model/verdict.js';
 import { type RecentCounts, sumOf } from './figures.js';
 import type { StoreStatus } from './status.js';
@@ -44,7 +44,7 @@ type Warning = Pick<Reason, 'store' | 'statement' | 'advice'>;
 
 export interface VerdictInput {
   readonly status: StoreStatus;
-  readonly resources: readonly Omit<ResourceFigures, 'traceProblem'>[];
+  readonly resources: readonly CountedFigures[];
   readonly recent: RecentCounts;
   /** The latest first. */
   readonly findings: readonly ShownFinding[];

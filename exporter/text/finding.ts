@@ -3,6 +3,7 @@ import type { Party, TraceFacts } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { US_PER_MS } from '../model/basics.js';
+import type { ConnectionEvidence } from '../model/events.js';
 import { partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, measuredTime, plainText, shortTime } from './plain.js';
 
@@ -49,9 +50,17 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
       ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
       : 'none was seen',
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
+    Connections: finding.connections && CONNECTIONS[finding.connections],
     Meaning: meaningText(finding),
   };
 }
+
+const CONNECTIONS: Readonly<Record<ConnectionEvidence, string>> = {
+  open: 'all that were open at its last grant or renewal were still open after the expiry',
+  closed: 'one has closed that may have been the holder’s',
+  silent: 'none has closed, but a host has been silent since the expiry, and may be down',
+  unseen: 'not known for the time of this hold',
+};
 
 const COMEBACKS = { release: 'to release it', renew: 'to renew it', check: 'to ask for it' } as const;
 
@@ -63,7 +72,8 @@ function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): s
   return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: unlock returned 0`;
 }
 
-function meaningText({ kind, trace, other, holderSeenAlive, suspectFromUs, cause }: ShownFinding): string {
+function meaningText(finding: ShownFinding): string {
+  const { kind, trace, other, holderSeenAlive, suspectFromUs, cause } = finding;
   if (cause === 'failover')
     return 'the new master never had the lock, or the holder released it there before the exporter arrived';
   if (isDropCause(cause))
@@ -75,6 +85,8 @@ function meaningText({ kind, trace, other, holderSeenAlive, suspectFromUs, cause
   if (kind === 'lost' && other)
     return 'granted to another before the release; Redis does not show when the work ended, so an overlap is not proven';
   if (kind === 'lost') return 'the holder was alive without the lock; nobody else was granted it meanwhile';
+  if (finding.connections === 'open')
+    return 'no client of Redis went away, so by inference the holder was alive: it worked on without this lock, or forgot to release it';
   if (holderSeenAlive)
     return 'its process used a lock after the expiry: it worked on without this lock, or forgot to release it';
   const waitedMs = Math.max(0, (trace?.untilUs ?? 0) - (suspectFromUs ?? 0)) / US_PER_MS;
@@ -82,7 +94,7 @@ function meaningText({ kind, trace, other, holderSeenAlive, suspectFromUs, cause
     return `the holder was not seen again within ${measuredTime(waitedMs)}: it died, is later still, or sends nothing after its lease`;
   const unknown = 'the holder died, or worked on without the lock';
   if (trace?.holder === 'awaited') return `${unknown}; it has not been seen again yet`;
-  return `${unknown}; ${trace ? 'the trace ended before it could say which' : 'Redis cannot say which'}`;
+  return `${unknown}; ${trace ? 'the trace did not wait long enough to say which' : 'Redis cannot say which'}`;
 }
 
 /** The party with its digest, by which the timeline names it. */

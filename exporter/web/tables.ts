@@ -1,5 +1,5 @@
 import type { Source } from '../model/events.js';
-import { type ResourceFigures, STEPS } from '../model/figures.js';
+import { type Paging, type ResourceFigures, STEPS } from '../model/figures.js';
 import { TROUBLE_LIMITS, UNJUDGED } from '../model/verdict.js';
 import type { HotAnswer } from '../store/answers.js';
 import type { LocksAnswer, ShownLock } from '../store/locks-answer.js';
@@ -25,6 +25,12 @@ const SOURCE_NAMES: Readonly<Record<Source, string>> = {
   trace: 'trace',
   watch: 'watch',
   sweep: 'sweep',
+};
+
+const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
+  yes: 'Yes',
+  at_times: 'At times',
+  no: 'No',
 };
 
 type Stores = Parameters<typeof placeLink>[1];
@@ -65,6 +71,7 @@ export function resourcesSection({ resources, stores, verdict }: Scene, view: Vi
     { title: 'Unlock returned 0', kind: 'number', cell: notOwnedCell },
     { title: 'Last 15 minutes', cell: graph },
     { title: 'Sources', cell: sourcesCell },
+    { title: 'Would a loss page?', cell: pagingCell },
   ]);
   return html`<section>
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
@@ -109,8 +116,13 @@ function renewalsCell({ renewals, periodMs }: ResourceFigures): Html {
 }
 
 function notOwnedCell({ notOwned, sources }: ResourceFigures): Html {
+  if (notOwned === null && sources.includes('trace')) return missing('not all followed');
   if (notOwned === null) return missing(sources.includes('trace_always') ? 'needs tokens' : 'needs trace');
   return figure(notOwned.toLocaleString('en'), notOwned === 1 ? 'time' : 'times', notOwned > 0 && 'bad');
+}
+
+function pagingCell({ paging: { pages, text } }: ResourceFigures): Html {
+  return html`<span class="${pages !== 'yes' && 'warn'}">${PAGING_WORDS[pages]}</span><small class="why">${withCode(text)}</small>`;
 }
 
 function sourcesCell({ sources }: ResourceFigures): Part {

@@ -52,9 +52,8 @@ it('an overlap of two real holders is one page with its numbers and links; the l
   });
   expect(page.annotations).toEqual({
     summary: 'Two holders of one Redis lock: mutual exclusion was violated',
-    description:
-      'Lock resource stock in store orders (job redis-lock): a second holder got the lock while the first still worked. Overlaps within 15m: about 1. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.',
-    seen_by: site.target,
+    description: `Lock resource stock in store orders (job redis-lock): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='orders' --resource='stock'`,
+    seen_by: `exporter ${site.target}`,
     command: "redis-lock-exporter findings --store='orders' --resource='stock'",
     findings_url: 'https://exporter.example.com/?store=orders&resource=stock',
     runbook_url: 'https://runbooks.example.com/redis-lock/RedisLockOverlap.md',

@@ -54,15 +54,14 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     const lost = await desk.notified(`/page firing RedisLockLost orders ${resource}`);
     expect(lost.labels).toEqual({ ...alertLabels('Lost', 'orders', resource), ...PAGE, ...OWNERSHIP });
     expect(lost.annotations).toMatchObject({
-      description: `Lock resource ${resource} in store orders (job redis-lock): a hold lost its lease, or its key, while the work went on. Reports within 15m: about 1. Writes after the loss were not protected.`,
-      seen_by: target,
+      description: `Lock resource ${resource} in store orders (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
+      seen_by: `exporter ${target}`,
     });
   }
   expect(ghost.labels).toEqual({ ...alertLabels('GhostHolder', 'orders', 'cart'), ...TICKET, ...OWNERSHIP });
   expect(ghost.annotations).toMatchObject({
-    description:
-      'Lock resource cart in store orders (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about 1. The client does not know yet: its work continues unprotected.',
-    seen_by: target,
+    description: `Lock resource cart in store orders (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Run: redis-lock-exporter findings --store='orders' --resource='cart'`,
+    seen_by: `exporter ${target}`,
   });
 
   const flush = await desk.notified('/page firing RedisLockMassLost flushed');
@@ -79,9 +78,8 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     subject: 'fencing',
   });
   expect(fence.annotations).toMatchObject({
-    description:
-      'Lock resource ship in store orders (job redis-lock): a grant got a fence that is not above an earlier one. Such grants within 15m: about 1. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
-    seen_by: target,
+    description: `Lock resource ship in store orders (job redis-lock): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
+    seen_by: `exporter ${target}`,
   });
 
   const abandoned = await desk.notified('/ticket firing RedisLockAbandonedTakenOver orders job');
@@ -91,9 +89,8 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     ...OWNERSHIP,
   });
   expect(abandoned.annotations).toMatchObject({
-    description:
-      'Lock resource job in store orders (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about 1. If the silent holder is still working, this is an overlap that nobody can prove yet.',
-    seen_by: target,
+    description: `Lock resource job in store orders (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
+    seen_by: `exporter ${target}`,
   });
 
   // A muted alert that outlasted the one that mutes it would be notified as news. The order is read from Prometheus's
@@ -174,12 +171,12 @@ it.concurrent('each state is one notification, and one more when it is over', as
     subject: 'renewal',
   });
   expect(zombie.annotations.description).toMatch(
-    /: a lock was renewed after its holder had released it or said goodbye\. Renewals within the last minutes: about [1-9]\d*\. A watchdog is still running/,
+    /: a lock was renewed after its holder had released it or said goodbye\. A watchdog is still running/,
   );
   const blind = await desk.notified('/ticket firing RedisLockEventsMissing blind');
   expect(blind.labels).toMatchObject({ ...ticket, subject: 'events' });
   expect(blind.annotations.description).toMatch(
-    /^Store blind \(job redis-lock\): locks went from holder to holder, and not one acquire was reported\. Handovers in the busiest resource within 15m: about \d+\. /,
+    /^Store blind \(job redis-lock\): locks went from holder to holder, and not one acquire was reported\. /,
   );
 
   await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });

@@ -44,8 +44,12 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
       await desk.muted(/Lost/, 'RedisLockLastHoldNearLease', resource);
     }
   });
-  await desk.notified('/page firing RedisLockOverrun shop overrun-first');
-  await desk.notified('/page firing RedisLockLost shop loss-first');
+  const overrunPage = await desk.notified('/page firing RedisLockOverrun shop overrun-first');
+  const lossPage = await desk.notified('/page firing RedisLockLost shop loss-first');
+  for (const text of ['summary', 'description', 'runbook_url'])
+    expect(overrunPage.annotations[text]?.replaceAll('overrun-first', 'loss-first')).toBe(
+      lossPage.annotations[text],
+    );
   await desk.notified('/page firing RedisLockLost shop together');
 
   await script.add({ ...loss('overrun-first'), ...overrun('loss-first') });
@@ -53,7 +57,6 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
   await desk.muted(/Overrun|Lost/, 'RedisLockReleaseNotOwned', 'overrun-first');
   await desk.muted(/Overrun|Lost/, 'RedisLockLastHoldNearLease', 'overrun-first');
   await script.add(Object.assign({}, ...RESOURCES.map((resource) => expiries(resource, 3))));
-  for (const resource of RESOURCES) await desk.muted(/Overrun|Lost/, 'RedisLockLocksExpired', resource);
 
   await script.add({ [of(ODD_NAME, 'fence_rejections_total')]: 1 });
   const { annotations } = await desk.notified(`/ticket firing RedisLockFenceRejections shop ${ODD_NAME}`);
@@ -65,11 +68,16 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
   expect(Object.fromEntries(searchParams)).toEqual({ store: 'shop', resource: ODD_NAME });
 });
 
-it.concurrent('where only overruns page, ten killed holders open a ticket, and one overrun pages', async (context) => {
+it.concurrent('where only overruns page, a deploy opens one ticket, and one overrun pages', async (context) => {
   const script = await AlertScript.start(context);
-  await script.set({ ...listed('order'), [of('order', 'resource_overruns_only')]: 1 });
-  await script.add(expiries('order', 10));
-  await script.desk.notified('/ticket firing RedisLockLocksExpired shop order');
+  for (const resource of ['cart', 'order'])
+    await script.set({ ...listed(resource), [of(resource, 'resource_overruns_only')]: 1 });
+  await script.add({ ...expiries('cart', 10), ...expiries('order', 10) });
+  const { labels, annotations } = await script.desk.notified('/ticket firing RedisLockLocksExpired shop');
+  expect([labels.severity, annotations.description]).toEqual([
+    'warning',
+    expect.stringContaining('(cart, order)'),
+  ]);
   await script.desk.expectNothingElse();
 
   await script.add({ ...expiries('order', 1), ...overrun('order') });

@@ -14,7 +14,7 @@ const KEEP_FACTOR = 300;
 const ROUTE_FACTOR = 30;
 /** Shortened, the first two would turn a failed scrape into an alert, and the last would end before what it mutes. */
 const UNCHANGED = ['exporterDownFor', 'exporterAbsentFor', 'redisWasDownKeep'];
-/** `increase()` extrapolates, and after fewer scrapes of 0 it can make "about 2" of one event. */
+/** `increase()` extrapolates, and after fewer scrapes of 0 it can count one event twice. */
 export const ZERO_SCRAPES = 3;
 
 /** Values by series, as {@link series} writes them. */

@@ -22,6 +22,7 @@ export function recordTrace() {
     countEvicted: () => {
       seen.evicted += 1;
     },
+    claimWindow: () => true,
     needsNoWindow: (resource) => resource === 'cron',
   };
   return { port, seen };

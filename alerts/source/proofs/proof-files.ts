@@ -46,7 +46,7 @@ const SCOPES = {
   },
 } as const;
 
-const FINDINGS: Partial<Record<Proof['scope'], object>> = {
+const FINDINGS: Partial<Record<Proof['scope'], { command: string; findings_url: string }>> = {
   resource: {
     command: "redis-lock-exporter findings --store='main' --resource='stock'",
     findings_url: `${EXPORTER}/?store=main&resource=stock`,
@@ -126,12 +126,13 @@ function labelsOf(proof: Proof): Record<string, string> {
 
 function annotationsOf(proof: Proof, summary: string): object {
   const { says, dashboard } = scopeOf(proof);
+  const command = proof.labels.signal === 'event' ? FINDINGS[proof.scope]?.command : undefined;
   return {
     summary,
-    description: `${says}: ${proof.says}`,
+    description: `${says}: ${proof.says}${command ? ` Run: ${command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
     ...FINDINGS[proof.scope],
-    runbook_url: `${RUNBOOKS}/RedisLock${proof.alert}.md`,
+    runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,
   };
 }

@@ -26,6 +26,8 @@ export interface Proof {
   readonly scope: 'resource' | 'store' | 'job' | 'instance';
   /** The description after "Lock resource … : ", with the value as a person reads it. */
   readonly says: string;
+  /** The alert whose runbook it links to. Default: its own. */
+  readonly runbook?: string;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
   /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */

@@ -14,7 +14,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { reason: 'queue_full' },
     notYet: 73,
     firesAt: 76,
-    says: 'clients dropped events (reason queue_full). Events within 30m: about 1. Counts of this time are too low, losses among them.',
+    says: 'clients dropped events (reason queue_full). Counts of this time are too low, losses among them.',
     silent: {
       'clients that ended with a full queue': [
         counter(
@@ -31,14 +31,14 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { reason: 'missing_field' },
     notYet: 73,
     firesAt: 76,
-    says: 'events were refused (reason missing_field). Events within 30m: about 1. An emitter of another version, or one written by hand, has a fault.',
+    says: 'events were refused (reason missing_field). An emitter of another version, or one written by hand, has a fault.',
   }),
   incomplete({
     alert: 'SeqGaps',
     counter: 'redis_lock_exporter_seq_gaps_total',
     notYet: 78,
     firesAt: 81,
-    says: 'batches never arrived although their client kept sending. Batches within 30m: about 1.',
+    says: 'batches never arrived although their client kept sending.',
   }),
   incomplete({
     alert: 'LabelOverflow',
@@ -46,7 +46,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { label: 'resource' },
     notYet: 83,
     firesAt: 86,
-    says: 'events or sampled resources were counted under "__other__" (label resource). Cases within 30m: about 1. Resources without series of their own are not alerted on by name.',
+    says: 'events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.',
   }),
   reloadFailed(),
   exporterDown(),
@@ -85,7 +85,7 @@ function eventsMissing(): Proof {
     firesAt: 81,
     labels: { ...WARNING, subject: 'events' },
     scope: 'store',
-    says: 'locks went from holder to holder, and not one acquire was reported. Handovers in the busiest resource within 15m: about 12. Lost locks and overlaps would not be seen: everything looks green.',
+    says: 'locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green.',
     silent: {
       'one client reports': [handovers, acquires((now) => (now % 10 === 0 ? 1 : 0))],
       'locks of another library': [handovers, policyLine({ events: 'none' })],

@@ -214,7 +214,7 @@ function watchdogRunaway(): Proof[] {
       stillAt: 97,
       goneAt: 101,
       labels: { ...labels, signal: 'event', sign: 'max_hold' },
-      says: 'a hold reached maxHoldMs and was ended by its client. Holds within 15m: about 1.',
+      says: 'a hold reached maxHoldMs and was ended by its client.',
       silent: {
         'a leader': [maxHold, leader],
         'a loss that was not its plan': [

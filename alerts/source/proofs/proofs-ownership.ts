@@ -11,14 +11,14 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_overlaps_total',
     keepMinutes: 25,
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'a second holder got the lock while the first still worked. Overlaps within 15m: about 1. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.',
+    says: 'a second holder got the lock while the first still worked. Treat what both wrote as suspect.',
   }),
   ...pageAndTicket({
     alert: 'Lost',
     counter: 'redis_lock_lost_total',
     more: { detected_by: 'deadline' },
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'a hold lost its lease, or its key, while the work went on. Reports within 15m: about 1. Writes after the loss were not protected.',
+    says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.',
     silent: {
       'a hold given up on purpose at maxHoldMs': [
         counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once()),
@@ -31,14 +31,14 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'FenceRegression',
     counter: 'redis_lock_fence_regressions_total',
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'a grant got a fence that is not above an earlier one. Such grants within 15m: about 1. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
+    says: 'a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
   }),
   ...pageAndTicket({
     alert: 'DuplicateExecution',
     counter: 'redis_lock_duplicate_executions_total',
     more: { absorbed: 'false' },
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'an action ran twice and nothing made the second one harmless. Duplicates within 15m: about 1. Reconcile the data now.',
+    says: 'an action ran twice and nothing made the second one harmless. Reconcile the data now.',
     silent: {
       'a duplicate that was absorbed': [
         counter('redis_lock_duplicate_executions_total', { ...AT_RESOURCE, absorbed: 'true' }, once()),
@@ -51,7 +51,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_release_not_owned_total',
     more: { cause: 'expired' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership', cause: 'expired' },
-    says: 'a release found the lock gone (cause expired). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted.',
+    says: 'a release found the lock gone (cause expired). The lease is shorter than the work, or the key was deleted.',
   }),
   event({
     alert: 'ReleaseNotOwned',
@@ -59,20 +59,20 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_release_not_owned_total',
     more: { cause: 'stolen' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership', cause: 'stolen' },
-    says: 'a release found the lock in the hands of another (cause stolen). Such releases within 15m: about 1. The lease is shorter than the work, or the key was deleted.',
+    says: 'a release found the lock in the hands of another (cause stolen). The lease is shorter than the work, or the key was deleted.',
   }),
   event({
     alert: 'GhostHolder',
     counter: 'redis_lock_ghost_holders_total',
     labels: { severity: 'warning', page: 'false', subject: 'ownership' },
-    says: 'a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about 1. The client does not know yet: its work continues unprotected.',
+    says: 'a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected.',
   }),
   event({
     alert: 'AbandonedTakenOver',
     counter: 'redis_lock_abandoned_total',
     more: { taken_over: 'true' },
     labels: { severity: 'warning', page: 'false', subject: 'ownership' },
-    says: 'a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about 1. If the silent holder is still working, this is an overlap that nobody can prove yet.',
+    says: 'a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet.',
     silent: {
       'a silent holder that nobody followed: its process has died': [
         counter('redis_lock_abandoned_total', { ...AT_RESOURCE, taken_over: 'false' }, once()),
@@ -83,7 +83,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'FenceRejections',
     counter: 'redis_lock_fence_rejections_total',
     labels: { severity: 'warning', page: 'false', subject: 'fencing' },
-    says: 'a write was refused because a later fence had been seen. Refusals within 15m: about 1. The data is safe; the lock in front of it is not.',
+    says: 'a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.',
   }),
 ];
 
@@ -122,7 +122,7 @@ function event(given: EventCase): Proof {
     labels: { signal: 'event', ...given.labels },
     scope: 'resource',
     says: given.says,
-    seenBy: '10.0.0.1:9722',
+    seenBy: 'exporter 10.0.0.1:9722',
     silent: {
       'an old event, counted before': [line(() => 0)].map(({ values, ...rest }) => ({
         ...rest,
@@ -158,7 +158,7 @@ function splitBrain(): Proof {
     at: AT_STORE,
     more: { certain: 'true' },
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },
-    says: 'two masters granted one lock to two holders, and both were confirmed. Cases within 15m: about 1. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).',
+    says: 'two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).',
     silent: { 'one that is only likely: the clocks of the two servers may explain it': [split(false)] },
   });
   return { ...proof, scope: 'store' };

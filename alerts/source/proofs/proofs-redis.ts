@@ -25,6 +25,7 @@ const SELF_REPORTED = gauge(
   { ...AT_RESOURCE, ...APPLICATION, source: 'application' },
   () => 1,
 );
+const LIBRARY = gauge('redis_lock_resource_library_info', { ...AT_RESOURCE, library: 'redis-py' }, () => 1);
 const WATCHED = gauge('redis_lock_resource_source_info', { ...AT_RESOURCE, source: 'watch' }, () => 1);
 const OVERRUN = counter('redis_lock_overruns_total', AT_RESOURCE, once(1, 100));
 export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
@@ -49,7 +50,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 83,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'the last good sample is 13m 0s old. Keys without expiry, orphans, ghosts and foreign locks are not watched.',
+    says: 'the last good sample is 13m 0s old. Keys without expiry, orphans, ghosts and expiries are not watched.',
     silent: {
       'samples that are always five minutes old': [
         gauge('redis_lock_sample_timestamp_seconds', AT_STORE, (now) => (now - 5) * 60),
@@ -119,7 +120,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 81,
     labels: { ...WARNING, subject: 'renewal' },
     scope: 'resource',
-    says: 'a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about 5. A watchdog is still running and blocks the lock forever.',
+    says: 'a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever.',
     silent: {
       'one renewal that crossed the release': [
         counter('redis_lock_zombie_renewals_total', AT_RESOURCE, fault(0, 1, 71)),
@@ -134,7 +135,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 140,
     labels: { ...WARNING, subject: 'foreign' },
     scope: 'resource',
-    says: '6% of the locks that no client reports here ended at their expiry: their holders crashed, or worked on without the lock.',
+    says: '6% of the locks ended at their expiry: their holders crashed, or worked on without the lock.',
     silent: {
       'their clients report the losses themselves': foreign(10, 10, 0),
       'a reported loss has paged': [...foreign(10, 10), loss(ONSET + 10), loss(ONSET + 60, 'renew')],
@@ -144,6 +145,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
         LISTED,
         policyLine({}),
       ],
+      'the ticket of the store covers it': [...foreign(10, 10), LISTED, OVERRUNS_ONLY],
       'exactly 5 %': foreign(100, 5),
       'all of 19 ends in the window': foreign(19 / 60, 19 / 60),
       'a cron lock is left to expire on purpose': [...foreign(10, 10), policyLine({ kind: 'cron' })],
@@ -151,6 +153,8 @@ export const REDIS_PROOFS: readonly Proof[] = [
       'a lock that was never seen released': [...foreign(10, 10), policyLine({ kind: 'unknown' })],
     },
     alsoFires: {
+      'a listed resource': [...foreign(0.334, 0.02004), LISTED],
+      'only overruns page, but nobody listed it': [...foreign(0.334, 0.02004), OVERRUNS_ONLY],
       'a hold was given up on purpose': [...foreign(0.334, 0.02004), loss(100, 'max_hold')],
       'an overrun of a resource that nobody listed': [...foreign(0.334, 0.02004), OVERRUN, policyLine({})],
       'an overrun of another kind of resource': [
@@ -191,6 +195,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
   exporterRefused(),
   notWatched(),
   notTraced(),
+  unfollowed(),
   ...overrun(),
   ...locksExpired(),
 ];
@@ -239,7 +244,7 @@ function notWatched(): Proof {
     goneAt: 97,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for 5m or longer, some or all selected locks were only swept most of the time (lagging, too_many_changes). A lost lock of another library would probably not page.',
+    says: 'for 5m or longer, some or all selected locks were only swept most of the time (lagging, too_many_changes). A lost lock would probably not page.',
     alsoFires: {
       ...Object.fromEntries(['starting', 'refused', 'partly', 'patterns'].map(always)),
       'Redis refuses the exporter': [...watching(changing), ...byReason('redis_lock_up', () => 'no_auth')],
@@ -264,6 +269,25 @@ function notWatched(): Proof {
   };
 }
 
+function unfollowed(): Proof {
+  const expiries = (count: number) =>
+    counter('redis_lock_trace_unfollowed_expiries_total', { ...AT_STORE, reason: 'moved' }, once(count));
+  return {
+    alert: 'NotTraced',
+    variant: 'unfollowed',
+    why: 'The slot of one expired lock moved while its holder was awaited, in minute 70.',
+    lines: [expiries(1)],
+    notYet: 69,
+    firesAt: 71,
+    stillAt: ONSET + 27,
+    goneAt: ONSET + 31,
+    labels: { ...WARNING, subject: 'redis', signal: 'event' },
+    scope: 'store',
+    says: 'locks expired, and the trace did not wait for their holders (moved). A loss among them would not have paged.',
+    silent: { 'every holder was awaited': [expiries(0)] },
+  };
+}
+
 function notTraced(): Proof {
   const tracing = (end: number, reason: string) =>
     byReason('redis_lock_tracing', (now) => (now >= ONSET && now < end ? reason : 'ok'));
@@ -272,7 +296,7 @@ function notTraced(): Proof {
     alert: 'NotTraced',
     why: 'Above the budget from minute 70 to 89. That is most of the window from minute 72 on, for 5 minutes.',
     lines: [...tracing(90, 'over_budget'), ...byReason('redis_lock_up', () => 'ok')],
-    says: 'for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder of another library may look like a dead one.',
+    says: 'for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder may look like a dead one.',
     alsoFires: {
       'MONITOR is refused': byReason('redis_lock_tracing', () => 'refused'),
       'Redis refuses the exporter': [
@@ -425,14 +449,15 @@ function overrun(): Proof[] {
   const proof = (page: 'true' | 'false'): Proof => ({
     alert: 'Overrun',
     why: `One lock of a listed mutex with page: ${page} expired in minute 70, and its holder was alive.`,
-    lines: [overruns(1), LISTED, policyLine({ page })],
+    lines: [overruns(1), LISTED, LIBRARY, policyLine({ page })],
+    runbook: 'Lost',
     notYet: 69,
     firesAt: 71,
     stillAt: ONSET + 52,
     goneAt: ONSET + 56,
     labels: { severity: 'critical', signal: 'event', subject: 'foreign', page },
     scope: 'resource',
-    says: 'a lock expired, and its process used a lock afterwards. Overruns within 15m: about 1. The holder worked on without the lock, or forgot to release it.',
+    says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: redis-py.',
     alsoFires: {
       'with page-on: overruns': [overruns(1), LISTED, OVERRUNS_ONLY, policyLine({ page })],
       'the loss is reported a minute later': [overruns(1), loss(ONSET + 1), LISTED, policyLine({ page })],
@@ -468,6 +493,7 @@ function locksExpired(): Proof[] {
     counter('redis_lock_observed_unreported_expired_total', AT_RESOURCE, (now) =>
       now === ONSET ? count : 0,
     );
+  const overruns = counter('redis_lock_overruns_total', AT_RESOURCE, once(1));
   const common = {
     alert: 'LocksExpired',
     notYet: 69,
@@ -475,7 +501,7 @@ function locksExpired(): Proof[] {
     stillAt: ONSET + 27,
     goneAt: ONSET + 31,
     scope: 'resource',
-    says: 'locks ended at their expiry. Expiries within 15m: about 3. Their holders crashed, or still worked while others took the locks.',
+    says: 'several locks ended at their expiry. Their holders were killed, or worked on without the lock.',
   } as const;
   const labels = { severity: 'critical', signal: 'event', subject: 'foreign' };
   const silent = (page: 'true' | 'false') => ({
@@ -503,16 +529,44 @@ function locksExpired(): Proof[] {
     },
     {
       ...common,
-      variant: 'overruns-only-no-page',
-      why: 'The same, where the policy pages only on overruns.',
+      variant: 'overruns-only',
+      why: 'The same, where the policy pages only on overruns: one ticket for the store, after a minute.',
       lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({})],
-      labels: { ...labels, page: 'false' },
+      notYet: 70,
+      scope: 'store',
+      labels: { ...labels, severity: 'warning', page: 'false' },
+      says: 'several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.',
       alsoFires: {
+        'a deploy kills the holders of three resources': ['stock', 'cart', 'order'].flatMap((resource) =>
+          [expired(5), LISTED, OVERRUNS_ONLY, policyLine({})].map((line) => ({
+            ...line,
+            labels: { ...line.labels, resource },
+          })),
+        ),
+        'an overrun of a resource that cannot page for it': [
+          expired(3),
+          overruns,
+          LISTED,
+          OVERRUNS_ONLY,
+          policyLine({ kind: 'try' }),
+        ],
         'it was never seen released': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'unknown' })],
         'the resource is traced': [expired(3), LISTED, TRACED, policyLine({})],
         'the application reports its losses': [expired(3), LISTED, SELF_REPORTED, policyLine({})],
       },
-      silent: { 'two expiries': [expired(2), LISTED, OVERRUNS_ONLY, policyLine({})] },
+      silent: {
+        'two expiries': [expired(2), LISTED, OVERRUNS_ONLY, policyLine({})],
+        'a resource that nobody listed': [expired(3), OVERRUNS_ONLY, policyLine({})],
+        'a cron lock': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'cron' })],
+        'it is traced, and was never seen released': [
+          expired(3),
+          LISTED,
+          TRACED,
+          policyLine({ kind: 'unknown' }),
+        ],
+        'an overrun pages instead': [expired(3), overruns, LISTED, OVERRUNS_ONLY, policyLine({})],
+        'a loss pages instead': [expired(3), loss(ONSET), LISTED, TRACED, policyLine({})],
+      },
     },
   ];
 }

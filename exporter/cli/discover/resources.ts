@@ -15,8 +15,8 @@ import type { KeyFamily } from './seen-keys.js';
 export interface Resource {
   readonly name: string;
   readonly kind: Kind;
-  /** How an overrun shows: by events of our client, by a process id in the lock, or not at all. */
-  readonly overruns: 'reported' | 'seen' | 'unknown';
+  /** How a late holder shows: by events of our client, a process id in the lock, the connections, only the trace, or never. */
+  readonly overruns: 'reported' | 'seen' | 'inferred' | 'traced' | 'hidden';
   /** Its names or values are unmistakably those of a lock library. */
   readonly isOfLibrary: boolean;
 }
@@ -60,7 +60,9 @@ function resourcesReader(selection: KeySelection, resourceRules: readonly Resour
 
 function overrunsOf(locks: readonly Lock[]): Resource['overruns'] {
   if (locks.every(isOwn)) return 'reported';
-  return locks.some(({ library }) => library?.hasRunId) ? 'seen' : 'unknown';
+  if (locks.some(({ library }) => library?.hasRunId)) return 'seen';
+  if (!locks.some(({ library }) => library?.hasNoOwnConnection)) return 'inferred';
+  return locks.some(({ library }) => library?.trace?.releasesByDelete) ? 'hidden' : 'traced';
 }
 
 function isOwn({ library }: Lock): boolean {

@@ -42,8 +42,17 @@ const KIND_REMARKS: Readonly<Record<Exclude<Resource['kind'], 'mutex'>, string>>
 const MUTEX_REMARKS: Readonly<Record<Resource['overruns'], string>> = {
   reported: 'its client reports lost locks',
   seen: 'pages when a holder outlives its lock; other expiries open a ticket',
-  unknown: 'a late holder looks like a dead one: tickets only, unless you add --trace after-expiry',
+  inferred: 'pages when it expires and no client of Redis has gone away; other expiries open a ticket',
+  traced:
+    'a late holder looks like a dead one: only repeated expiries open a ticket, unless you add --trace after-expiry',
+  hidden: 'a late holder looks like a dead one: only repeated expiries open a ticket',
 };
+
+const CONNECTIONS = [
+  '# Tells a late holder from a dead one by the connections of Redis.',
+  '# Remove it behind a proxy that shares its connections among applications: a deploy could page there.',
+  'watch-connections: true',
+];
 
 const REVEAL_OFFER = [
   'The page, the API and findings show digests of keys and holders. With the next line they show them in full,',
@@ -59,6 +68,7 @@ export function settingsText(discovery: Discovery, target: Target): string {
     summaryOf(discovery, target).map(comment),
     evictionLines(discovery).map(comment),
     REVEAL_OFFER.map(comment),
+    CONNECTIONS,
     stores.length > 1 ? storeLines(stores, target) : stores.flatMap(({ plan }) => planLines(plan)),
     ...unused.map(unusedLines),
     rightsLines(stores, target),
@@ -175,7 +185,7 @@ function policyLine({ name, kind, overruns, isOfLibrary }: Resource): string {
 
 function rightsLines(stores: Discovery['databases'], { isCluster }: Target): string[] {
   const patterns = stores.flatMap(({ plan }) => selectedPatterns(plan.selection));
-  const purposes: Purpose[] = ['scan', 'script', 'watch'];
+  const purposes: Purpose[] = ['scan', 'script', 'watch', 'connections'];
   if (isCluster) purposes.push('cluster');
   if (stores.some(({ db }) => db > 0)) purposes.push('database');
   return ['The least rights in Redis for these settings:', aclLine(purposes, patterns)].map(comment);

@@ -111,6 +111,7 @@ export const OTHERS: readonly Library[] = [
     hasUniqueNames: true,
     name: /(?:laravel_unique_job|laravel-queue-overlap):(?<resource>[A-Za-z_][\w\\]*)/,
     read: valueLike(/^[A-Za-z0-9]{16}$/),
+    hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',
     note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`.',
     discover: {
@@ -130,6 +131,7 @@ export const OTHERS: readonly Library[] = [
     isDistinct: true,
     trace: { setsLeaseAfterGrant: true },
     helpers: [{ name: /^symfony_check_support_time$/ }],
+    hasNoOwnConnection: true,
     expiry: '300 s, refreshed by hand',
     unlock: {
       does: 'Removes the holder and the mark `__write__`. The key then expires with its last reader.',

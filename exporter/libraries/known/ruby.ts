@@ -45,6 +45,7 @@ export const RUBY: readonly Library[] = [
     ],
     shows: ['job', 'name', 'start'],
     hasNoExpiry: true,
+    hasNoOwnConnection: true,
     expiry: 'none unless lock_ttl is given',
     note: 'The lock ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
     unlock: {

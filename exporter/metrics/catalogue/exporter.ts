@@ -181,6 +181,13 @@ export const POLICY_FAMILIES = {
     labels: [...RESOURCE, 'source'],
     help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": sweeps work, and have found its keys. A metric that none of these sources can know is absent.',
   },
+  resource_library_info: {
+    ...POLICY,
+    created: 'lazy',
+    unit: 'info',
+    labels: [...RESOURCE, 'library'],
+    help: 'Always 1; names the library of the last lock of a resource, for the texts of alerts. Absent if the library is not known, or a lock client reports the resource.',
+  },
   resource_listed: {
     ...POLICY,
     created: 'lazy',
@@ -232,7 +239,16 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'count',
     labels: ['store', 'reason'],
-    seeds: [['time_share'], ['over_budget']],
-    help: 'Expiries whose holder was not waited for until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent. Other reasons as in redis_lock_tracing.',
+    seeds: [
+      'time_share',
+      'over_budget',
+      'moved',
+      'connection',
+      'starting',
+      'refused',
+      'no_server_limit',
+      'low_memory',
+    ].map((reason) => [reason]),
+    help: 'Expiries whose holder was not waited for until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent or short, or the resource is never released; not counted for the kind unknown. "moved": the slot of the key went to another master. Other reasons as in redis_lock_tracing.',
   },
 } as const satisfies FamilyTable;

@@ -52,7 +52,7 @@ export const LEDGER_FAMILIES = {
     type: 'counter',
     ...LAZY,
     sources: ['watch'],
-    help: 'Locks of other libraries that expired while their holder was alive: its process took, renewed or released a lock afterwards. A lower bound. Only for libraries whose locks name one run of a process, and 0 for resources of the kinds cron and unknown.',
+    help: 'Locks that no client reports and that expired while their holder was alive: its process used a lock afterwards or, with --watch-connections, no client of Redis went away. A lower bound. Absent where neither can be seen, and 0 for resources of the kinds cron and unknown.',
   },
   likely_lost_total: {
     type: 'counter',

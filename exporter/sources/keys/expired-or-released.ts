@@ -1,5 +1,5 @@
 import { US_PER_MS } from '../../model/basics.js';
-import { expiryUs, isRenewal } from '../../model/events.js';
+import { expiryUs, isRenewal, type TimeSpan } from '../../model/events.js';
 import type { KnownKey, LockReading, ReadingTime } from './known-key.js';
 
 // Decides whether a hold expired or was released: `whyEnded` for the watch, `whyVanished` for a sweep.
@@ -10,6 +10,8 @@ export interface ChangeTime extends ReadingTime {
   readonly notBeforeUs: number;
   /** Redis's clock at the last message before the reading; at the reading if there was none. */
   readonly heardUs: number;
+  /** From the last time without a change until the reading. Undefined if changes may have been missed. */
+  readonly span?: TimeSpan | undefined;
   /** Writes that Redis reported since the last reading. */
   readonly writes: number;
   /** The lock had several holders before or after the change. */

@@ -4,6 +4,7 @@ import {
   type Observation,
   type ObservedEnd,
   type ObservedEvent,
+  type TimeSpan,
 } from '../../model/events.js';
 import { type ChangeTime, isLate, mayBeRelease } from './expired-or-released.js';
 import type { KnownKey, ReadingTime } from './known-key.js';
@@ -36,7 +37,7 @@ export class HoldFollower {
     const { monoMs } = time;
     // For such a library a second write before the first reading may have been the release.
     const state = isLate(time) || (key.facts.staysAfterRelease && time.writes > 1) ? 'joined' : 'granted';
-    key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, renewals: 0, peakUse: 0 };
+    key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, sign: signOf(time), renewals: 0, peakUse: 0 };
     const last = this.#lastOwners.get(key.name);
     this.#lastOwners.delete(key.name);
     const isHandover = last !== undefined && last !== key.owner;
@@ -59,12 +60,14 @@ export class HoldFollower {
     const { monoMs } = time;
     const leaseMs = key.longestLeftMs;
     const extendedMs = expiredMs - leaseMs;
-    key.hold ??= { state: 'joined', sinceMs: key.heldSince.monoMs, extendedMs, renewals: 0, peakUse: 0 };
+    const sinceMs = key.heldSince.monoMs;
+    key.hold ??= { state: 'joined', sinceMs, extendedMs, sign: undefined, renewals: 0, peakUse: 0 };
     const { hold } = key;
     if (isLate(time) && hold.state === 'granted') hold.state = 'joined';
     const usedMs = Math.min(leaseMs, monoMs - hold.extendedMs);
     hold.peakUse = Math.max(hold.peakUse, usedMs / leaseMs);
     hold.extendedMs = monoMs;
+    hold.sign = signOf(time);
     hold.renewals += 1;
     this.#emit({
       kind: 'renew',
@@ -99,7 +102,7 @@ export class HoldFollower {
   /** The lock was released, and its key stays until the expiry. */
   lingers(key: KnownKey): void {
     const sinceMs = key.heldSince.monoMs;
-    key.hold = { state: 'released', sinceMs, extendedMs: sinceMs, renewals: 0, peakUse: 0 };
+    key.hold = { state: 'released', sinceMs, extendedMs: sinceMs, sign: undefined, renewals: 0, peakUse: 0 };
   }
 
   /** Stops following a hold, because changes of its key may be missed. One that was released has had its end. */
@@ -133,7 +136,7 @@ export class HoldFollower {
   #emitEnd(key: KnownKey, how: HoldEnd, end: ObservedEnd): void {
     if (key.hold?.state === 'released') return;
     if (how === 'released') this.#emit({ kind: 'release', outcome: 'released', ...end });
-    else this.#emit({ kind: 'expired', mayBeRelease: mayBeRelease(key), ...end });
+    else this.#emit({ kind: 'expired', mayBeRelease: mayBeRelease(key), sign: key.hold?.sign, ...end });
   }
 }
 
@@ -144,6 +147,10 @@ function originOf({
   isShared,
 }: ChangeTime): Pick<Observation, 'serverId' | 'notBeforeUs'> {
   return { serverId, notBeforeUs: isShared ? undefined : notBeforeUs };
+}
+
+function signOf({ span, isShared }: ChangeTime): TimeSpan | undefined {
+  return isShared ? undefined : span;
 }
 
 /** The end of a hold that was watched from its grant; undefined for any other. */

@@ -2,7 +2,7 @@ import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { worksWithoutExpiry } from '../../libraries/all.js';
 import type { LockFacts, ReadLock } from '../../libraries/lock-reader.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
-import { expiryUs, isRenewal } from '../../model/events.js';
+import { expiryUs, isRenewal, type TimeSpan } from '../../model/events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 
 /** State of a lock key from sample to sample. */
@@ -92,6 +92,8 @@ interface FollowedHold {
   readonly sinceMs: number;
   /** The grant, or the last renewal. */
   extendedMs: number;
+  /** The bounds of `extendedMs`, if that was certainly the act of this holder. */
+  sign: TimeSpan | undefined;
   renewals: number;
   /** Largest share of a lease that passed before the next renewal. */
   peakUse: number;

@@ -28,6 +28,8 @@ interface Awaited {
 export interface AwaitedHoldsOptions {
   readonly clock: Clock;
   readonly windowMs: number;
+  /** How long the next holder keeps a window open. It is followed for `windowMs` while others do. */
+  readonly waitMs: () => number;
   readonly emit: (event: TraceEvent) => void;
   readonly onEvicted: () => void;
 }
@@ -149,13 +151,6 @@ export class AwaitedHolds {
     for (const awaited of this.#all) if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
   }
 
-  /** Call it before a window closes early. Counts the expired locks whose holders are still looked for. */
-  countWaiting(): number {
-    return [...this.#all].filter(
-      (one) => this.#isWaiting(one) && (one.certainty === 'expired' || hasLapsed(one)),
-    ).length;
-  }
-
   /** There is no stream any more. */
   interrupt(): void {
     for (const awaited of this.#all) if (!isDone(awaited)) this.#drop(awaited);
@@ -183,8 +178,11 @@ export class AwaitedHolds {
     if (isConfirmed(awaited)) return;
     awaited.certainty = 'confirmed';
     // The tracer normally ends the wait earlier, with `silent`.
-    if (!isDone(awaited))
-      awaited.openUntilMs = awaited.keepUntilMs = awaited.sinceMs + this.#options.windowMs + LAG_MS;
+    if (!isDone(awaited)) {
+      awaited.keepUntilMs = awaited.sinceMs + this.#options.windowMs + LAG_MS;
+      const waitMs = this.#options.waitMs();
+      awaited.openUntilMs = waitMs < this.#options.windowMs ? awaited.sinceMs + waitMs : awaited.keepUntilMs;
+    }
     for (const event of awaited.withheld.splice(0)) this.#pass(awaited, event);
   }
 

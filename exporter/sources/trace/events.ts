@@ -153,6 +153,8 @@ export interface Tracer {
    * MONITOR began. One without may have been released or renewed unseen, so less is concluded about it.
    */
   seed(hold: KnownHold): void;
+  /** A reading has shown that a hold did not lapse. Follows it again, without an event. */
+  reinstate(hold: KnownHold): void;
   /** Concludes what follows from time alone. Every command before `untilUs` must have been applied. */
   tick(untilUs: number): void;
   /**
@@ -173,6 +175,9 @@ export type TraceStop =
   | 'over_budget'
   | 'connection';
 
+/** Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master. */
+export type UnfollowedReason = TraceStop | 'time_share' | 'moved' | 'starting';
+
 /** The mode that is in effect on all masters of a store. `reason` says why it is below the one that was set. */
 export interface TraceState {
   readonly mode: TraceMode;
@@ -187,10 +192,12 @@ export interface TracePort {
   /** Adds to the time for which MONITOR was open on any master, and to the bytes that it sent. */
   countStream(openMs: number, bytes: number): void;
   /** An expiry got no window, or its window was closed early. */
-  countUnfollowed(reason: 'time_share' | TraceStop): void;
+  countUnfollowed(reason: UnfollowedReason, resource: string): void;
   countEvicted(): void;
   /** Whether an expiry of this resource is by design, or its holds are reported by our client. */
   needsNoWindow(resource: string): boolean;
+  /** Asks for a window for one expiry. A resource that is never released gets one only now and then. */
+  claimWindow(resource: string): boolean;
 }
 
 /** Traces one store, on each of its masters. */

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
+import { CONNECTION_NAME } from '../../redis/connection-options.js';
 import { Info } from '../../redis/info.js';
 import { ignoredPartOf, renewLogin } from '../../redis/login.js';
 import { SentinelMaster } from '../../redis/sentinel.js';
@@ -25,7 +26,7 @@ export interface Monitor {
 }
 
 /** Shown by CLIENT LIST. */
-const CONNECTION_NAME = 'redis-lock-exporter-trace';
+const TRACE_NAME = `${CONNECTION_NAME}-trace`;
 const READY_TIMEOUT_MS = 2000;
 const OPEN_TIMEOUT_MS = 10_000;
 const CHECK_EVERY_MS = 200;
@@ -114,7 +115,7 @@ async function start(
     if (address.kind === 'sentinel') node.redis.reconnect();
     return connectionFailed('its address leads to another server than the one that is sampled');
   }
-  await socket.ask('CLIENT', 'SETNAME', CONNECTION_NAME);
+  await socket.ask('CLIENT', 'SETNAME', TRACE_NAME);
   const clientId = await socket.ask('CLIENT', 'ID');
   const reply = await socket.ask('MONITOR');
   if (typeof reply !== 'string') return reply && failureOf('MONITOR', reply);

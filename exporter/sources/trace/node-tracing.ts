@@ -4,12 +4,22 @@ import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../keys/known-key.js';
 import { AwaitedHolds } from './awaited-holds.js';
-import type { TraceEvent, TracePort, Tracer, TraceSelection, TraceState, TraceStop } from './events.js';
+import { DoubtedEnds } from './doubted-ends.js';
+import type {
+  TracedHold,
+  TraceEvent,
+  TracePort,
+  Tracer,
+  TraceSelection,
+  TraceState,
+  UnfollowedReason,
+} from './events.js';
 import type { Stopped } from './guards.js';
 import type { checkServer, Monitor, openMonitor } from './monitor.js';
 import { emitTraced } from './observations.js';
 import { createTracer } from './rules/tracer.js';
 import { type HoldSources, holdOfEnd, holdOfKey, readHolders, SeededStream } from './seeding.js';
+import { TimeShare } from './time-share.js';
 
 export interface NodeTracingOptions extends HoldSources {
   readonly mode: StreamMode;
@@ -50,8 +60,6 @@ interface Stream {
   countedBytes: number;
 }
 
-/** A window opens only if it can last this long. */
-const MIN_WINDOW_MS = 2000;
 const RETRY_MS = { connection: 1000, no_server_limit: 5000, refused: 15_000 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
@@ -72,7 +80,10 @@ export class NodeTracing {
   readonly #isOwnKey: (key: string) => boolean;
   readonly #tracer: Tracer;
   readonly #awaited: AwaitedHolds;
+  readonly #doubted: DoubtedEnds;
   readonly #share: TimeShare;
+  /** Key and owner of each hold whose holder has come back, until its last event. */
+  readonly #cameBack = new Set<string>();
   readonly #overloads = { always: 0, 'after-expiry': 0 };
   readonly #closing = new Set<Promise<void>>();
   #stream: Stream | undefined;
@@ -80,7 +91,10 @@ export class NodeTracing {
   #attempt: Promise<void> | undefined;
   #pause: Pause | undefined;
   #alwaysPause: Pause | undefined;
+  /** Why holders are given up now. Undefined while a stream is open. */
+  #givingUp: UnfollowedReason | undefined;
   #isChecked = false;
+  #isCluster = false;
   #connection: number;
   #serverId: string | undefined;
   #countedMs: number;
@@ -96,8 +110,20 @@ export class NodeTracing {
     this.#countedMs = clock.monoMs();
     this.#share = new TimeShare(share, windowMs);
     const emit = (event: TraceEvent) => this.#emit(event, 'after-expiry');
-    this.#awaited = new AwaitedHolds({ clock, windowMs, emit, onEvicted });
-    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, onEvicted, emit: this.#route });
+    this.#awaited = new AwaitedHolds({ clock, windowMs, waitMs: () => this.#share.waitMs, emit, onEvicted });
+    this.#doubted = new DoubtedEnds({
+      pass: this.#route,
+      read: (key) => this.#stream?.seeded.seed([key]),
+      reinstate: (hold) => this.#tracer.reinstate(hold),
+      isCluster: () => this.#isCluster,
+      onMoved: (event) => {
+        this.#givingUp = 'moved';
+        this.#route(event);
+        this.#givingUp = undefined;
+      },
+    });
+    const doubt = (event: TraceEvent) => this.#doubted.take(event);
+    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, onEvicted, emit: doubt });
   }
 
   get state(): NodeState {
@@ -120,7 +146,7 @@ export class NodeTracing {
 
   leaseEnds(key: KnownKey): void {
     const hold = holdOfKey(key, this.node.db);
-    if (hold === undefined || this.tracedSinceUs !== undefined || this.#whyNoWindow()) return;
+    if (hold === undefined || this.tracedSinceUs !== undefined || this.#whyNoWindow(key.resource)) return;
     this.#awaited.expect(hold);
     this.#seedOrOpen(hold.key);
   }
@@ -128,9 +154,10 @@ export class NodeTracing {
   expired(expiry: ExpiredEvent): void {
     if (this.#awaited.expired(expiry) || this.follows(expiry)) return;
     const hold = holdOfEnd(expiry, this.node.db);
-    if (hold === undefined) return;
-    const reason = this.#whyNoWindow();
-    if (reason) return void this.#options.port.countUnfollowed(reason);
+    // Without the right to read a lock, its token is not known.
+    const reason = hold ? this.#whyNoWindow(expiry.resource) : 'refused';
+    if (reason) this.#options.port.countUnfollowed(reason, expiry.resource);
+    if (reason || hold === undefined) return;
     this.#awaited.expect(hold);
     this.#awaited.expired(expiry);
     this.#seedOrOpen(hold.key);
@@ -151,14 +178,14 @@ export class NodeTracing {
     this.#connection = connection;
     const stream = this.#stream;
     if (stream?.mode === 'always') this.#seedMore(stream);
-    else if (stream && !this.#awaited.needsWindow) this.#end();
+    else if (stream && !this.#awaited.needsWindow) this.#end('time_share', { isCalm: true });
     else if (stream && this.#share.isSpent) this.#end('time_share');
     else if (stream && this.#isAlwaysDue(this.#options.windowMs)) this.#end('over_budget');
     this.#startIfDue();
   }
 
   /** Never rejects. @param reason why the awaited holders are given up */
-  async close(reason?: TraceStop): Promise<void> {
+  async close(reason?: UnfollowedReason): Promise<void> {
     this.#isClosed = true;
     this.#end(reason);
     await this.#attempt;
@@ -176,12 +203,23 @@ export class NodeTracing {
   };
 
   #emit(event: TraceEvent, streamMode: StreamMode): void {
+    if ('lapse' in event && event.lapse) this.#countIfUnfollowed(event.kind, event.hold);
     emitTraced(event, { streamMode, serverId: this.#serverId }, this.#options.emit);
   }
 
-  #whyNoWindow(): 'time_share' | TraceStop | undefined {
-    if (this.#stream) return undefined;
-    return this.#pause?.reason ?? (this.#share.allowsWindow ? undefined : 'time_share');
+  #countIfUnfollowed(kind: TraceEvent['kind'], { key, owner, resource }: TracedHold): void {
+    const { port } = this.#options;
+    if (kind === 'lost') this.#cameBack.add(`${owner} ${key}`);
+    if (kind !== 'late_release' && kind !== 'silent' && kind !== 'unfollowed') return;
+    const isKnown = this.#cameBack.delete(`${owner} ${key}`) || kind !== 'unfollowed';
+    if (!isKnown && this.#givingUp && !port.needsNoWindow(resource))
+      port.countUnfollowed(this.#givingUp, resource);
+  }
+
+  #whyNoWindow(resource: string): UnfollowedReason | undefined {
+    if (!this.#stream && this.#pause) return this.#pause.reason;
+    const hasTime = this.#stream !== undefined || this.#share.allowsWindow;
+    return hasTime && this.#options.port.claimWindow(resource) ? undefined : 'time_share';
   }
 
   #seedOrOpen(key: string): void {
@@ -225,12 +263,13 @@ export class NodeTracing {
       tracer: this.#tracer,
       read: (keys) => readHolders(node, keys, this.#options),
       onRead: (key, holders) => this.#awaited.read(key, holders),
+      onReached: (key, holders) => this.#doubted.reached(key, holders),
       onOverflow: () =>
         this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
       onInternalError,
     });
     const { budgetBytesPerS, needsServerLimit, mustContain } = this.#options;
-    const { id } = await node.readServerInfo();
+    const { id, isCluster } = await node.readServerInfo();
     const monitor = await server.open({
       ...{ node, clock, budgetBytesPerS, needsServerLimit, mustContain },
       onCommand: (command) => seeded.apply(command),
@@ -251,6 +290,8 @@ export class NodeTracing {
     };
     this.#stream = stream;
     this.#serverId = id ?? undefined;
+    this.#isCluster = isCluster;
+    this.#givingUp = undefined;
     this.#isChecked = true;
     this.#pause = undefined;
     if (mode === 'always') this.#alwaysPause = undefined;
@@ -312,18 +353,18 @@ export class NodeTracing {
     else this.#pause = pause;
   }
 
-  /** Closes the stream, if there is one. @param reason why the awaited holders are given up */
-  #end(reason?: 'time_share' | TraceStop): void {
-    const { port, clock } = this.#options;
+  /** Closes the stream, if there is one. @param reason why the holders that are still awaited are given up */
+  #end(reason: UnfollowedReason | undefined, { isCalm = false } = {}): void {
+    const { clock } = this.#options;
     const stream = this.#stream;
     this.#count();
-    if (reason) for (let left = this.#awaited.countWaiting(); left > 0; left--) port.countUnfollowed(reason);
+    this.#givingUp = reason;
     stream?.seeded.end();
+    this.#doubted.end();
     this.#stream = undefined;
     this.#awaited.interrupt();
     if (stream === undefined) return;
-    if (reason === undefined || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest)
-      this.#overloads[stream.mode] = 0;
+    if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
     const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
     this.#closing.add(closing);
   }
@@ -338,30 +379,5 @@ export class NodeTracing {
     const { bytes } = stream.monitor.counts;
     countStream(elapsedMs, bytes - stream.countedBytes);
     stream.countedBytes = bytes;
-  }
-}
-
-/** Budget of time with MONITOR open. It grows by a share of all time, up to one full window, and starts full. */
-class TimeShare {
-  readonly #share: number;
-  readonly #maxMs: number;
-  #savedMs: number;
-
-  constructor(share: number, windowMs: number) {
-    this.#share = share;
-    this.#maxMs = this.#savedMs = windowMs + MIN_WINDOW_MS;
-  }
-
-  get allowsWindow(): boolean {
-    return this.#savedMs >= MIN_WINDOW_MS;
-  }
-
-  get isSpent(): boolean {
-    return this.#savedMs <= 0;
-  }
-
-  /** @param openMs the part of `elapsedMs` in which a window was open */
-  pass(elapsedMs: number, openMs: number): void {
-    this.#savedMs = Math.min(this.#maxMs, this.#savedMs + elapsedMs * this.#share - openMs);
   }
 }

@@ -14,6 +14,8 @@ export interface KeyHolders {
   readonly key: string;
   readonly atUs: number;
   readonly holds: readonly KnownHold[];
+  /** Another master has its slot. Default false. */
+  readonly isElsewhere?: boolean;
 }
 
 export interface HoldSources {
@@ -29,6 +31,8 @@ export interface SeededStreamOptions {
   readonly read: (keys: readonly string[]) => Promise<readonly KeyHolders[]>;
   /** Returns the holds that the reading cannot show, because they are over. They are seeded first. */
   readonly onRead: (key: string, holders: KeyHolders | undefined) => readonly KnownHold[];
+  /** Called when the stream has reached the time of a reading, or at once if that has failed. */
+  readonly onReached: (key: string, holders: KeyHolders | undefined) => void;
   readonly onOverflow: () => void;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -45,6 +49,7 @@ export class SeededStream {
   /** Undefined unless a reading is in flight. */
   #waiting: ClientCommand[] | undefined;
   #untilUs = 0;
+  #isReading = false;
   #isEnded = false;
 
   constructor(options: SeededStreamOptions) {
@@ -58,7 +63,7 @@ export class SeededStream {
 
   seed(keys: readonly string[]): void {
     for (const key of keys) this.#unread.add(key);
-    if (this.#waiting === undefined) void this.#readAll().catch(this.#options.onInternalError);
+    if (!this.#isReading) void this.#readAll().catch(this.#options.onInternalError);
   }
 
   apply(command: ClientCommand): void {
@@ -81,22 +86,32 @@ export class SeededStream {
   }
 
   async #readAll(): Promise<void> {
-    const { tracer, read, onRead } = this.#options;
-    while (this.#unread.size > 0 && !this.#isEnded) {
-      const keys = [...this.#unread];
-      const waiting: ClientCommand[] = [];
-      this.#unread.clear();
-      this.#waiting = waiting;
-      const readings = await read(keys).finally(() => {
-        this.#waiting = undefined;
-      });
-      if (this.#isEnded) return;
-      const byKey = new Map(readings.map((reading) => [reading.key, reading]));
-      for (const key of keys) for (const hold of onRead(key, byKey.get(key))) tracer.seed(hold);
-      this.#ahead = this.#ahead.concat(readings);
-      for (const command of waiting) this.#applyNow(command);
-      if (this.#untilUs > 0) this.progress(this.#untilUs);
+    this.#isReading = true;
+    try {
+      while (this.#unread.size > 0 && !this.#isEnded) await this.#readUnread();
+    } finally {
+      this.#isReading = false;
     }
+  }
+
+  async #readUnread(): Promise<void> {
+    const { tracer, read, onRead, onReached } = this.#options;
+    const keys = [...this.#unread];
+    const waiting: ClientCommand[] = [];
+    this.#unread.clear();
+    this.#waiting = waiting;
+    const readings = await read(keys).finally(() => {
+      this.#waiting = undefined;
+    });
+    if (this.#isEnded) return;
+    const byKey = new Map(readings.map((reading) => [reading.key, reading]));
+    for (const key of keys) {
+      for (const hold of onRead(key, byKey.get(key))) tracer.seed(hold);
+      if (!byKey.has(key)) onReached(key, undefined);
+    }
+    this.#ahead = this.#ahead.concat(readings);
+    for (const command of waiting) this.#applyNow(command);
+    if (this.#untilUs > 0) this.progress(this.#untilUs);
   }
 
   #applyNow(command: ClientCommand): void {
@@ -105,8 +120,12 @@ export class SeededStream {
   }
 
   #seedUntil(nowUs: number): void {
-    while ((this.#ahead[0]?.atUs ?? Infinity) <= nowUs)
-      for (const hold of this.#ahead.shift()?.holds ?? []) this.#options.tracer.seed(hold);
+    const { tracer, onReached } = this.#options;
+    for (let next = this.#ahead[0]; next && next.atUs <= nowUs; next = this.#ahead[0]) {
+      this.#ahead.shift();
+      onReached(next.key, next);
+      for (const hold of next.holds) tracer.seed(hold);
+    }
   }
 }
 
@@ -139,7 +158,7 @@ export async function readHolders(
           expiresUs: Number.isFinite(endUs) ? endUs : undefined,
         };
       });
-      found.push({ key, atUs, holds });
+      found.push({ key, atUs, holds, isElsewhere: live?.state === 'elsewhere' });
     }
   }
   return found;

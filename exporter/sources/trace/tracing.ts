@@ -66,7 +66,7 @@ export class StoreTracing implements Tracing {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#leases.stop();
-    const closing = [...this.#nodes.values()].map((node) => node.close());
+    const closing = [...this.#nodes.values()].map((node) => node.close('starting'));
     this.#nodes.clear();
     await Promise.all(closing);
   }
@@ -82,9 +82,15 @@ export class StoreTracing implements Tracing {
     }
     const tracedSinceUs = node?.tracedSinceUs;
     const isFollowed = event.kind === 'expired' && node?.follows(event) === true;
-    if (tracedSinceUs === undefined && !isFollowed && this.#confirmed.length === 0) return NOT_TRACED;
+    const isUnfollowed =
+      event.kind === 'expired' &&
+      !isFollowed &&
+      !event.mayBeRelease &&
+      !this.#options.port.needsNoWindow(event.resource);
+    if (tracedSinceUs === undefined && !isFollowed && !isUnfollowed && this.#confirmed.length === 0)
+      return NOT_TRACED;
     const confirmed = this.#confirmed.length === 0 ? NOT_TRACED.confirmed : this.#confirmed.splice(0);
-    return { tracedSinceUs, isFollowed, confirmed };
+    return { tracedSinceUs, isFollowed, isUnfollowed, confirmed };
   }
 
   tracedSinceUs(key: string): number | undefined {
@@ -99,7 +105,9 @@ export class StoreTracing implements Tracing {
     if (kind !== 'acquire' && kind !== 'renew') this.#leases.delete(key);
     else if (!this.#leases.update(key)) port.countEvicted();
     if (kind === 'expired') {
-      if (!event.mayBeRelease) node?.expired(event);
+      if (event.mayBeRelease) return;
+      if (node) node.expired(event);
+      else port.countUnfollowed('starting', event.resource);
     } else if (kind !== 'acquire') node?.observed(event);
   }
 

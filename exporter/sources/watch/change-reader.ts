@@ -398,16 +398,18 @@ export class ChangeReader {
   }
 
   #timeOf(change: Change, { serverUs, serverId }: QueryReply, notBeforeUs?: number): ChangeTime {
+    const nowMs = this.#options.clock.monoMs();
     const time = {
       monoMs: change.firstMs,
       serverUs,
       serverId: serverId ?? undefined,
       notBeforeUs: notBeforeUs ?? Math.min(serverUs, this.#serverClock.earliestUsAt(change.afterMs)),
       heardUs: change.lastMs === undefined ? serverUs : this.#serverClock.latestUsAt(change.lastMs),
+      span: notBeforeUs === undefined ? { fromMs: change.afterMs, untilMs: nowMs } : undefined,
       writes: change.writes,
       mayBeForeign: this.#options.isMixed?.() ?? false,
     };
-    if (isLate(time)) time.monoMs = this.#options.clock.monoMs();
+    if (isLate(time)) time.monoMs = nowMs;
     return time;
   }
 

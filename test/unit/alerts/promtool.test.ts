@@ -21,11 +21,11 @@ describe('the shipped files', () => {
     expect(readAlertsFile(name)).toBe(ruleFiles().get(name));
   });
 
-  it('starter-rules.yml has about ten of the proven alerts, and reads no recorded series', () => {
+  it('starter-rules.yml has some of the proven alerts, and reads no recorded series', () => {
     expect(readAlertsFile('starter-rules.yml')).toBe(starterFile());
     const { rules } = groupOf<AlertRule>('starter-rules.yml');
     const names = new Set(rules.map(({ alert }) => alert));
-    expect(names.size).toBe(11);
+    expect(names.size).toBe(14);
     expect(rules).toEqual(shippedAlerts().filter(({ alert }) => names.has(alert)));
     expect(rules.filter(({ expr }) => /\w:redis_lock/.test(expr))).toEqual([]);
   });

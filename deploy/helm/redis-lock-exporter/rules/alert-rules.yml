@@ -31,8 +31,8 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_overlaps_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -52,8 +52,8 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Overlaps within 15m: about {{ $value | printf "%.0f" }}. Treat what both wrote as suspect. Run redis-lock-exporter findings for the holders, their fences and times.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_overlaps_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_overlaps_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -68,8 +68,8 @@ groups:
           signal: event
         annotations:
           summary: "Two Redis masters grant the same lock: an old master still answers clients"
-          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. Cases within 15m: about {{ $value | printf "%.0f" }}. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_split_brains_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook). Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_split_brains_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
@@ -87,8 +87,8 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Reports within 15m: about {{ $value | printf "%.0f" }}. Writes after the loss were not protected.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_lost_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -108,8 +108,8 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold lost its lease, or its key, while the work went on. Reports within 15m: about {{ $value | printf "%.0f" }}. Writes after the loss were not protected.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_lost_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_lost_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -127,7 +127,7 @@ groups:
           signal: event
         annotations:
           summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
-          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.'
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf \"%.0f\" }} resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
@@ -145,7 +145,7 @@ groups:
           signal: event
         annotations:
           summary: Redis locks were probably lost, as in a failover
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token. Neither is proof of a loss. The findings name the locks and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
@@ -163,8 +163,8 @@ groups:
           signal: event
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. Such grants within 15m: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_regressions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
@@ -184,8 +184,8 @@ groups:
           signal: event
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. Such grants within 15m: about {{ $value | printf "%.0f" }}. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_regressions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
@@ -203,8 +203,8 @@ groups:
           signal: event
         annotations:
           summary: A business action under a Redis lock ran twice
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Duplicates within 15m: about {{ $value | printf "%.0f" }}. Reconcile the data now.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_duplicate_executions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
@@ -224,8 +224,8 @@ groups:
           signal: event
         annotations:
           summary: A business action under a Redis lock ran twice
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Duplicates within 15m: about {{ $value | printf "%.0f" }}. Reconcile the data now.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_duplicate_executions_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
@@ -240,8 +240,8 @@ groups:
           signal: event
         annotations:
           summary: "Unlock returned 0: a release found its Redis lock gone"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). Such releases within 15m: about {{ $value | printf "%.0f" }}. The lease is shorter than the work, or the key was deleted.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_release_not_owned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a release found the lock {{ if eq $labels.cause \"stolen\" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_release_not_owned_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
@@ -256,8 +256,8 @@ groups:
           signal: event
         annotations:
           summary: A client believes it holds a Redis lock that Redis no longer gives it
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold was reported as live although Redis holds no such key, or the key has another owner. Such holds within 15m: about {{ $value | printf "%.0f" }}. The client does not know yet: its work continues unprotected.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_ghost_holders_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_ghost_holders_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
@@ -272,8 +272,8 @@ groups:
           signal: event
         annotations:
           summary: A silent holder of a Redis lock was replaced
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder fell silent beyond the end of its lease, and another now holds the lock. Cases within 15m: about {{ $value | printf "%.0f" }}. If the silent holder is still working, this is an overlap that nobody can prove yet.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_abandoned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_abandoned_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
@@ -288,8 +288,8 @@ groups:
           signal: event
         annotations:
           summary: "The storage refused a stale write: the last line of defence was needed"
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a write was refused because a later fence had been seen. Refusals within 15m: about {{ $value | printf "%.0f" }}. The data is safe; the lock in front of it is not.'
-          seen_by: '{{ range $i, $s := query (printf "sum by (instance) (increase(redis_lock_fence_rejections_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m])) > 0" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource) }}{{ if $i }}, {{ end }}{{ $s.Labels.instance }}{{ end }}'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_rejections_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
@@ -524,7 +524,7 @@ groups:
           signal: event
         annotations:
           summary: The last hold of a rare Redis lock took nearly its whole lease
-          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts."
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
@@ -561,7 +561,7 @@ groups:
           sign: max_hold
         annotations:
           summary: A watchdog keeps a Redis lock alive without end
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold reached maxHoldMs and was ended by its client. Holds within 15m: about {{ $value | printf "%.0f" }}.'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold reached maxHoldMs and was ended by its client.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -686,7 +686,7 @@ groups:
           signal: state
         annotations:
           summary: The last sample of Redis is old
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and foreign locks are not watched."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and expiries are not watched."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleStale.md
@@ -745,7 +745,7 @@ groups:
           signal: state
         annotations:
           summary: Redis locks are not watched, so most expiries are not seen
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only swept most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A lost lock of another library would probably not page."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only swept most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A lost lock would probably not page."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
@@ -774,7 +774,22 @@ groups:
           signal: state
         annotations:
           summary: Redis locks are not traced as --trace asks
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, the trace was off or had fallen back most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{job=%q,store=%q,reason!~'ok'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A late holder of another library may look like a dead one."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, the trace was off or had fallen back most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{job=%q,store=%q,reason!~'ok'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A late holder may look like a dead one."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockNotTraced
+        expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: redis
+          signal: event
+        annotations:
+          summary: Redis locks are not traced as --trace asks
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks expired, and the trace did not wait for their holders ({{ range $i, $s := query (printf \"group by (reason) (increase(redis_lock_trace_unfollowed_expiries_total{job=%q,store=%q}[15m]) > 0)\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A loss among them would not have paged. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
@@ -870,7 +885,7 @@ groups:
           signal: state
         annotations:
           summary: A Redis lock is renewed although its holder released it
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock was renewed after its holder had released it or said goodbye. Renewals within the last minutes: about {{ $value | printf "%.0f" }}. A watchdog is still running and blocks the lock forever.'
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
@@ -891,6 +906,8 @@ groups:
           unless
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|unknown"}[30m])
           unless
+          (max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m])) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+          unless
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[1h])) > 0
           unless
           (
@@ -907,8 +924,8 @@ groups:
           subject: foreign
           signal: state
         annotations:
-          summary: Locks of another library end at their expiry, not by a release
-          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | humanizePercentage }} of the locks that no client reports here ended at their expiry: their holders crashed, or worked on without the lock."
+          summary: Many Redis locks end at their expiry, not by a release
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
@@ -931,11 +948,11 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: A lock of another library expired while its holder was alive
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock expired, and its process used a lock afterwards. Overruns within 15m: about {{ $value | printf "%.0f" }}. The holder worked on without the lock, or forgot to release it.'
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverrun.md
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
@@ -957,11 +974,11 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: A lock of another library expired while its holder was alive
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock expired, and its process used a lock afterwards. Overruns within 15m: about {{ $value | printf "%.0f" }}. The holder worked on without the lock, or forgot to release it.'
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverrun.md
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
@@ -973,7 +990,9 @@ groups:
           unless
           on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
           unless
-          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          unless
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 15m
         labels:
           severity: critical
@@ -981,8 +1000,8 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.'
+          summary: Redis locks expired instead of being released
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
@@ -997,9 +1016,11 @@ groups:
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+            unless
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
           )
           and
-          on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]) or max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+          on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 15m
         labels:
           severity: critical
@@ -1007,12 +1028,49 @@ groups:
           subject: foreign
           signal: event
         annotations:
-          summary: Locks of another library expired instead of being released
-          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): locks ended at their expiry. Expiries within 15m: about {{ $value | printf "%.0f" }}. Their holders crashed, or still worked while others took the locks.'
+          summary: Redis locks expired instead of being released
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockLocksExpired
+        expr: |-
+          count by (cluster, namespace, job, store) (
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
+            and
+            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+            unless
+            on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+            and
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            unless
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
+            unless
+            (
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              and
+              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+              and
+              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+            )
+          ) > 0
+        for: 1m
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: foreign
+          signal: event
+        annotations:
+          summary: Redis locks expired instead of being released
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry ({{ range $i, $s := query (printf \"group by (resource) (increase(redis_lock_observed_unreported_expired_total{job=%q,store=%q}[15m]) > 2.5)\" $labels.job $labels.store) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ end }}), with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockHotLockSaturated
         expr: |-
           sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_busy_ratio[2m])) > 0.8
@@ -1074,7 +1132,7 @@ groups:
           signal: state
         annotations:
           summary: Redis locks change hands, but no client reports
-          description: 'Store {{ $labels.store }} (job {{ $labels.job }}): locks went from holder to holder, and not one acquire was reported. Handovers in the busiest resource within 15m: about {{ $value | printf "%.0f" }}. Lost locks and overlaps would not be seen: everything looks green.'
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
@@ -1113,7 +1171,7 @@ groups:
           signal: state
         annotations:
           summary: Lock clients dropped events they could not deliver
-          description: 'Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Events within 30m: about {{ $value | printf "%.0f" }}. Counts of this time are too low, losses among them.'
+          description: "Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockEventsRejected
@@ -1126,7 +1184,7 @@ groups:
           signal: state
         annotations:
           summary: The exporter refuses events that break the contract
-          description: 'Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). Events within 30m: about {{ $value | printf "%.0f" }}. An emitter of another version, or one written by hand, has a fault.'
+          description: "Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockSeqGaps
@@ -1139,7 +1197,7 @@ groups:
           signal: state
         annotations:
           summary: Batches of lock events were lost on the way
-          description: 'Job {{ $labels.job }}: batches never arrived although their client kept sending. Batches within 30m: about {{ $value | printf "%.0f" }}.'
+          description: "Job {{ $labels.job }}: batches never arrived although their client kept sending."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockLabelOverflow
@@ -1152,7 +1210,7 @@ groups:
           signal: state
         annotations:
           summary: 'Too many names: lock metrics are folded into "__other__"'
-          description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Cases within 30m: about {{ $value | printf "%.0f" }}. Resources without series of their own are not alerted on by name.'
+          description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
       - alert: RedisLockReloadFailed

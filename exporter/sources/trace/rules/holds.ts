@@ -211,7 +211,9 @@ export class InferredHolds {
     if (sign !== 'check') this.#groups.noteUse(lock, hold, by, client);
     noteUse(hold, atUs);
     hold.client = copyOf(client);
-    const proof = hold.isRandom && hold.token !== lock.group.sharedToken ? by : 'connection';
+    // A token with the id of a run is that of one process, also if it comes through several proxies.
+    const isShared = hold.token === lock.group.sharedToken && !hold.library?.hasRunId;
+    const proof = hold.isRandom && !isShared ? by : 'connection';
     const isTaken = !hold.isShared && lock.live.length > 0;
     const comeback = { atUs, hold: describe(lock, hold), lapse, proof, next, isTaken };
     if (!hold.isLost) this.#emit(lock, hold, { ...comeback, kind: 'lost', by: sign });

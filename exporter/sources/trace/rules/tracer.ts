@@ -69,6 +69,15 @@ class StreamTracer implements Tracer {
     this.#weigh(lock);
   }
 
+  reinstate(known: KnownHold): void {
+    const lock = this.#table.get(`${known.db} ${known.key}`);
+    if (lock) {
+      lock.lapsed = lock.lapsed.filter(({ owner }) => owner !== known.owner);
+      lock.isKnown = false;
+    }
+    this.seed(known);
+  }
+
   tick(untilUs: number): void {
     this.#startUs ??= untilUs;
     this.#nowUs = untilUs;

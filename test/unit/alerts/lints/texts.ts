@@ -20,7 +20,11 @@ export const texts: Lint = {
         ...(/"%\.0f" \}\} (?!resources)\w/.test(description)
           ? ['a count before its noun, as in "about 1 holds"']
           : []),
-        ...(runbook_url.endsWith(`/${alert}.md`) ? [] : ['runbook_url']),
+        ...(/about \{\{ \$value \| printf|another library|foreign/i.test(summary + description)
+          ? ['words that puzzle a reader']
+          : []),
+        // One loss has one runbook, whichever alert is first.
+        ...(runbook_url.endsWith(`/${alert.replace('Overrun', 'Lost')}.md`) ? [] : ['runbook_url']),
         ...(perResource && !dashboard_url.includes('var-resource=')
           ? ['dashboard_url without resource']
           : []),

@@ -20,6 +20,7 @@ const EVENTS = [
     'LastHoldNearLease',
     'WatchdogRunaway',
     'LocksExpired',
+    'NotTraced',
     'Overrun',
   ],
 ].map((name) => `RedisLock${name}`);

@@ -29,6 +29,8 @@ const WATCHED: ResourceFigures = {
   ...{ calls: null, failedCalls: null, notOwned: null, lost: null, overruns: null, duplicates: null },
   leaseUseP99: { above: 0.1, atMost: 0.25 },
   traceProblem: null,
+  library: null,
+  paging: { pages: 'no', text: 'add --watch-connections', calmShare: null },
   steps: [[1200, 0, 0]],
 };
 const LOCK = { store: 'orders', resource: 'stock', lock: '0123456789abcdef' };

@@ -16,26 +16,27 @@ const TOKEN = '285475da-9152-4c83-822a-67ee2f116a79';
 const OVERLOAD: Stopped = { reason: 'over_budget', message: 'too much' };
 
 /** Traces a Redis whose keys, watch and stream are played by the test. A key's resource is its first segment. */
-async function start(options: Partial<StoreTracingOptions> = {}) {
+async function start(options: Partial<StoreTracingOptions> = {}, { isCluster = false } = {}) {
   const clock = new FakeClock();
   const { port, seen } = recordTrace();
   const expiries = new Map<string, number>();
   const redis = {
     attempts: 0,
+    missing: 'gone' as 'gone' | 'elsewhere',
     stop: undefined as Stopped | undefined,
     stream: undefined as MonitorOptions | undefined,
   };
   const nowUs = () => clock.wallMs() * 1000;
   const read = (key: string): KeyReading => {
     const leftMs = (expiries.get(key) ?? 0) - clock.wallMs();
-    if (leftMs <= 0) return { state: 'gone' };
+    if (leftMs <= 0) return { state: redis.missing };
     return { state: 'there', type: 'string', leftMs, owner: ownerDigest(TOKEN), reply: Buffer.from(TOKEN) };
   };
   const node = {
     name: 'one',
     db: 0,
     redis: { connections: () => 1 },
-    readServerInfo: async () => ({ id: 's1' }),
+    readServerInfo: async () => ({ id: 's1', isCluster }),
     query: async (keys: Buffer[]) => ({
       serverUs: nowUs(),
       serverId: 's1',
@@ -171,14 +172,40 @@ describe('after-expiry', () => {
     expect(kinds()).toEqual(['ended', 'lost', 'release']);
   });
 
-  it('allows a full window, and then only its share of the time', async () => {
-    const { seen, pass, expire } = await start();
+  it('takes no more than its share of the time, and what it saves in an hour', async () => {
+    const { seen, pass, expire } = await start({ share: 0.01 });
     await expire('job:1');
     await pass(11_000);
     expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder: 'not_seen' }]);
+    expect(seen.unfollowed).toEqual([]);
     for (let round = 2; round < 60; round += 1) await expire(`job:${round}`);
-    expect(seen.openMs).toBeLessThan(12_000 + 0.1 * 75_000);
+    expect(seen.openMs).toBeLessThan(0.01 * (3_600_000 + 75_000) + 200);
     expect(new Set(seen.unfollowed)).toEqual(new Set(['time_share']));
+  });
+
+  it('shortens the windows of dead holders, says so, and still sees the next late one', async () => {
+    const { seen, pass, expire, release, kinds } = await start({ share: 0.01 });
+    for (let round = 0; round < 4; round += 1) {
+      await expire(`job:${round}`);
+      await pass(11_000);
+    }
+    expect(seen.unfollowed).toEqual(['time_share', 'time_share']);
+    await expire('job:late');
+    await pass(500);
+    release('job:late');
+    expect(kinds().slice(-2)).toEqual(['lost', 'release']);
+  });
+
+  it.each([
+    ['gone', 'not_seen', []],
+    ['elsewhere', 'unfollowed', ['moved']],
+  ] as const)('in a cluster, a silent holder whose key is %s is %s', async (state, holder, reasons) => {
+    const { seen, redis, pass, expire } = await start({}, { isCluster: true });
+    await expire('job:1');
+    redis.missing = state;
+    await pass(12_000);
+    expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder }]);
+    expect(seen.unfollowed).toEqual(reasons);
   });
 
   it('gives up an expiry on an overloaded server, and says so', async () => {
@@ -195,6 +222,38 @@ describe('after-expiry', () => {
 });
 
 describe('always', () => {
+  const RENEW =
+    "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end";
+
+  it.each([
+    ['Redis has refused its write', 60_000, ['renew', 'release']],
+    ['the lock is gone', 0, ['ended', 'lost', 'renew', 'renew', 'release']],
+  ])('reads the key when a renewal writes nothing because %s', async (_, leftMs, expected) => {
+    const { redis, expiries, pass, release, kinds, now } = await start({ mode: 'always' });
+    const send = async (name: string, args: string[], inner: { name: string; args: string[] }[] = []) => {
+      redis.stream?.onCommand({ atUs: now(), db: 0, client: 'a:1', name, args, inner });
+      await pass(1000);
+    };
+    const renew = ({ writes }: { writes: boolean }) =>
+      send(
+        'eval',
+        [RENEW, '1', 'job:1', TOKEN, '60000'],
+        [
+          { name: 'get', args: ['job:1'] },
+          ...(writes ? [{ name: 'pexpire', args: ['job:1', '60000'] }] : []),
+        ],
+      );
+    await pass(500);
+    await send('set', ['job:1', TOKEN, 'NX', 'PX', '60000']);
+    await renew({ writes: true });
+    const before = kinds().length;
+    expiries.set('job:1', now() / 1000 + leftMs);
+    await renew({ writes: false });
+    await renew({ writes: leftMs > 0 });
+    release('job:1');
+    expect(kinds().slice(before)).toEqual(expected);
+  });
+
   it('backs off while the server is overloaded, and returns', async () => {
     const { tracing, redis, pass } = await start({ mode: 'always' });
     redis.stop = OVERLOAD;

@@ -82,6 +82,16 @@ describe('with a selection', () => {
       'granted released granted constant_token expired lost:release:connection late_release',
     ],
     [
+      'a late thread of Redisson whose connections pass two proxies',
+      [
+        `0 1 ${enter(THREAD)}`,
+        `9 1 evalsha u 1 k ${THREAD} | hexists k ${THREAD} | hincrby k ${THREAD} -1 | del k`,
+        `20 10.0.0.2:1 ${enter(THREAD)}`,
+        `1200 1 evalsha u 1 k ${THREAD} | hexists k ${THREAD}`,
+      ],
+      'granted released granted expired lost:release:token late_release',
+    ],
+    [
       'a waiter that leaves its channel',
       [
         `0 1 ${enter(THREAD)}`,

@@ -1,0 +1,162 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# The slot of one expired lock moved while its holder was awaited, in minute 70.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: 0x69 1x80
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockNotTraced
+        exp_alerts: []
+      - eval_time: 69m
+        alertname: RedisLockNotTraced
+        exp_alerts: []
+      - eval_time: 71m
+        alertname: RedisLockNotTraced
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              severity: warning
+              page: "false"
+              signal: event
+              subject: redis
+            exp_annotations:
+              summary: Redis locks are not traced as --trace asks
+              description: "Store main (job redis-lock): locks expired, and the trace did not wait for their holders (moved). A loss among them would not have paged. Run: redis-lock-exporter findings --store='main'"
+              command: redis-lock-exporter findings --store='main'
+              findings_url: https://exporter.example.com/?store=main
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 97m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockNotTraced", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="event", subject="redis"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 101m
+        exp_samples: []
+  - name: "fires: a resource with an ordinary policy"
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockNotTraced", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="event", subject="redis"}
+            value: 1
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: 0x64 stale _x9 1x75
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockNotTraced", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="event", subject="redis"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: 0x69 1x44 0x35
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 130m
+        exp_samples: []
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: 0x69 1x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockNotTraced", alertstate="firing", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="event", subject="redis"}
+            value: 1
+  - name: "silent: no traffic"
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: "0x150"
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: every holder was awaited"
+    interval: 1m
+    input_series:
+      - series: redis_lock_trace_unfollowed_expiries_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="moved"}
+        values: "0x150"
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockNotTraced", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []

@@ -1,0 +1,171 @@
+import type { Clock, Timer } from '../../../contract/clock.js';
+import { groupBy } from '../../model/basics.js';
+import type { ConnectionEvidence, TimeSpan } from '../../model/events.js';
+import type { Log } from '../../model/log.js';
+import type { Deployment } from '../../redis/deployment.js';
+import { readFailure } from '../../redis/errors.js';
+import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
+import { COMMANDS } from '../../redis/rights.js';
+import type { Connection, ConnectionLog } from './connection-log.js';
+import { type ConnectionsState, MAX_CLIENTS, NodeConnections } from './node-connections.js';
+
+export interface ConnectionWatchOptions {
+  readonly deployment: Pick<Deployment, 'knownNodes'>;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly onInternalError: (error: unknown) => void;
+}
+
+interface Question {
+  /** When the holder was granted the lock, or last renewed it. */
+  readonly sign: TimeSpan;
+  /** The lock had expired by this time. */
+  readonly expiredMs: number;
+  readonly answer: (evidence: ConnectionEvidence) => void;
+  /** The connections of each host that may be the holder's and has been silent since. Undefined before the first answer. */
+  silentHosts: (readonly Connection[])[] | undefined;
+}
+
+/** A process that is killed just before the expiry may need this long to close its connections. */
+const CLOSING_MS = 1000;
+/** A holder that is later than this gives no evidence. */
+const SILENCE_MS = 180_000;
+const MAX_QUESTIONS = 1000;
+
+export const CONNECTION_HINTS: Readonly<Record<Exclude<ConnectionsState, 'ok'>, string>> = {
+  starting: 'wait until Redis answers',
+  refused: `give the Redis user ${COMMANDS.info} ${COMMANDS.connections}, or use --trace after-expiry`,
+  too_many_clients: `Redis has more than ${MAX_CLIENTS} clients, so use --trace after-expiry`,
+};
+
+/**
+ * Infers whether the holder of an expired lock was alive. A process that exits closes its connections. So if every
+ * connection that was open at the last grant or renewal is still open after the expiry, the holder has not exited.
+ *
+ * A host that dies closes nothing. So each host that has been active since that grant must also send something after
+ * the expiry, on a connection that it had then, because its address may be given to another.
+ *
+ * All masters count, because a lock may have moved with its slot.
+ */
+export class ConnectionWatch {
+  readonly #options: ConnectionWatchOptions;
+  readonly #nodes = new PerMaster<NodeConnections>();
+  readonly #questions = new Set<Question>();
+  #timer: Timer | undefined;
+  #logged: ConnectionsState | undefined;
+
+  constructor(options: ConnectionWatchOptions) {
+    this.#options = options;
+  }
+
+  get state(): ConnectionsState {
+    const states = [...this.#nodes.values()].map(({ state }) => state);
+    return states.length === 0 ? 'starting' : (states.find((state) => state !== 'ok') ?? 'ok');
+  }
+
+  start(): void {
+    void this.#refresh().catch(this.#options.onInternalError);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    for (const node of this.#nodes.values()) node.close();
+    this.#nodes.clear();
+    this.#answerAll();
+  }
+
+  /** Asks about a lock that has just expired. The answer `silent` may be followed by `open`; every other is final. */
+  ask(sign: TimeSpan | undefined, answer: Question['answer']): void {
+    if (sign === undefined || this.#questions.size >= MAX_QUESTIONS) answer('unseen');
+    else
+      this.#questions.add({ sign, answer, expiredMs: this.#options.clock.monoMs(), silentHosts: undefined });
+  }
+
+  /** The share of the last `periodMs` in which no doubt would have come up about a lock with this lease. */
+  calmShare(leaseMs: number, periodMs: number): number {
+    const nowMs = this.#options.clock.monoMs();
+    const spans = this.#logs()
+      .flatMap(({ doubts }) => doubts)
+      .map(
+        ({ fromMs, goneMs, untilMs }) => [Math.max(fromMs, goneMs - leaseMs - CLOSING_MS), untilMs] as const,
+      )
+      .filter(([, untilMs]) => untilMs > nowMs - periodMs)
+      .sort(([a], [b]) => a - b);
+    let [calmMs, atMs] = [0, nowMs - periodMs];
+    for (const [fromMs, untilMs] of [...spans, [nowMs, nowMs] as const]) {
+      calmMs += Math.max(0, fromMs - atMs);
+      atMs = Math.max(atMs, Math.min(untilMs, nowMs));
+    }
+    return periodMs > 0 && this.state === 'ok' ? calmMs / periodMs : 0;
+  }
+
+  async #refresh(): Promise<void> {
+    const { clock, deployment, onInternalError } = this.#options;
+    this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
+    this.#logState();
+    this.#answerAll();
+    const set = await deployment.knownNodes().catch(readFailure);
+    if (!('masters' in set) || this.#timer === undefined) return;
+    const hooks = { needsList: () => this.#questions.size > 0, onListed: () => this.#answerAll() };
+    this.#nodes.update(set, (node) => node.close());
+    this.#nodes.fill((master) => new NodeConnections(master, { clock, onInternalError, ...hooks }));
+  }
+
+  #logs(): ConnectionLog[] {
+    return [...this.#nodes.values()].map(({ log }) => log);
+  }
+
+  #answerAll(): void {
+    const logs = this.#logs();
+    // Where the connections are not known, no list will help.
+    const listedMs = Math.min(...logs.map((log) => log.listedMs ?? Number.POSITIVE_INFINITY));
+    for (const question of this.#questions) {
+      if (listedMs < question.expiredMs + CLOSING_MS) continue;
+      const isFirst = question.silentHosts === undefined;
+      const evidence = (isFirst && doubtAbout(question.sign, logs)) || hostEvidence(question, logs);
+      if (evidence !== 'silent' || listedMs > question.expiredMs + SILENCE_MS)
+        this.#questions.delete(question);
+      if (isFirst || evidence === 'open') question.answer(evidence);
+    }
+  }
+
+  #logState(): void {
+    const { state } = this;
+    if (state === 'starting' || state === this.#logged) return;
+    this.#logged = state;
+    if (state === 'ok') this.#options.log.info('connections are watched');
+    else
+      this.#options.log.warn('connections are not watched, so a late holder looks like a dead one', {
+        reason: state,
+        hint: CONNECTION_HINTS[state],
+      });
+  }
+}
+
+function doubtAbout(sign: TimeSpan, logs: readonly ConnectionLog[]): ConnectionEvidence | undefined {
+  if (logs.length === 0) return 'unseen';
+  const whys = logs.map(
+    ({ doubts }) =>
+      doubts.find(({ fromMs, untilMs }) => fromMs <= sign.untilMs && sign.fromMs <= untilMs)?.why,
+  );
+  return whys.find(Boolean);
+}
+
+function hostEvidence(question: Question, logs: readonly ConnectionLog[]): ConnectionEvidence {
+  const { sign, expiredMs } = question;
+  const hosts = question.silentHosts ?? activeHosts(sign, logs);
+  // The holder's connection must be among them, unless it has the exporter's name.
+  if (hosts.length === 0) return 'unseen';
+  question.silentHosts = hosts.filter((own) => !own.some(({ activeMs }) => activeMs > expiredMs));
+  return question.silentHosts.length === 0 ? 'open' : 'silent';
+}
+
+/** The connections that may have been open at the sign, for each host that may have sent something since. */
+function activeHosts(sign: TimeSpan, logs: readonly ConnectionLog[]): (readonly Connection[])[] {
+  const candidates = logs
+    .flatMap(({ open }) => [...open])
+    .filter(({ role, notBeforeMs }) => role === 'application' && notBeforeMs <= sign.untilMs);
+  const hosts = groupBy(candidates, ({ host }) => host).values();
+  return [...hosts].filter((own) => own.some(({ silentMs }) => silentMs >= sign.fromMs));
+}

@@ -1,0 +1,81 @@
+import type { KnownHold, TracedHold, TraceEvent } from './events.js';
+import type { KeyHolders } from './seeding.js';
+
+export interface DoubtedEndsOptions {
+  readonly pass: (event: TraceEvent) => void;
+  /** Asks for a reading within the stream. */
+  readonly read: (key: string) => void;
+  readonly reinstate: (hold: KnownHold) => void;
+  /** Whether keys can move to another master. */
+  readonly isCluster: () => boolean;
+  /** Called in place of `pass` for a holder that may have come back to another master. */
+  readonly onMoved: (event: TraceEvent) => void;
+}
+
+type HoldEvent = TraceEvent & { readonly hold: TracedHold };
+
+/**
+ * Withholds two conclusions from absent commands until the key was read:
+ *
+ * - A lock `vanished` within its lease, because a script of its holder wrote nothing. MONITOR also leaves out a write
+ *   that Redis refuses, as with `min-replicas-to-write`, and the holder then still has the lock.
+ * - A holder was `silent`. In a cluster it may have sent its release to the next master of the slot.
+ */
+export class DoubtedEnds {
+  readonly #options: DoubtedEndsOptions;
+  /** By key, then by owner. The first event is the one in doubt. */
+  readonly #withheld = new Map<string, Map<string, HoldEvent[]>>();
+
+  constructor(options: DoubtedEndsOptions) {
+    this.#options = options;
+  }
+
+  /** Takes each event of the tracer. */
+  take(event: TraceEvent): void {
+    if (!('hold' in event && this.#withhold(event))) this.#options.pass(event);
+  }
+
+  /** The stream has reached a reading of the key. @param reading undefined if it has failed */
+  reached(key: string, reading: KeyHolders | undefined): void {
+    const { pass, reinstate, onMoved } = this.#options;
+    const ofKey = this.#withheld.get(key);
+    this.#withheld.delete(key);
+    for (const [owner, events] of ofKey ?? []) {
+      const [first] = events;
+      if (first === undefined) continue;
+      const held = reading?.holds.find((hold) => hold.owner === owner);
+      if (first.kind === 'silent') {
+        if (reading?.isElsewhere) onMoved({ ...first, kind: 'unfollowed' });
+        else pass(first);
+        events.slice(1).forEach(pass);
+      } else if (held) reinstate(held);
+      else if (reading && !reading.isElsewhere) events.forEach(pass);
+      else pass({ kind: 'unfollowed', atUs: first.atUs, hold: first.hold, lapse: undefined });
+    }
+  }
+
+  /** The stream has ended, so no reading will come. */
+  end(): void {
+    for (const key of [...this.#withheld.keys()]) this.reached(key, undefined);
+  }
+
+  #withhold(event: HoldEvent): boolean {
+    const { pass, read, isCluster } = this.#options;
+    const { key, owner } = event.hold;
+    const ofKey = this.#withheld.get(key);
+    const withheld = ofKey?.get(owner);
+    if (withheld && 'lapse' in event) {
+      withheld.push(event);
+      return true;
+    }
+    ofKey?.delete(owner);
+    // A renewal or release that succeeds disproves the loss. A new grant shows that the lock was free.
+    if (event.kind === 'granted' || withheld?.[0]?.kind === 'silent') withheld?.forEach(pass);
+    const isDoubted =
+      event.kind === 'lapsed' ? event.lapse.by === 'vanished' : event.kind === 'silent' && isCluster();
+    if (!isDoubted) return false;
+    this.#withheld.set(key, (ofKey ?? new Map()).set(owner, [event]));
+    read(key);
+    return true;
+  }
+}

@@ -1,0 +1,83 @@
+import type { ResourcePolicy } from '../config/policy.js';
+import type { Library } from '../libraries/library.js';
+import type { Source } from '../model/events.js';
+import type { Paging } from '../model/figures.js';
+import { CONNECTION_HINTS, type ConnectionWatch } from '../sources/connections/connection-watch.js';
+
+export interface PagingFacts {
+  readonly policy: ResourcePolicy;
+  readonly isListed: boolean;
+  readonly sources: readonly Source[];
+  readonly library: Library | undefined;
+  readonly isNormallyReleased: boolean;
+  /** The trace has lately given up on one of its holders. */
+  readonly hasUnfollowed: boolean;
+  /** Undefined without `--watch-connections`. */
+  readonly connections: { readonly state: ConnectionWatch['state']; readonly calmShare: number } | undefined;
+}
+
+/** Below this share of calm time, the inference is said to work only at times. */
+const CALM_ENOUGH = 0.9;
+
+/** Whether a holder that outlives its lock would page now, by the shipped alerts. If not, what would change that. */
+export function judgePaging(facts: PagingFacts): Paging {
+  const { policy, sources, library, hasUnfollowed } = facts;
+  if (!policy.page) return no('its policy has page: false');
+  if (sources.includes('client')) return yes('its lock client reports losses');
+  if (policy.kind === 'cron') return no('set kind: mutex if its holders should release it');
+  const isTraced = sources.includes('trace') && !library?.trace?.releasesByDelete;
+  if (isTraced && !hasUnfollowed) return yes('when its holder comes back with its token');
+  const overruns = judgeOverruns(facts);
+  if (overruns.pages !== 'no') return overruns;
+  if (isTraced)
+    return {
+      ...no('the trace did not wait for every holder; the log or the ticket says why'),
+      pages: 'at_times',
+    };
+  return pagesOnExpiries(facts)
+    ? { ...overruns, text: `only three expiries in 15 minutes do; ${overruns.text}` }
+    : overruns;
+}
+
+function judgeOverruns({
+  policy,
+  isListed,
+  sources,
+  library,
+  isNormallyReleased,
+  connections,
+}: PagingFacts): Paging {
+  const canTrace = !library?.trace?.releasesByDelete;
+  const orTrace = canTrace ? ', or add --trace after-expiry' : '';
+  if (!sources.includes('watch')) return no('its keys are not watched; the log says why');
+  if (!isListed || policy.kind !== 'mutex') return no(`list it under resources: with kind: mutex${orTrace}`);
+  if (library?.hasRunId) return yes('when its process uses a lock again');
+  if (library?.hasNoOwnConnection)
+    return no(
+      canTrace
+        ? 'add --trace after-expiry'
+        : 'its library shows no late holder; count losses in the application',
+    );
+  if (connections === undefined) return no(`add --watch-connections${orTrace}`);
+  const { state, calmShare } = connections;
+  if (state !== 'ok') return no(CONNECTION_HINTS[state]);
+  if (!isNormallyReleased) return no('it will after three releases, while most holds end by one');
+  const calm = `${Math.floor(calmShare * 100)}% of the time was free of churn`;
+  if (calmShare >= CALM_ENOUGH) return { ...yes(`if no client of Redis goes away; ${calm}`), calmShare };
+  const text = `connections come and go: ${calm}${canTrace ? '; add --trace after-expiry' : ''}`;
+  return { pages: calmShare > 0 ? 'at_times' : 'no', text, calmShare };
+}
+
+function pagesOnExpiries({ policy: { kind, pageOn }, isListed, sources }: PagingFacts): boolean {
+  return (
+    isListed && pageOn === 'expiries' && (kind === 'mutex' || kind === 'try') && !sources.includes('trace')
+  );
+}
+
+function yes(text: string): Paging {
+  return { pages: 'yes', text, calmShare: null };
+}
+
+function no(text: string): Paging {
+  return { pages: 'no', text, calmShare: null };
+}

@@ -1,0 +1,203 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { ConnectionEvidence } from '../../../../exporter/model/events.js';
+import type { SampledNode } from '../../../../exporter/redis/deployment.js';
+import { ConnectionWatch } from '../../../../exporter/sources/connections/connection-watch.js';
+import { FakeClock } from '../../../support/clocks.js';
+import { runs } from '../../../support/properties.js';
+
+interface Client {
+  host: string;
+  openedMs: number;
+  activeMs: number;
+  name?: string;
+  flags?: string;
+  cmd?: string;
+}
+
+/** A watch of a server whose connections the test opens and closes. */
+async function bench() {
+  const clock = new FakeClock();
+  const clients = new Map<number, Client>();
+  const server = { received: 0, connects: 1, others: 0, lists: 0, refusal: undefined as Error | undefined };
+  const seconds = (sinceMs: number) => Math.floor(clock.monoMs() / 1000) - Math.floor(sinceMs / 1000);
+  const line = ([id, { host, openedMs, activeMs, name = '', flags = 'N', cmd = 'set' }]: [number, Client]) =>
+    `id=${id} addr=${host}:${id} laddr=10.0.0.9:6379 name=${name} age=${seconds(openedMs)} idle=${seconds(activeMs)} flags=${flags} cmd=${cmd}\n`;
+  const answer = (what: unknown) => {
+    const connected = [...clients.values()].filter(({ flags }) => flags !== 'S').length + server.others;
+    if (what === 'clients') return `connected_clients:${connected}\r\n`;
+    if (what === 'stats') return `total_connections_received:${server.received}\r\n`;
+    server.lists += 1;
+    return server.refusal ?? Buffer.from([...clients].map(line).join(''));
+  };
+  const node = {
+    redis: { connections: () => server.connects },
+    ask: async (commands: unknown[][]) => ({ replies: commands.map(([, what]) => answer(what)), costUs: 0 }),
+  } as unknown as SampledNode;
+  const warnings: unknown[] = [];
+  const watch = new ConnectionWatch({
+    clock,
+    deployment: {
+      knownNodes: async () => ({
+        sweep: [node],
+        masters: [node],
+        masterOf: () => node,
+        missing: async () => undefined,
+      }),
+    },
+    log: { info: () => {}, warn: (_: string, fields: unknown) => warnings.push(fields) } as never,
+    onInternalError: (error) => expect.unreachable(String(error)),
+  });
+  const connect = (host: string, more: Partial<Client> = {}) => {
+    const id = ++server.received;
+    const client = { host, openedMs: clock.monoMs(), activeMs: clock.monoMs(), ...more };
+    clients.set(id, client);
+    return {
+      send: () => void Object.assign(client, { activeMs: clock.monoMs() }),
+      close: () => void clients.delete(id),
+    };
+  };
+  const sign = () => ({ fromMs: clock.monoMs() - 1, untilMs: clock.monoMs() + 1 });
+  const ask = (about: ReturnType<typeof sign>) => {
+    const answers: ConnectionEvidence[] = [];
+    watch.ask(about, (evidence) => answers.push(evidence));
+    return answers;
+  };
+  const holder = connect('10.0.0.1');
+  watch.start();
+  await clock.advance(3000);
+  /** The holder takes a lock of 5 s, and releases it 3 s late. Returns the answers. */
+  const overrun = async (meanwhile = () => {}, isAlive = true) => {
+    holder.send();
+    const granted = sign();
+    await clock.advance(2000);
+    meanwhile();
+    await clock.advance(3000);
+    const answers = ask(granted);
+    await clock.advance(3000);
+    if (isAlive) holder.send();
+    await clock.advance(3000);
+    return answers;
+  };
+  return { clock, server, watch, warnings, holder, connect, sign, ask, overrun };
+}
+
+it('calls a holder alive once its host has sent something after the expiry', async () => {
+  const { overrun, connect } = await bench();
+  expect(await overrun()).toEqual(['silent', 'open']);
+  expect(await overrun(() => connect('10.0.0.2').close())).toEqual(['silent', 'open']);
+});
+
+it('needs no sign of a host that was silent during the hold too', async () => {
+  const { overrun, connect, clock } = await bench();
+  connect('10.0.0.2');
+  await clock.advance(5000);
+  expect((await overrun()).at(-1)).toBe('open');
+});
+
+it.each([
+  ['an exporter', { name: 'redis-lock-exporter-trace' }, 'open'],
+  ['a replica', { flags: 'S' }, 'open'],
+  ['any other process', {}, 'closed'],
+])('when %s goes away', async (_, more, evidence) => {
+  const { overrun, connect, clock } = await bench();
+  const other = connect('10.0.0.2', more);
+  await clock.advance(2000);
+  expect((await overrun(other.close)).at(-1)).toBe(evidence);
+});
+
+it.each([
+  ['a subscriber', { flags: 'P' }],
+  ['a call of BLPOP that has timed out', { cmd: 'blpop' }],
+  ['the exporter', { name: 'redis-lock-exporter' }],
+])('%s is no sign of its host', async (_, more) => {
+  const { overrun, connect, clock } = await bench();
+  const other = connect('10.0.0.1', more);
+  await clock.advance(2000);
+  const answers = await overrun(undefined, false);
+  other.send();
+  await clock.advance(3000);
+  expect(answers).toEqual(['silent']);
+});
+
+it('takes no sign from a new owner of the address, and gives up after three minutes', async () => {
+  const { overrun, connect, clock, holder, server } = await bench();
+  const answers = await overrun(undefined, false);
+  connect('10.0.0.1');
+  await clock.advance(180_000);
+  const { lists } = server;
+  holder.send();
+  await clock.advance(5000);
+  expect([answers, server.lists]).toEqual([['silent'], lists]);
+});
+
+it.each([
+  ['a reconnect', 'connects', 2, 'ok'],
+  ['a reset of the statistics', 'received', 0, 'ok'],
+  ['too many clients', 'others', 2000, 'too_many_clients'],
+] as const)('knows nothing after %s', async (_, field, value, state) => {
+  const { overrun, server, watch } = await bench();
+  expect(await overrun(() => void Object.assign(server, { [field]: value }))).toEqual(['unseen']);
+  expect(watch.state).toBe(state);
+});
+
+it('says once that CLIENT LIST is refused, and does not go on asking', async () => {
+  const { overrun, server, warnings } = await bench();
+  Object.assign(server, { refusal: new Error('NOPERM no permissions to run the command'), lists: 0 });
+  expect([await overrun(), await overrun()]).toEqual([['unseen'], ['unseen']]);
+  expect(server.lists).toBe(1);
+  expect(warnings).toEqual([{ reason: 'refused', hint: expect.stringContaining('+client|list') }]);
+});
+
+it('measures the share of time that was free of churn', async () => {
+  const { connect, clock, watch } = await bench();
+  const other = connect('10.0.0.2');
+  await clock.advance(60_000);
+  expect(watch.calmShare(9000, 60_000)).toBe(1);
+  other.close();
+  await clock.advance(5000);
+  // The list before the close was a minute old, and the counts since then show when it happened.
+  expect(watch.calmShare(9000, 50_000)).toBeCloseTo(0.8, 1);
+  for (let checks = 0; checks < 120; checks += 1) {
+    connect('10.0.0.3').close();
+    await clock.advance(1003);
+  }
+  expect(watch.calmShare(9000, 60_000)).toBeGreaterThan(0.9);
+});
+
+const between = (min: number, max: number) => fc.integer({ min, max });
+const VISIT = fc.record({ atMs: between(0, 6000), forMs: fc.oneof(between(0, 300), between(0, 9000)) });
+
+it('never calls a holder alive that has exited, or whose host has died', async () => {
+  const story = fc.record({
+    visits: fc.array(VISIT, { maxLength: 8 }),
+    connectMs: between(0, 2000),
+    grantAfterMs: fc.oneof(between(0, 20), between(0, 2000)),
+    dieAfterMs: fc.oneof(between(0, 20), between(0, 2999)),
+    hostDies: fc.boolean(),
+  });
+  await fc.assert(
+    fc.asyncProperty(story, async ({ visits, connectMs, grantAfterMs, dieAfterMs, hostDies }) => {
+      const { clock, connect, holder: neighbour, sign, ask, watch } = await bench();
+      const after = (ms: number, act: () => void) => clock.setTimer(act, ms);
+      let answers: ConnectionEvidence[] = [];
+      for (let atMs = 0; atMs < 12_000; atMs += 500) after(atMs, neighbour.send);
+      for (const { atMs, forMs } of visits) after(atMs, () => after(forMs, connect('10.0.0.1').close));
+      after(connectMs, () => {
+        const victim = connect(hostDies ? '10.0.0.2' : '10.0.0.1');
+        after(grantAfterMs, () => {
+          const granted = sign();
+          victim.send();
+          after(dieAfterMs, hostDies ? victim.send : victim.close);
+          after(3000, () => {
+            answers = ask(granted);
+          });
+        });
+      });
+      await clock.advance(12_000);
+      watch.stop();
+      expect(answers).toEqual([expect.stringMatching(/closed|silent/)]);
+    }),
+    { numRuns: runs(60) },
+  );
+});

@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
+import { libraryById } from '../../../../exporter/libraries/all.js';
+import { judgePaging, type PagingFacts } from '../../../../exporter/store/paging.js';
+import { ReleaseHabits } from '../../../../exporter/store/release-habits.js';
+
+const POLICY = { ...DEFAULT_POLICY, pageOn: 'overruns' } as const;
+const AS_DISCOVERED: PagingFacts = {
+  ...{ policy: POLICY, isListed: true, sources: ['watch', 'sweep'], library: libraryById('redis-py') },
+  ...{ isNormallyReleased: true, hasUnfollowed: false, connections: { state: 'ok', calmShare: 1 } },
+};
+const TRACED = { sources: ['trace', 'watch'], connections: undefined } as const;
+
+it.each<[string, Partial<PagingFacts>, string, RegExp]>([
+  ['calm connections', {}, 'yes', /100% of the time was free of churn/],
+  ['churn', { connections: { state: 'ok', calmShare: 0.4 } }, 'at_times', /40% .*--trace after-expiry/],
+  ['constant churn', { connections: { state: 'ok', calmShare: 0 } }, 'no', /0% .*--trace after-expiry/],
+  ['no permission', { connections: { state: 'refused', calmShare: 0 } }, 'no', /\+client\|list/],
+  ['no setting', { connections: undefined }, 'no', /^add --watch-connections, or add --trace/],
+  ['too few releases', { isNormallyReleased: false }, 'no', /three releases/],
+  ['a resource that is not listed', { isListed: false }, 'no', /list it/],
+  ['keys that are only swept', { sources: ['sweep'] }, 'no', /not watched/],
+  ['page: false', { ...TRACED, policy: { ...POLICY, page: false } }, 'no', /page: false/],
+  ['a cron job', { ...TRACED, policy: { ...POLICY, kind: 'cron' } }, 'no', /kind: mutex/],
+  ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no', /^only three expiries/],
+  ['a lock client', { sources: ['client'], isListed: false }, 'yes', /reports/],
+  ['Redisson', { library: libraryById('redisson'), connections: undefined }, 'yes', /its process/],
+  ['PHP', { library: libraryById('laravel') }, 'no', /^add --trace after-expiry$/],
+  ['the trace', TRACED, 'yes', /token/],
+  ['a trace that gave up', { ...TRACED, hasUnfollowed: true }, 'at_times', /did not wait/],
+  ['a traced plain DEL', { ...TRACED, library: libraryById('shedlock') }, 'no', /^add --watch-connections$/],
+])('says whether a lost lock would page, with %s', (_, facts, pages, text) => {
+  expect(judgePaging({ ...AS_DISCOVERED, ...facts })).toMatchObject({
+    pages,
+    text: expect.stringMatching(text),
+  });
+});
+
+it('gives keys that only ever expire a window every ten minutes, until a holder shows up', () => {
+  const habits = new ReleaseHabits();
+  const claims = (...minutes: number[]) =>
+    minutes.map((minute) => {
+      const hasWindow = habits.claimWindow('throttle', minute * 60_000);
+      habits.ended('throttle', 'expired');
+      return hasWindow;
+    });
+  expect(claims(0, 1, 2, 3, 11, 12, 13)).toEqual([true, true, true, false, false, true, false]);
+  habits.cameBack('throttle');
+  expect(claims(14, 15)).toEqual([true, true]);
+});
