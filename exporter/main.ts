@@ -8,6 +8,7 @@ import type { ConfigReading } from './config/load.js';
 import { OPTIONS, STORE_OPTIONS } from './config/options.js';
 import { changedOptions, type Settings, storesOf } from './config/settings.js';
 import { createWebConfigSource, type WebConfig } from './config/web.js';
+import { StrayFiles } from './findings/stray-files.js';
 import { createTokenSource } from './http/access.js';
 import { answersFrom } from './http/answers.js';
 import { Connections, type ListenerName } from './http/connections.js';
@@ -15,6 +16,7 @@ import { type Listener, listen } from './http/listen.js';
 import { createLocalApp } from './http/local-app.js';
 import { Logins } from './http/logins.js';
 import { createMetricsApp } from './http/metrics-app.js';
+import { withWebRules } from './http/web-rules.js';
 import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
 import type { Log } from './model/log.js';
@@ -85,7 +87,16 @@ function createParts(
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);
   const started = { startedAtMs: clock.wallMs(), startedMonoMs: clock.monoMs() };
-  return { stores, ingest, metrics, finalScrape, connections, epoch, ...started };
+  return {
+    stores,
+    strays: new StrayFiles(context),
+    ingest,
+    metrics,
+    finalScrape,
+    connections,
+    epoch,
+    ...started,
+  };
 }
 
 export type StatusAnswer = ReturnType<Exporter['status']>;
@@ -127,7 +138,7 @@ class Exporter implements RunningExporter {
       throw error;
     }
     // After listening, so that a second exporter with the same settings ends before it touches the file.
-    await this.#parts.stores.apply(storesOf(this.#settings));
+    await this.#applyStores(this.#settings, storesOf(this.#settings));
     this.#phase = 'serving';
     const { metricsAddress: metrics, localAddress: local } = this;
     const names = stores.length > 0 ? { stores: stores.length } : { store };
@@ -157,8 +168,20 @@ class Exporter implements RunningExporter {
         options: fixed.map((option) => OPTIONS[option].flag).join(' '),
       });
     const running = Object.fromEntries(fixed.map((option) => [option, this.#settings[option]]));
-    await stores.apply(storesOf(settings).map((store) => ({ ...store, ...running })));
-    log.info('the settings were reloaded', { stores: stores.byName.size });
+    const before = [...stores.byName.keys()];
+    await this.#applyStores(
+      { ...settings, ...running },
+      storesOf(settings).map((store) => ({ ...store, ...running })),
+    );
+    const removed = before.filter((name) => !stores.byName.has(name)).join(' ') || undefined;
+    log.info('the settings were reloaded', { stores: stores.byName.size, removed });
+  }
+
+  async #applyStores(top: Settings, list: readonly Settings[]): Promise<void> {
+    const { stores, strays } = this.#parts;
+    await strays.stop();
+    await stores.apply(list);
+    strays.start(top, [...stores.byName.keys()]);
   }
 
   stop(how: StopMode = 'after-grace'): Promise<void> {
@@ -192,16 +215,19 @@ class Exporter implements RunningExporter {
 
   async #closeAll(): Promise<void> {
     this.#refuse();
-    await Promise.all(this.#parts.stores.all().map((store) => store.close()));
+    await Promise.all([this.#parts.strays.stop(), ...this.#parts.stores.all().map((store) => store.close())]);
     for (const listener of this.#listeners) await listener.close(CLOSE_GRACE_MS);
   }
 
   /** @returns the address as a URL, or `unix:/path` */
   async #listen(name: ListenerName, wanted: ListenAddress, app: RequestListener): Promise<string> {
     const tls = wanted.kind === 'tcp' ? this.#web?.().tls : undefined;
-    const listener = await listen(app, wanted, {
+    const { clock, log } = this.#context;
+    const served = this.#web ? withWebRules(app, this.#web, { clock, isLimited: name === 'metrics' }) : app;
+    const listener = await listen(served, wanted, {
+      log,
       tls: tls && (() => this.#web?.().tls ?? tls),
-      clock: this.#context.clock,
+      clock,
       onInternalError: this.#onInternalError,
       countRefusal: this.#refusalCounter(name),
       maxConnections: this.#parts.connections.limits[name],

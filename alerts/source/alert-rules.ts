@@ -34,6 +34,7 @@ const STARTERS = [
     'AcquireFailing',
   ],
   ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
+  'FindingsNotSaved',
 ].map((name) => `${PREFIX}${name}`);
 
 /** A subset of {@link alertRules} that needs no recording rule. */

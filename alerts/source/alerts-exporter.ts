@@ -19,6 +19,7 @@ export function exporterAlerts(thresholds: Thresholds, job: string): AlertSpec[]
     unsureHolders(thresholds),
     ...incompleteEvents(thresholds),
     reloadFailed(thresholds),
+    findingsNotSaved(thresholds),
     ...targets(thresholds, job),
   ];
 }
@@ -120,6 +121,20 @@ function reloadFailed({ durations }: Thresholds): AlertSpec {
     pending: durations.reloadFailedFor,
     summary: 'A redis-lock-exporter refused its new settings',
     says: 'the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings.',
+  };
+}
+
+function findingsNotSaved({ durations }: Thresholds): AlertSpec {
+  return {
+    ...WARNING,
+    name: 'FindingsNotSaved',
+    needs: 'exporter',
+    subject: 'exporter',
+    scope: 'instance',
+    expr: `max by (${INSTANCE}, reason) (${bridged('state_file_up{reason!="ok"}', durations.bridge)}) == 0`,
+    pending: durations.findingsNotSavedFor,
+    summary: 'A redis-lock-exporter cannot save its findings',
+    says: 'findings are not saved in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored.',
   };
 }
 

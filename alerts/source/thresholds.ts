@@ -102,6 +102,8 @@ export const THRESHOLDS = {
     unsureHoldersFor: 15 * MINUTE,
     /** Time for whoever changed the settings to see the log line and fix them. */
     reloadFailedFor: 10 * MINUTE,
+    /** A disk that is full for a moment loses nothing, because saving resumes from memory. */
+    findingsNotSavedFor: 10 * MINUTE,
     exporterDownFor: 5 * MINUTE,
     exporterAbsentFor: 10 * MINUTE,
     contentionHighFor: 30 * MINUTE,

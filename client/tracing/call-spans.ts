@@ -8,6 +8,7 @@ const WAIT = 'redis_lock.wait';
 const HOLD = 'redis_lock.hold';
 /** OpenTelemetry's `SpanStatusCode.ERROR`. */
 const ERROR = 2;
+const LOST = ['lock_lost', 'the lock was lost'] as const;
 /** A tracer without an SDK behind it gives this id. */
 const NO_TRACE = /^0+$/;
 
@@ -61,7 +62,7 @@ export class CallSpans implements SubjectObserver {
     if (reason !== undefined) guarded(() => this.#span?.setAttributes({ 'redis_lock.reason': reason }));
     // A contended try is a normal answer, and an abort is the caller's wish.
     if (outcome !== 'acquired' && outcome !== 'contended' && outcome !== 'aborted')
-      this.#fail(`the lock was not granted: ${reason ?? outcome}`);
+      this.#fail(reason ?? outcome, `the lock was not granted: ${reason ?? outcome}`);
     this.#end(outcome);
   }
 
@@ -72,7 +73,7 @@ export class CallSpans implements SubjectObserver {
   /** Begins the hold, and runs the work inside its span: exactly once, whatever the tracer does. */
   runInHold<Result>(work: () => Result): Promise<Awaited<Result>> {
     let running: Promise<Awaited<Result>> | undefined;
-    const start = () => (running ??= (async (): Promise<Awaited<Result>> => await work())());
+    const start = () => (running ??= this.#record(work));
     guarded(() =>
       this.#tracer.startActiveSpan(HOLD, (span) => {
         this.#holdIn(span);
@@ -82,10 +83,25 @@ export class CallSpans implements SubjectObserver {
     return start();
   }
 
+  /** Records an error of the work as OpenTelemetry advises. A loss is the better explanation, so it stays. */
+  async #record<Result>(work: () => Result): Promise<Awaited<Result>> {
+    try {
+      return await work();
+    } catch (error) {
+      if (this.#outcome !== 'lost')
+        guarded(() =>
+          error instanceof Error
+            ? this.#fail(error.constructor.name || error.name, error.message)
+            : this.#fail('_OTHER', ''),
+        );
+      throw error;
+    }
+  }
+
   #holdIn(span: LockSpan): void {
     this.#span = span;
     this.#isHolding = true;
-    if (this.#outcome === 'lost') this.#fail('the lock was lost');
+    if (this.#outcome === 'lost') this.#fail(...LOST);
     this.#endIfOver();
   }
 
@@ -96,7 +112,7 @@ export class CallSpans implements SubjectObserver {
       if (traceId !== undefined && !NO_TRACE.test(traceId)) Object.assign(event, { traceId });
     });
     guarded(() => this.#span?.addEvent('redis_lock.lost', { 'redis_lock.detected_by': event.by }));
-    this.#fail('the lock was lost');
+    this.#fail(...LOST);
     this.#endIfOver();
   }
 
@@ -106,7 +122,8 @@ export class CallSpans implements SubjectObserver {
     if (this.#isHolding && isOver) this.#end(this.#outcome);
   }
 
-  #fail(message: string): void {
+  #fail(type: string, message: string): void {
+    guarded(() => this.#span?.setAttributes({ 'error.type': type }));
     guarded(() => this.#span?.setStatus({ code: ERROR, message }));
   }
 

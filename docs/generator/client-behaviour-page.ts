@@ -46,7 +46,7 @@ const CONNECTIONS = `## Connections and failovers
 
 const SPANS = `## Spans and events
 
-The attributes of \`redis_lock.wait\` and \`redis_lock.hold\` are \`redis_lock.resource\`, \`.form\`, \`.outcome\`, \`.attempts\`, \`.lease_ms\` and \`.fence\`. Renewals and a loss are events of the hold, and a loss sets its status to error. Outside \`withLock\`, a loss also ends the span.
+The attributes of \`redis_lock.wait\` and \`redis_lock.hold\` are \`redis_lock.resource\`, \`.form\`, \`.outcome\`, \`.attempts\`, \`.lease_ms\` and \`.fence\`. Renewals and a loss are events of the hold. A failed wait, a loss and an error of the work in \`withLock\` set the status to error, and \`error.type\` to the reason, \`lock_lost\` or the error's class. Outside \`withLock\`, a loss also ends the span.
 
 While somebody subscribes, \`node:diagnostics_channel\` (\`DIAGNOSTICS_CHANNEL\`) publishes [the client's events](events.md#events-of-one-lock), without the key.
 

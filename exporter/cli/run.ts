@@ -2,6 +2,7 @@ import { RedisLockError } from '../../contract/errors.js';
 import { helpText } from '../config/help.js';
 import { type ConfigReading, loadConfig, readAction } from '../config/load.js';
 import { printConfig } from '../config/print-config.js';
+import { Reloads } from '../config/reloads.js';
 import type { Settings } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import { createLog, type Log } from '../model/log.js';
@@ -88,12 +89,11 @@ async function serve(tools: CliTools, settings: Settings, warnings: readonly str
   // Subscribe first, because the signal may arrive as soon as the exporter logs that it is listening.
   const asked = tools.untilAsked();
   const started = tools.start(settings, log);
-  tools.onReload?.(async () => {
-    const exporter = await started.catch(() => undefined);
-    const reading = loadConfig(tools);
+  const reloads = new Reloads(tools, async (reading) => {
     reading.warnings.forEach(warn);
-    await exporter?.reload(reading);
+    await (await started.catch(() => undefined))?.reload(reading);
   });
+  tools.onReload?.(() => void reloads.ask());
   try {
     const exporter = await started;
     const signal = await asked;

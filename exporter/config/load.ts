@@ -60,6 +60,11 @@ export function loadConfig(sources: ConfigSources): ConfigReading {
   return loadWithFlags(readArguments(sources.argv, problems).options, problems, sources);
 }
 
+/** The path of `--config`, if there is one. */
+export function settingsPath({ argv, env }: Omit<ConfigSources, 'readFile'>): string | undefined {
+  return (readArguments(argv, []).options.config ?? readVariables(env, []).config)?.texts[0];
+}
+
 /** As {@link loadConfig}, for a command line that is already read. @param earlier its problems, which come first */
 export function loadWithFlags(
   flags: Given,

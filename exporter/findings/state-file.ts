@@ -1,67 +1,14 @@
-import { constants } from 'node:fs';
-import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { z } from 'zod';
 import type { Clock } from '../../contract/clock.js';
 import type { Log } from '../model/log.js';
-import { withoutNames } from '../model/revealed.js';
+import { FileClaim } from './file-claim.js';
 import type { Findings } from './findings.js';
 import { kindRow, SEVERITIES } from './kinds.js';
-import { type KeptFinding, type WholeFinding, wholeFinding } from './list.js';
+import { type KeptFinding, wholeFinding } from './list.js';
 import type { ShownFinding } from './shown-finding.js';
-
-/**
- * The file of `--state-dir`. Its first line is {@link HEADER}. Each further line is a finding as `/api/v1/findings/ID`
- * shows it, and replaces an earlier line with the same id. Fields may be added within a format. Anything else needs a
- * new number, and a reader for the old one.
- */
-const FORMAT = 1;
-const CONTENT = 'redis-lock-exporter findings';
-const HEADER = `${JSON.stringify({ content: CONTENT, format: FORMAT })}\n`;
-
-const headerSchema = z.object({ content: z.literal(CONTENT), format: z.int().min(1) });
-
-/** Dates end at 8.64e15 ms. */
-const time = z.number().min(0).max(8e15);
-const text = z.string().nullish();
-const number = z.number().nullish();
-const party = z.looseObject({
-  owner: text,
-  app: text,
-  instance: text,
-  traceId: text,
-  address: text,
-  grantUs: time.optional(),
-});
-const entry = party.extend({
-  kind: z.string(),
-  atMs: time,
-  serverUs: time.optional(),
-  leaseMs: number,
-  spanMs: number,
-});
-
-/** Checks the fields without which a list, a page or a timeline could not be shown. */
-const findingSchema = z.looseObject({
-  id: z.string().regex(/^[0-9a-f]{1,32}$/),
-  kind: z.string(),
-  foundAtMs: time,
-  resource: z.string(),
-  lock: z.string().regex(/^[0-9a-f]{16}$/),
-  key: text,
-  holder: party,
-  other: party.nullable(),
-  others: z.array(party),
-  suspectFromUs: time.nullable(),
-  suspectUntilUs: time.nullable(),
-  hold: z.looseObject({ sinceUs: time, heldMs: z.number(), leaseMs: number }).nullable(),
-  holderSeenAlive: z.literal(true).optional(),
-  trace: z
-    .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })
-    .optional(),
-  entries: z.array(entry),
-});
+import { codeOf, HEADER, readFindings, replaceFile, writeDurably, writeFinding } from './state-format.js';
 
 /** `ok`, or why findings are not saved. */
 type SavingState = keyof typeof HINTS | 'ok';
@@ -70,6 +17,7 @@ const HINTS = {
   disk_full: 'make space in --state-dir; saving resumes by itself',
   not_writable: 'let the exporter’s user write to --state-dir; saving resumes by itself',
   not_readable: 'the file is left alone: make it readable, or move it away, and restart the exporter',
+  in_use: 'another exporter has the file: give each its own --state-dir, and restart this one',
   newer_format:
     'the file is left alone: run the newer exporter that wrote it, or give this one another --state-dir',
 } as const;
@@ -80,7 +28,7 @@ interface StateFileOptions {
   readonly maxAgeMs: number;
   readonly revealKeys: boolean;
   readonly findings: Pick<Findings, 'list' | 'restore'>;
-  readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
+  readonly clock: Clock;
   readonly log: Log;
   readonly onState: (state: SavingState) => void;
   /** Called for each finding that was evicted before it was saved. */
@@ -88,7 +36,7 @@ interface StateFileOptions {
   readonly limits?: Partial<typeof DEFAULT_STATE_LIMITS>;
 }
 
-const DEFAULT_STATE_LIMITS = {
+export const DEFAULT_STATE_LIMITS = {
   /** A file that would grow beyond this is rewritten, to half of it at most. */
   maxBytes: 16_000_000,
   /** Appended in one call of `save`, which comes every second. */
@@ -118,13 +66,14 @@ interface FileLine {
  * history: no method rejects.
  *
  * New and changed findings are appended. The file is rewritten from memory, by a rename, at the start, when it is full,
- * when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot be read
- * is never written.
+ * when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot be read,
+ * or that another exporter has, is never written.
  */
 export class StateFile {
   #options: StateFileOptions;
   readonly #limits: typeof DEFAULT_STATE_LIMITS;
   readonly #path: string;
+  readonly #claim: FileClaim;
   readonly #saved = new WeakMap<KeptFinding, Saved>();
   #state: SavingState | undefined;
   /** Undefined: the next write must be a rewrite. */
@@ -139,6 +88,7 @@ export class StateFile {
     this.#options = options;
     this.#limits = { ...DEFAULT_STATE_LIMITS, ...options.limits };
     this.#path = join(options.dir, `findings-${options.store}.jsonl`);
+    this.#claim = new FileClaim(this.#path, options.clock);
   }
 
   /** Undefined until {@link restore} has ended. */
@@ -149,7 +99,8 @@ export class StateFile {
   /** Lists the findings of the file. Call it once, before any finding is added. */
   async restore(): Promise<void> {
     try {
-      await this.#read();
+      if (await this.#claim.take()) await this.#read();
+      else this.#setState('in_use');
     } catch (error) {
       // Without a file there is nothing to protect, and the first write shows whether the folder can be used.
       if (!['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '')) this.#setState('not_readable', error);
@@ -173,6 +124,7 @@ export class StateFile {
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
     this.#unsavedLoggedMs = Number.NEGATIVE_INFINITY;
     await this.#write(Number.POSITIVE_INFINITY);
+    if (this.#state !== 'in_use') await this.#claim.release();
   }
 
   /** Rewrites the file, so that keys are saved or removed as the setting now says. */
@@ -195,37 +147,22 @@ export class StateFile {
 
   async #read(): Promise<void> {
     const { findings, log } = this.#options;
-    // Without O_NONBLOCK, a named pipe in its place would block the start.
-    const file = await open(this.#path, constants.O_RDONLY | constants.O_NONBLOCK);
-    try {
-      const facts = await file.stat();
-      if (!facts.isFile() || facts.size > 4 * this.#limits.maxBytes) return this.#setState('not_readable');
-      let format: number | undefined;
-      let damagedLines = 0;
-      for await (const line of file.readLines({ autoClose: false })) {
-        if (line.trim() === '') continue;
-        if (format === undefined) {
-          format = readFormat(line);
-          if (format !== FORMAT)
-            return this.#setState(format === undefined ? 'not_readable' : 'newer_format');
-          continue;
-        }
-        const finding = readFinding(line);
-        if (finding === undefined) damagedLines += 1;
-        else if (!this.#isTooOld(finding.foundAtMs)) findings.restore(finding);
-      }
-      if (damagedLines > 0)
-        log.warn('damaged lines of saved findings were skipped', { file: this.#path, damagedLines });
-      log.info('findings were restored', { file: this.#path, findings: findings.list.all().length });
-    } finally {
-      await file.close();
-    }
+    let damagedLines = 0;
+    const result = await readFindings(this.#path, 4 * this.#limits.maxBytes, (finding) => {
+      if (finding === undefined) damagedLines += 1;
+      else if (!this.#isTooOld(finding.foundAtMs)) findings.restore(finding);
+    });
+    if (result !== 'ok') return this.#setState(result);
+    if (damagedLines > 0)
+      log.warn('damaged lines of saved findings were skipped', { file: this.#path, damagedLines });
+    log.info('findings were restored', { file: this.#path, findings: findings.list.all().length });
   }
 
   async #write(budgetBytes: number): Promise<void> {
     const nowMs = this.#options.clock.monoMs();
     this.#logUnsaved(nowMs);
-    if (this.#state === 'not_readable' || this.#state === 'newer_format') return;
+    if (this.#state === 'not_readable' || this.#state === 'newer_format' || this.#state === 'in_use') return;
+    if (!(await this.#claim.keep())) return this.#setState('in_use');
     const isPaused = nowMs < this.#pausedUntilMs;
     if (this.#bytes === undefined && isPaused) return;
     try {
@@ -259,7 +196,7 @@ export class StateFile {
     if (this.#bytes + bytes > this.#limits.maxBytes) return false;
     // Somebody else may have deleted, emptied or rotated the file.
     if ((await stat(this.#path).catch(() => undefined))?.size !== this.#bytes) return false;
-    await this.#writeLines(this.#path, 'a', '', lines);
+    await writeDurably(this.#path, 'a', textOf(lines));
     this.#record(lines, this.#bytes + bytes);
     return true;
   }
@@ -274,28 +211,9 @@ export class StateFile {
       bytes += line.bytes;
       if (lines.push(line) % FINDINGS_PER_TURN === 0) await nextTurn();
     }
-    const next = `${this.#path}.new`;
-    await mkdir(dirname(next), { recursive: true, mode: 0o700 });
-    await rm(next, { force: true });
-    try {
-      await this.#writeLines(next, 'wx', HEADER, lines);
-      await rename(next, this.#path);
-    } finally {
-      await rm(next, { force: true });
-    }
+    await replaceFile(this.#path, textOf(lines));
     this.#oldestMs = Number.POSITIVE_INFINITY;
     this.#record(lines, bytes);
-  }
-
-  async #writeLines(path: string, flags: string, header: string, lines: readonly FileLine[]): Promise<void> {
-    const inOrder = lines.toReversed().sort((a, b) => a.saved.shown.foundAtMs - b.saved.shown.foundAtMs);
-    const file = await open(path, flags, 0o600);
-    try {
-      await file.writeFile(header + inOrder.map(({ text }) => text).join(''));
-      await file.datasync();
-    } finally {
-      await file.close();
-    }
   }
 
   #record(lines: readonly FileLine[], bytes: number): void {
@@ -355,36 +273,11 @@ export class StateFile {
   }
 }
 
-/** The format that a first line names; undefined if it is not ours. */
-function readFormat(line: string): number | undefined {
-  return headerSchema.safeParse(parseJson(line.trim())).data?.format;
-}
-
-/** Undefined for a damaged line. */
-export function readFinding(line: string): WholeFinding | undefined {
-  const value = parseJson(line);
-  return findingSchema.safeParse(value).success ? (value as WholeFinding) : undefined;
-}
-
-export function writeFinding(
-  finding: WholeFinding,
-  { revealKeys }: { readonly revealKeys: boolean },
-): string {
-  return `${JSON.stringify(revealKeys ? finding : withoutNames(finding))}\n`;
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+function textOf(lines: readonly FileLine[]): string {
+  const inOrder = lines.toReversed().sort((a, b) => a.saved.shown.foundAtMs - b.saved.shown.foundAtMs);
+  return inOrder.map(({ text }) => text).join('');
 }
 
 function versionOf({ shown, evidence }: KeptFinding): Saved {
   return { shown, entries: evidence.entries.length };
-}
-
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }

@@ -10,7 +10,8 @@ import { TLSSocket } from 'node:tls';
 import type { Clock } from '../../contract/clock.js';
 import { RedisLockError } from '../../contract/errors.js';
 import { type ListenAddress, writeListenAddress } from '../../contract/listen-address.js';
-import type { ServerTls } from '../config/web.js';
+import type { ServerTls } from '../config/web-tls.js';
+import type { Log } from '../model/log.js';
 import { sendRefusal } from './refusals.js';
 import { type ConnectionRefusal, refuseConnection, refuseTunnel } from './refuse-connection.js';
 import { clearSocketPath, withSocketRights } from './socket-file.js';
@@ -18,6 +19,8 @@ import { TlsGate } from './tls.js';
 
 interface ListenOptions {
   readonly clock: Clock;
+  /** Gets the client certificates that are refused. Default: nobody. */
+  readonly log?: Pick<Log, 'warn'>;
   /** Called with an error of the server itself, such as no file descriptor left for a connection. */
   onInternalError(error: unknown): void;
   /** Counts a connection that was closed at once, or on which no request could be read. */
@@ -68,7 +71,7 @@ export class Listener {
   #closed: Promise<void> | undefined;
 
   constructor(app: RequestListener, options: ListenOptions) {
-    const { clock, countRefusal, maxConnections, tls } = options;
+    const { clock, log, countRefusal, maxConnections, tls } = options;
     this.#options = options;
     // The apps judge the Host header themselves, and say in JSON what is wrong with it.
     this.#server = createServer({ ...SERVER_TIMES, requireHostHeader: false }, (request, response) => {
@@ -78,7 +81,7 @@ export class Listener {
       else this.#refuse(request, response, 'The address of the request cannot be read');
     });
     const handshakeMs = SERVER_TIMES.headersTimeout;
-    this.#gate = tls && new TlsGate(this.#server, { clock, countRefusal, tls, handshakeMs });
+    this.#gate = tls && new TlsGate(this.#server, { clock, log, countRefusal, tls, handshakeMs });
     this.#server.on('checkExpectation', (request: IncomingMessage, response: ServerResponse) => {
       this.#watch(response, request.socket);
       this.#refuse(request, response, 'The Expect header may only be 100-continue');

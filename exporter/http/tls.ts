@@ -1,11 +1,13 @@
 import type { Server as HttpServer } from 'node:http';
-import type { Socket } from 'node:net';
+import { isIPv6, type Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Clock } from '../../contract/clock.js';
-import type { ServerTls } from '../config/web.js';
+import type { ServerTls } from '../config/web-tls.js';
+import type { Log } from '../model/log.js';
 
 interface TlsGateOptions {
   readonly clock: Clock;
+  readonly log: Pick<Log, 'warn'> | undefined;
   /** Asked for each connection; returns the same object while nothing changes. */
   readonly tls: () => ServerTls;
   /** Time from connecting to the end of the handshake, however the bytes trickle in. */
@@ -14,6 +16,8 @@ interface TlsGateOptions {
 }
 
 const HANDSHAKE_RECORD = 0x16;
+/** Each reason to refuse a certificate is logged at most this often. */
+const LOG_EVERY_MS = 60_000;
 
 /**
  * Does the TLS handshake before an HTTP server gets a connection. A connection that does not begin with a handshake
@@ -24,6 +28,7 @@ export class TlsGate {
   readonly #serve: (socket: Socket) => void;
   /** Connections before the end of their handshake, by their endpoints: a TLS socket does not name its TCP socket. */
   readonly #pending = new Map<string, { readonly socket: Socket; readonly settle: () => void }>();
+  readonly #loggedMs = new Map<string, number>();
   #current: { readonly tls: ServerTls; readonly server: Server } | undefined;
 
   constructor(http: HttpServer, options: TlsGateOptions) {
@@ -68,31 +73,61 @@ export class TlsGate {
   #tlsServer(): Server {
     const tls = this.#options.tls();
     if (this.#current?.tls === tls) return this.#current.server;
-    const { clientCert, ...context } = tls;
+    const { clientCert, allowedNames: _, ...context } = tls;
     const rejectUnauthorized = clientCert.isRequired && clientCert.isVerified;
     const server = createServer(
       { ...context, requestCert: clientCert.isAsked, rejectUnauthorized, ALPNProtocols: ['http/1.1'] },
-      (socket) => this.#admit(socket, clientCert),
+      (socket) => this.#admit(socket, tls),
     );
-    server.on('tlsClientError', (_error, socket) => {
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
       this.#options.countRefusal('bad_request');
+      if (socket.authorizationError) this.#logRefusal(String(socket.authorizationError), socket);
+      else if (error.code?.endsWith('DID_NOT_RETURN_A_CERTIFICATE')) this.#logRefusal(NONE, socket);
       socket.destroy();
     });
     this.#current = { tls, server };
     return server;
   }
 
-  #admit(socket: TLSSocket, { isRequired, isVerified }: ServerTls['clientCert']): void {
+  #admit(socket: TLSSocket, tls: ServerTls): void {
     this.#pending.get(endpointsOf(socket))?.settle();
     // Renegotiation would be a further handshake without a time limit.
     socket.disableRenegotiation();
-    const isGiven = socket.getPeerCertificate()?.raw !== undefined;
-    if (isGiven ? socket.authorized || !isVerified : !isRequired) this.#serve(socket);
+    const reason = whyRefused(socket, tls);
+    if (reason === undefined) this.#serve(socket);
     else {
       this.#options.countRefusal('unauthorized');
+      this.#logRefusal(reason, socket);
       socket.destroy();
     }
   }
+
+  #logRefusal(reason: string, { remoteAddress: from }: TLSSocket): void {
+    const { clock, log } = this.#options;
+    if (clock.monoMs() - (this.#loggedMs.get(reason) ?? -Infinity) < LOG_EVERY_MS) return;
+    this.#loggedMs.set(reason, clock.monoMs());
+    log?.warn('a client certificate was refused', { reason, from });
+  }
+}
+
+const NONE = 'none was given';
+/** Node.js writes a name with special characters as JSON, so that it cannot pass for two. */
+const ALT_NAME = /(?:^|, )([\w ]+):("(?:[^"\\]|\\.)*"|[^,]*)/g;
+
+function whyRefused(socket: TLSSocket, { clientCert, allowedNames }: ServerTls): string | undefined {
+  const { raw, subjectaltname = '' } = socket.getPeerCertificate() ?? {};
+  if (raw === undefined) return clientCert.isRequired || allowedNames ? NONE : undefined;
+  if (clientCert.isVerified && !socket.authorized) return String(socket.authorizationError);
+  const isAllowed = [...subjectaltname.matchAll(ALT_NAME)].some(
+    ([, kind = '', name = '']) =>
+      ['DNS', 'email', 'IP Address', 'URI'].includes(kind) && allowedNames?.includes(altNameOf(kind, name)),
+  );
+  return allowedNames === undefined || isAllowed ? undefined : 'it has none of client_allowed_sans';
+}
+
+function altNameOf(kind: string, text: string): string {
+  if (kind === 'IP Address' && isIPv6(text)) return new URL(`http://[${text}]`).hostname.slice(1, -1);
+  return text.startsWith('"') ? JSON.parse(text) : text;
 }
 
 function endpointsOf({ localAddress, remoteAddress, remotePort }: Socket): string {

@@ -1,7 +1,7 @@
-import { isUtf8 } from 'node:buffer';
 import type { KeyContent } from '../../lua/exporter/key-content.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { OwnerInfo } from '../model/events.js';
+import { nameIn } from './holder-names.js';
 
 /** Text fields that describe a holder. */
 const HOLDER_TEXTS = ['host', 'process', 'thread', 'job', 'name'] as const;
@@ -15,10 +15,6 @@ export interface Holder extends OwnerInfo {
 
 /** Reads the holders of a lock; undefined when the content is not what the library writes, and none when it is free. */
 export type ReadHolders = (content: KeyContent) => readonly Holder[] | undefined;
-
-/** Forms of the random tokens that libraries write. */
-export const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}';
-export const HEX_32 = '[0-9a-f]{32}';
 
 /** Reads a string as one holder. Groups named in {@link HOLDER_TEXTS} describe it; group `started` is an ISO time. */
 export function valueLike(pattern: RegExp): ReadHolders {
@@ -87,7 +83,9 @@ function readToken(token: string, pattern: RegExp): Holder | undefined {
   if (!match) return undefined;
   const { groups } = match;
   if (!groups) return { token };
-  const texts = HOLDER_TEXTS.filter((name) => groups[name]).map((name) => [name, groups[name]]);
+  // The application chooses a `name` freely, and may put anything there.
+  const known: typeof groups = { ...groups, name: nameIn(groups.name ?? '') ?? '' };
+  const texts = HOLDER_TEXTS.filter((name) => known[name]).map((name) => [name, known[name]]);
   const startedAtMs = Date.parse(groups.started ?? '');
   return {
     token,
@@ -101,34 +99,8 @@ function matchedHolders(holders: readonly (Holder | undefined)[]): readonly Hold
   return known.length > 0 ? known : undefined;
 }
 
-/** A longer value is data, not a name. */
-const MAX_NAME_BYTES = 200;
-/** The tokens of most locks. Ruling them out first is cheap, and none of them is taken for words by chance. */
-const USUAL_TOKEN = new RegExp(`^(?:${UUID}|${HEX_32}|(?=.*[A-Z].*[A-Z])[\\w+/-]{24})$`);
-const RANDOM_HEX = new RegExp(`${UUID}|[0-9a-f]{12,}`, 'gi');
-const BASE_64 = /^(?=.*[a-z])(?=.*[A-Z])[\w+/-]{16,}=*$/;
-const WORD_OR_NUMBER = /^(?:[a-z]*(?:[A-Z][a-z]{2,})*|[A-Z]+)\d*$/;
-const WORD = /^[A-Za-z]{2}/;
-const PID_OR_ADDRESS = /^\d{2,7}$|\b\d{1,3}(?:\.\d{1,3}){3}\b/;
-/** Values that only say that the lock is taken. */
-const PLACEHOLDER = /^"?(?:true|yes|ok|lock|locked)"?$/i;
-
-/** The holder of a token of no known format. A token that a person can read is also the holder's name. */
+/** The holder of a token of no known format. */
 export function holderOf(token: string): Holder {
-  return isReadable(token) ? { token, name: token } : { token };
-}
-
-function isReadable(token: string): boolean {
-  if (token.length > MAX_NAME_BYTES || USUAL_TOKEN.test(token)) return false;
-  if (/[^ -~]/.test(token)) return isForeignText(Buffer.from(token, 'latin1'));
-  const rest = token.replace(RANDOM_HEX, '');
-  if (rest === '' || PLACEHOLDER.test(token)) return false;
-  const parts = rest.split(/[^A-Za-z0-9]+/);
-  // Random base64 has something like a word between two dashes now and then.
-  if (BASE_64.test(rest) && !parts.every((part) => WORD_OR_NUMBER.test(part))) return false;
-  return parts.some((part) => WORD.test(part) && WORD_OR_NUMBER.test(part)) || PID_OR_ADDRESS.test(token);
-}
-
-function isForeignText(bytes: Buffer): boolean {
-  return isUtf8(bytes) && !/\p{C}/u.test(bytes.toString());
+  const name = nameIn(token);
+  return name === undefined ? { token } : { token, name };
 }

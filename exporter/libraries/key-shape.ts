@@ -1,4 +1,4 @@
-import { UUID } from './holders.js';
+import { UUID } from './holder-names.js';
 
 /** Separators between the segments of a key name, and those between the words of a segment too. */
 export const SEGMENT_SEPARATOR = /([:/|#{}])/;

@@ -134,6 +134,7 @@ export function createSources(
       for (const source of running) source?.start();
     },
     stop: async () => {
+      unused.stop();
       await Promise.all(running.map((source) => source?.stop()));
     },
     close: () => {

@@ -1,4 +1,5 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { get, type RequestOptions } from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
@@ -6,7 +7,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, type HttpEmitterOptions } from '../../client/emitter/http/http-emitter.js';
 import { askExporter, type ExporterAccess } from '../../exporter/cli/ask.js';
 import { readRegularFile } from '../../exporter/model/read-file.js';
-import { makeAuthority } from '../support/certificates.js';
+import { type Authority, makeAuthority } from '../support/certificates.js';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { startPrometheus } from '../support/prometheus-server.js';
@@ -72,18 +73,86 @@ function emit(options: Omit<HttpEmitterOptions, 'app'>): string[] {
 }
 
 it.each([
-  [`${TLS}  cipher_suites: [x]\n`, '"cipher_suites" in tls_server_config, which is not supported'],
+  [`${TLS}  cipher_suites: [x]\n`, 'unknown cipher_suites: "x"'],
+  [`${TLS}  client_allowed_sans: [a]\n`, 'has client_allowed_sans, which needs client_auth_type'],
+  [`${TLS}  client_auth_type: RequireAndVerifyClientCert\n`, 'needs client_ca_file'],
+  [`basic_auth_users:\n  bob: $2y$18$${'a'.repeat(53)}\n`, 'only hashes of too high a cost'],
   ['basic_auth_user:\n  a: b\n', 'did you mean basic_auth_users?'],
   ['basic_auth_users:\n  ann: hunter2\n', 'no bcrypt hash for the user "ann"'],
   [TLS.replace('server.key', 'client.key'), 'does not belong to'],
   [TLS.replace('server.pem', 'gone.pem'), '"gone.pem", which cannot be read (ENOENT)'],
   [`${TLS}  client_ca_file: ca.pem\n`, 'needs client_auth_type'],
-  [`${TLS}  min_version: TLS10\n`, 'supported: TLS12, TLS13'],
+  [`${TLS}  max_version: TLS10\n`, 'supported: TLS12, TLS13'],
   ['tls_server_config:\n\tcert_file: a\n', 'line 2 is indented with a tab'],
 ])('refuses %j in one line', async (web, words) => {
   const { status, error } = await command('--web.config.file', write('bad.yml', web));
   expect([status, error.trim().split('\n').slice(1)]).toEqual([2, [expect.stringContaining(words)]]);
   expect(error).not.toContain('hunter2');
+});
+
+it('names every field with a problem in one run', async () => {
+  const web = `${TLS}  ocsp: true\n  curve_preferences: [x]\nhttp_server_config:\n  headers:\n    Server: a\nrate_limit:\n  interval: soon\nproxy: a\n`;
+  const { error } = await command('--web.config.file', write('bad.yml', web));
+  for (const field of ['ocsp', 'curve_preferences', 'Server', 'interval', 'proxy'])
+    expect(error).toContain(field);
+});
+
+it('applies the ciphers, curves, headers and rate limit of a shared file', async () => {
+  const {
+    metricsUrl,
+    localUrl,
+    process: child,
+  } = await start(
+    [
+      `${TLS}  min_version: TLS10\n  prefer_server_cipher_suites: true\n  curve_preferences: [CurveP384]`,
+      '  cipher_suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA]',
+      'http_server_config:\n  http2: true\n  headers:\n    X-Frame-Options: deny',
+      'rate_limit:\n  interval: 1h30m\n  burst: 2',
+      `${USERS}  bob: $2y$18$${'a'.repeat(53)}\n`,
+    ].join('\n'),
+  );
+  const ask = (url: string, options: RequestOptions = {}) =>
+    new Promise((resolve) =>
+      get(url, { ca, auth: 'ann:secret', agent: false, ...options }, (answer) =>
+        resolve(`${answer.resume().statusCode} ${answer.headers['x-frame-options']}`),
+      ).on('error', () => resolve('no handshake')),
+    );
+  const answers = [];
+  for (const url of [metricsUrl, metricsUrl, metricsUrl]) answers.push(await ask(`${url}/metrics`));
+  for (const ciphers of ['ECDHE-RSA-CHACHA20-POLY1305', 'ECDHE-RSA-AES128-GCM-SHA256'])
+    answers.push(await ask(localUrl, { ciphers, maxVersion: 'TLSv1.2' }));
+  answers.push(await ask(localUrl), await ask(localUrl, { ecdhCurve: 'X25519' }));
+  expect(answers).toEqual([
+    '200 deny',
+    '200 deny',
+    '429 deny',
+    '200 deny',
+    'no handshake',
+    '200 deny',
+    'no handshake',
+  ]);
+  expect(child.stdout.text()).toMatch(/cannot log in.*bob/);
+});
+
+it('admits only the allowed clients of an intermediate authority, and logs the others', async () => {
+  const [own, sibling] = [
+    makeAuthority(dir.path, 'own', authority),
+    makeAuthority(dir.path, 'sibling', authority),
+  ];
+  const { metricsUrl, process: child } = await start(
+    `${TLS}  client_ca_file: own.pem\n  client_auth_type: RequireAndVerifyClientCert\n  client_allowed_sans: [prometheus, '::1']\n`,
+  );
+  const as = (issuer: Authority, names: string) => {
+    const { cert, key } = issuer.issue('visitor', names);
+    return statusOf(metricsUrl, '/metrics', { ca, cert: read(cert) + read(issuer.ca), key: read(key) });
+  };
+  expect([await as(own, 'DNS:a,DNS:prometheus'), await as(own, 'IP:::1')]).toEqual([200, 200]);
+  expect(await as(own, 'DNS:grafana')).toBeTypeOf('string');
+  expect(await as(sibling, 'DNS:prometheus')).toBeTypeOf('string');
+  expect(await statusOf(metricsUrl, '/metrics', { ca })).toBeTypeOf('string');
+  await expect
+    .poll(() => child.stdout.text())
+    .toMatch(/none of client_allowed_sans.*UNABLE_TO.*none was given/s);
 });
 
 it('lets web users read, tokens only post, and everybody probe', async () => {

@@ -18,12 +18,13 @@ export interface Authority {
 
 const TWO_DAYS = ['-days', '2'];
 
-/** Makes an authority whose files lie in the folder. */
-export function makeAuthority(dir: string, name = 'ca'): Authority {
+/** Makes an authority whose files lie in the folder. @param parent makes it an intermediate one */
+export function makeAuthority(dir: string, name = 'ca', parent?: Authority): Authority {
   const ca = join(dir, `${name}.pem`);
   const caKey = join(dir, `${name}.key`);
   const newKey = ['req', '-newkey', 'rsa:2048', '-nodes'];
-  openssl([...newKey, '-x509', '-keyout', caKey, '-out', ca, ...TWO_DAYS, '-subj', `/CN=${name}`]);
+  const signer = parent ? ['-CA', parent.ca, '-CAkey', parent.ca.replace(/pem$/, 'key')] : [];
+  openssl([...newKey, '-x509', ...signer, '-keyout', caKey, '-out', ca, ...TWO_DAYS, '-subj', `/CN=${name}`]);
   const issue = (subject: string, names = 'IP:127.0.0.1'): CertificateFiles => {
     const [cert, key, request] = ['pem', 'key', 'csr'].map((end) => join(dir, `${subject}.${end}`)) as [
       string,

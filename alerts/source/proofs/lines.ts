@@ -146,3 +146,11 @@ function isStep(from: Sample | undefined, to: Sample | undefined, step: number):
 function round(value: number): number {
   return Math.round(value * 1e6) / 1e6;
 }
+
+/** The line of a series that exists only in some minutes. */
+export function during(line: Line, there: (now: number) => boolean): Line {
+  return {
+    ...line,
+    values: line.values.map((value, now) => (there(now) ? value : there(now - 1) ? 'stale' : '_')),
+  };
+}

@@ -1,4 +1,16 @@
-import { APPLICATION, AT_RESOURCE, counter, fault, gauge, type Line, ONSET, once, TARGET } from './lines.js';
+import {
+  APPLICATION,
+  AT_RESOURCE,
+  AT_STORE,
+  counter,
+  during,
+  fault,
+  gauge,
+  type Line,
+  ONSET,
+  once,
+  TARGET,
+} from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
@@ -49,6 +61,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     says: 'events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.',
   }),
   reloadFailed(),
+  findingsNotSaved(),
   exporterDown(),
   exporterAbsent(),
 ];
@@ -154,6 +167,29 @@ function reloadFailed(): Proof {
       ],
     },
     skip: { traffic: 'it looks at a state', restart: 'an exporter that has started has valid settings' },
+  };
+}
+
+function findingsNotSaved(): Proof {
+  const state = (reason: string) =>
+    gauge('redis_lock_state_file_up', { ...AT_STORE, reason }, () => Number(reason === 'ok'));
+  const full = (end: number) => [
+    during(state('disk_full'), (now) => now >= ONSET && now < end),
+    during(state('ok'), (now) => now < ONSET || now >= end),
+  ];
+  return {
+    alert: 'FindingsNotSaved',
+    why: 'The disk is full from minute 70 to 99. The alert waits for 10 minutes.',
+    lines: full(100),
+    notYet: 79,
+    firesAt: 81,
+    stillAt: 99,
+    goneAt: 102,
+    labels: { ...WARNING, subject: 'exporter', reason: 'disk_full' },
+    scope: 'instance',
+    says: 'findings are not saved in --state-dir (disk_full), so a restart would forget them. Locks are still monitored.',
+    silent: { 'full for seven minutes': full(77) },
+    skip: { traffic: 'it looks at a state' },
   };
 }
 

@@ -3,6 +3,7 @@ import {
   AT_RESOURCE,
   AT_STORE,
   counter,
+  during,
   fault,
   gauge,
   type Line,
@@ -203,14 +204,6 @@ export const REDIS_PROOFS: readonly Proof[] = [
 /** One loss in this minute, counted by the application. */
 function loss(minute: number, detected_by = 'release'): Line {
   return counter('redis_lock_lost_total', { ...AT_RESOURCE, ...APPLICATION, detected_by }, once(1, minute));
-}
-
-/** The line of a series that exists only in some minutes. */
-function during(line: Line, there: (now: number) => boolean): Line {
-  return {
-    ...line,
-    values: line.values.map((value, now) => (there(now) ? value : there(now - 1) ? 'stale' : '_')),
-  };
 }
 
 /** A gauge that has one series at a time, and is 1 only with the reason `ok`. */

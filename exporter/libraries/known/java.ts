@@ -1,4 +1,5 @@
-import { either, HEX_32, UUID, valueLike } from '../holders.js';
+import { HEX_32, UUID } from '../holder-names.js';
+import { either, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
 import { optionalWrite, PLAIN, pairsOf, write } from '../unlock.js';
 import { REDISSON, REDISSON_UNLOCK, redissonHolders } from './redisson.js';

@@ -1,4 +1,5 @@
-import { either, HEX_32, membersLike, UUID, valueLike } from '../holders.js';
+import { HEX_32, UUID } from '../holder-names.js';
+import { either, membersLike, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
 import { PLAIN, removeHolder, type Unlock, write } from '../unlock.js';
 import { isRedisPy } from './python.js';

@@ -1,4 +1,5 @@
-import { either, HEX_32, membersLike, setLike, UUID, valueLike } from '../holders.js';
+import { HEX_32, UUID } from '../holder-names.js';
+import { either, membersLike, setLike, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
 import { PLAIN, removeHolder, removeMembers } from '../unlock.js';
 

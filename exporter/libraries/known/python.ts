@@ -1,4 +1,5 @@
-import { fieldsLike, HEX_32, type ReadHolders, UUID, valueLike } from '../holders.js';
+import { HEX_32, UUID } from '../holder-names.js';
+import { fieldsLike, type ReadHolders, valueLike } from '../holders.js';
 import type { Library, SeenLocks } from '../library.js';
 import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, write } from '../unlock.js';
 
@@ -39,11 +40,7 @@ export const PYTHON: readonly Library[] = [
     keys: ['lock:*'],
     hasCommonNames: true,
     readsAnything: true,
-    read: (content) => {
-      if (content.type !== 'string') return undefined;
-      const isRandom = /^[A-Za-z0-9+/]{24}$/.test(content.value);
-      return [{ token: content.value, ...(isRandom ? {} : { name: content.value }) }];
-    },
+    read: valueLike(/^(?<name>.*)$/s),
     helpers: [
       {
         name: /^lock-signal:/s,

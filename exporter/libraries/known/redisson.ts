@@ -1,5 +1,6 @@
 import type { Words, Write } from '../../../lua/exporter/free-lock.js';
-import { fieldsLike, HEX_32, membersLike, type ReadHolders, UUID } from '../holders.js';
+import { HEX_32, UUID } from '../holder-names.js';
+import { fieldsLike, membersLike, type ReadHolders } from '../holders.js';
 import type { Library } from '../library.js';
 import {
   type Held,

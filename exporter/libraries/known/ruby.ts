@@ -1,12 +1,5 @@
-import {
-  either,
-  fieldsLike,
-  fromSeconds,
-  type Holder,
-  type ReadHolders,
-  UUID,
-  valueLike,
-} from '../holders.js';
+import { UUID } from '../holder-names.js';
+import { either, fieldsLike, fromSeconds, type Holder, type ReadHolders, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
 import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, write } from '../unlock.js';
 

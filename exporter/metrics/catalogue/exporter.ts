@@ -152,7 +152,7 @@ export const STORE_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: ['store', 'reason'],
-    help: '1 with reason="ok" while findings are saved in --state-dir, else 0 with the reason: "disk_full", "not_writable", "not_readable" (the file cannot be read, or is not one of ours), "newer_format". Absent without --state-dir.',
+    help: '1 with reason="ok" while findings are saved in --state-dir, else 0 with the reason: "disk_full", "not_writable", "not_readable" (the file cannot be read, or is not one of ours), "newer_format", "in_use" (another exporter has the file). Absent without --state-dir.',
   },
   findings_unsaved_total: {
     ...COUNTER,

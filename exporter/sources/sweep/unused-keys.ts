@@ -1,4 +1,4 @@
-import type { Clock } from '../../../contract/clock.js';
+import type { Clock, Timer } from '../../../contract/clock.js';
 import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { prefixPattern, readPattern, toRegExp } from '../../libraries/patterns.js';
 import type { KeySelection } from '../../libraries/selection.js';
@@ -28,7 +28,7 @@ export class UnusedKeys {
   readonly #context: KeyContext;
   readonly #unused: Set<Selector>;
   #isInUse = false;
-  #isWaiting = false;
+  #timer: Timer | undefined;
 
   constructor(settings: KeySelection, context: KeyContext) {
     this.#context = context;
@@ -49,13 +49,17 @@ export class UnusedKeys {
     else if (this.#unused.size > 0) this.#wait();
   }
 
+  /** The timer would keep a replaced sampler and all its keys in memory. */
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
   #wait(): void {
-    if (this.#isWaiting) return;
-    this.#isWaiting = true;
-    this.#context.clock.setTimer(() => {
-      this.#isWaiting = false;
+    if (this.#context.state().status === 'stopped') return;
+    this.#timer ??= this.#context.clock.setTimer(() => {
+      this.#timer = undefined;
       if (this.#isComplete()) this.#warn();
-      else if (this.#context.state().status !== 'stopped') this.#wait();
+      else this.#wait();
     }, NO_KEY_MS);
   }
 

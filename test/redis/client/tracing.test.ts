@@ -89,6 +89,20 @@ it('a refused call has only a wait, and a hold by acquire ends with its release'
   expect(spans('.hold')).toHaveLength(1);
 });
 
+it.each([
+  [new RangeError('no stock'), 'RangeError'],
+  ['no stock', '_OTHER'],
+])('the error %s of the work is an error of the hold', async (error, type) => {
+  const { locks, spans } = tracedClient();
+  await expect(locks.withLock('lock:order:1', LONG, () => Promise.reject(error))).rejects.toBe(error);
+  expect(spans('.hold')).toMatchObject([
+    {
+      status: { code: SpanStatusCode.ERROR },
+      attributes: { 'error.type': type, 'redis_lock.outcome': 'released' },
+    },
+  ]);
+});
+
 it('a loss is an error of the hold, and its finding links to the trace', async () => {
   const exporter = await startExporterProcess([
     '--sample-mode=off',
@@ -108,7 +122,7 @@ it('a loss is an error of the hold, and its finding links to the trace', async (
   await expect(losing).rejects.toMatchObject({ name: 'LeaseLostError' });
 
   const hold = await waitFor(() => spans('.hold')[0], { what: 'the end of the hold' });
-  expect(hold.status.code).toBe(SpanStatusCode.ERROR);
+  expect([hold.status.code, hold.attributes['error.type']]).toEqual([SpanStatusCode.ERROR, 'lock_lost']);
   expect(hold.events.map(({ name }) => name)).toEqual(['redis_lock.renew', 'redis_lock.lost']);
   const get = async (path: string) => (await fetch(exporter.localUrl + path)).text();
   const finding = await waitFor(async () => JSON.parse(await get('/api/v1/findings')).findings[0], {

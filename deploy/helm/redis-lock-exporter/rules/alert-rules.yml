@@ -1226,6 +1226,19 @@ groups:
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+      - alert: RedisLockFindingsNotSaved
+        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up{reason!="ok"}[2m])) == 0
+        for: 10m
+        labels:
+          severity: warning
+          page: "false"
+          subject: exporter
+          signal: state
+        annotations:
+          summary: A redis-lock-exporter cannot save its findings
+          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): findings are not saved in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored."
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m

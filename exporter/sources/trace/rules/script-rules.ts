@@ -1,4 +1,4 @@
-import { UUID } from '../../../libraries/holders.js';
+import { UUID } from '../../../libraries/holder-names.js';
 import type { ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { deleteKey } from './command-rules.js';

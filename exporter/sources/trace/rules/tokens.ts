@@ -1,5 +1,5 @@
 import { ownerDigest } from '../../../../contract/lock-id.js';
-import { holderOf, UUID } from '../../../libraries/holders.js';
+import { isReadable, UUID } from '../../../libraries/holder-names.js';
 import { copyOf } from './state.js';
 
 /** A longer value is data. */
@@ -23,7 +23,7 @@ export function isRandom(token: string): boolean {
   if (GUESSABLE.test(token)) return false;
   const start = BEFORE_SUFFIX.exec(token)?.[0];
   if (start !== undefined) return isRandom(start);
-  return PADDED_BASE_64.test(token) || holderOf(token).name === undefined;
+  return PADDED_BASE_64.test(token) || !isReadable(token);
 }
 
 /** Whether an argument has the token inside, as a packed one does. `id:7` is not inside `id:70`. */

@@ -6,11 +6,13 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { StateFile } from '../../../../exporter/findings/state-file.js';
+import { StrayFiles } from '../../../../exporter/findings/stray-files.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { FakeClock } from '../../../support/clocks.js';
@@ -214,4 +216,70 @@ it('a file that an editor saved with a BOM and CRLF opens', async () => {
   writeFileSync(path, `\ufeff${readFileSync(path, 'utf8').replaceAll('\n', '\r\n')}`);
   const { keys, warnings } = await start();
   expect([keys(), warnings()]).toEqual([['order:1'], []]);
+});
+
+describe('a file that another process has claimed', () => {
+  async function startBeside(touches: boolean) {
+    const claim = `${path}.lock`;
+    writeFileSync(claim, 'another process');
+    const bench = makeStore({
+      argv: ['--state-dir', dir, '--reveal-keys'],
+      clock: new FakeClock(START_MS),
+      seed: 99,
+    });
+    void bench.store.stateFile?.restore();
+    for (let second = 1; bench.store.stateFile?.state === undefined; second += 1) {
+      if (touches) utimesSync(claim, second, second);
+      await bench.clock.advance(250);
+    }
+    await bench.expire('order:2');
+    await bench.store.stateFile.close();
+    return bench.answers.findings();
+  }
+
+  it('is neither read nor written while that process lives', async () => {
+    await saveExpiries('order:1');
+    const saved = readFileSync(path, 'utf8');
+    expect(await startBeside(true)).toMatchObject({ saving: 'in_use', findings: [{ key: 'order:2' }] });
+    expect([readFileSync(path, 'utf8'), readFileSync(`${path}.lock`, 'utf8')]).toEqual([
+      saved,
+      'another process',
+    ]);
+  });
+
+  it('is taken over after a crash', async () => {
+    await saveExpiries('order:1');
+    expect(await startBeside(false)).toMatchObject({ saving: 'ok', findings: { length: 2 } });
+    expect(readdirSync(dir)).toEqual(['findings-orders.jsonl']);
+  });
+
+  it('is given up by its first owner', async () => {
+    const first = await saveExpiries('order:1');
+    writeFileSync(`${path}.lock`, 'another process');
+    await first.expire('order:2');
+    await first.save();
+    expect(first.warnings().at(-1)).toMatchObject({ reason: 'in_use' });
+    expect(readFileSync(path, 'utf8')).not.toContain('order:2');
+  });
+});
+
+it('the file of a former store loses its keys and its old findings, and goes with the last one', async () => {
+  const first = await saveExpiries('order:1');
+  await first.clock.advance(HOUR_MS);
+  await first.expire('order:2');
+  await first.store.stateFile?.close();
+  writeFileSync(join(dir, 'findings-other.jsonl'), 'not ours\n');
+  const tidy = async (laterMs: number, revealKeys: boolean, stores = ['renamed']) => {
+    const clock = new FakeClock(START_MS + laterMs);
+    const strays = new StrayFiles({ clock, log: createLog('error', () => {}, clock) });
+    strays.start({ stateDir: dir, stateMaxAgeMs: 2 * HOUR_MS, revealKeys }, stores);
+    await strays.stop();
+  };
+  await tidy(9 * HOUR_MS, false, ['orders']);
+  await tidy(2.5 * HOUR_MS, true);
+  expect(readFileSync(path, 'utf8').match(/order:\d/g)).toEqual(['order:2']);
+  await tidy(2.5 * HOUR_MS, false);
+  expect(readFileSync(path, 'utf8')).toMatch(/^(?!.*order:).*"expired"/s);
+  await tidy(4 * HOUR_MS, false);
+  expect(readdirSync(dir)).toEqual(['findings-other.jsonl']);
 });

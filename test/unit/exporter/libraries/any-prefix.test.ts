@@ -100,7 +100,10 @@ it.each([
 it.each([
   ['main-workflows-0'],
   ['main-7d9f8b6c5-x2kqp'],
-  [`worker-1:${UUID}`],
+  ['4711@web-7.example.com'],
+  ['celery@web-7.example.com'],
+  ['shop/notificationservice-0'],
+  ['Reports::NightlyJob'],
   ['OrderImportWorker'],
   ['10.0.0.7:4711'],
   ['4711'],

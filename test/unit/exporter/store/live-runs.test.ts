@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
 import { FindingLog } from '../../../../exporter/findings/log.js';
-import { readFinding, writeFinding } from '../../../../exporter/findings/state-file.js';
+import { readFinding, writeFinding } from '../../../../exporter/findings/state-format.js';
 import type { ExpiredEvent, ObservedEvent } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { MEMORY_MS, RELEASE_DELAY_MS } from '../../../../exporter/store/live-runs.js';

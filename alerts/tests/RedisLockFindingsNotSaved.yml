@@ -1,0 +1,121 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# The disk is full from minute 70 to 99. The alert waits for 10 minutes.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x29 stale _x50
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x29 1x50
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockFindingsNotSaved
+        exp_alerts: []
+      - eval_time: 79m
+        alertname: RedisLockFindingsNotSaved
+        exp_alerts: []
+      - eval_time: 81m
+        alertname: RedisLockFindingsNotSaved
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              instance: 10.0.0.1:9722
+              severity: warning
+              page: "false"
+              signal: state
+              subject: exporter
+              reason: disk_full
+            exp_annotations:
+              summary: A redis-lock-exporter cannot save its findings
+              description: "Exporter 10.0.0.1:9722 (job redis-lock): findings are not saved in --state-dir (disk_full), so a restart would forget them. Locks are still monitored."
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-instance=10.0.0.1%3A9722
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 99m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 102m
+        exp_samples: []
+  - name: fires across a failed scrape
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x7 stale 0x20 stale _x50
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x7 stale _x21 1x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 81m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+            value: 1
+  - name: fires across a restart of the exporter
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x7 stale 0x20 stale _x50
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x7 stale _x21 1x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 81m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+            value: 1
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x29 stale _x50
+      - series: redis_lock_state_file_up{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x29 1x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 81m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+            value: 1
+  - name: "silent: full for seven minutes"
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x6 stale _x73
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x6 1x73
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []

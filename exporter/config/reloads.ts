@@ -1,0 +1,82 @@
+import type { Clock } from '../../contract/clock.js';
+import { type ConfigReading, type ConfigSources, loadConfig, settingsPath } from './load.js';
+
+/** A reload waits until neither a signal nor a change of the file has come for this long. */
+const QUIET_MS = 200;
+const MAX_WAITS = 15;
+
+/** Turns signals into reloads: one for a burst of them, and none of a file that is only partly written. */
+export class Reloads {
+  readonly #sources: ConfigSources & { readonly clock: Clock };
+  readonly #apply: (reading: ConfigReading) => Promise<void>;
+  readonly #path: string | undefined;
+  /** The text of the settings in force. */
+  #text: string | undefined;
+  #isAsked = false;
+  #isRunning = false;
+
+  /** @param apply never rejects */
+  constructor(
+    sources: ConfigSources & { readonly clock: Clock },
+    apply: (reading: ConfigReading) => Promise<void>,
+  ) {
+    this.#sources = sources;
+    this.#apply = apply;
+    this.#path = settingsPath(sources);
+    this.#text = this.#read();
+  }
+
+  async ask(): Promise<void> {
+    this.#isAsked = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    while (this.#isAsked) await this.#apply(await this.#load());
+    this.#isRunning = false;
+  }
+
+  async #load(): Promise<ConfigReading> {
+    const { clock, readFile } = this.#sources;
+    let [text, isChanging] = [this.#read(), false];
+    for (let waits = 0; waits < MAX_WAITS && (this.#isAsked || isChanging); waits += 1) {
+      this.#isAsked = false;
+      await new Promise<void>((resolve) => void clock.setTimer(resolve, QUIET_MS));
+      const before = text;
+      text = this.#read();
+      isChanging = text !== before;
+    }
+    const problem = isChanging ? 'is still being written' : whyIncomplete(text, this.#text);
+    if (problem) return { ok: false, problems: [`--config ${this.#path} ${problem}`], warnings: [] };
+    const reading = loadConfig({
+      ...this.#sources,
+      readFile: (path) => (path === this.#path && text) || readFile(path),
+    });
+    if (reading.ok) this.#text = text;
+    return reading;
+  }
+
+  #read(): string | undefined {
+    try {
+      return this.#path === undefined ? undefined : this.#sources.readFile(this.#path);
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** A file that ends after a whole line cannot be told from one whose last entries were removed on purpose. */
+function whyIncomplete(text: string | undefined, before = ''): string | undefined {
+  if (text === undefined || text === before) return undefined;
+  const last = settingLines(text).at(-1);
+  if (last === undefined)
+    return settingLines(before).length > 0
+      ? 'has no settings; write {} to reload with the defaults'
+      : undefined;
+  const isCut = before.startsWith(text) && /^[^\r\n][^\s#]/.test(before.slice(text.length - 1));
+  const isOpen = last.endsWith(':') && last !== settingLines(before).at(-1);
+  return isCut || isOpen ? 'ends in the middle of a setting, so it looks half written' : undefined;
+}
+
+function settingLines(text: string): string[] {
+  const lines = text.split(/[\r\n]/).map((line) => line.replace(/(?:^|\s)#.*/, '').trim());
+  return lines.filter((line) => line !== '' && line !== '---');
+}

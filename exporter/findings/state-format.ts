@@ -1,0 +1,135 @@
+import { constants } from 'node:fs';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { z } from 'zod';
+import { withoutNames } from '../model/revealed.js';
+import type { WholeFinding } from './list.js';
+
+/**
+ * The file of `--state-dir`. Its first line is {@link HEADER}. Each further line is a finding as `/api/v1/findings/ID`
+ * shows it, and replaces an earlier line with the same id. Fields may be added within a format. Anything else needs a
+ * new number, and a reader for the old one.
+ */
+const FORMAT = 1;
+const CONTENT = 'redis-lock-exporter findings';
+export const HEADER = `${JSON.stringify({ content: CONTENT, format: FORMAT })}\n`;
+
+const headerSchema = z.object({ content: z.literal(CONTENT), format: z.int().min(1) });
+
+/** Dates end at 8.64e15 ms. */
+const time = z.number().min(0).max(8e15);
+const text = z.string().nullish();
+const number = z.number().nullish();
+const party = z.looseObject({
+  owner: text,
+  app: text,
+  instance: text,
+  traceId: text,
+  address: text,
+  grantUs: time.optional(),
+});
+const entry = party.extend({
+  kind: z.string(),
+  atMs: time,
+  serverUs: time.optional(),
+  leaseMs: number,
+  spanMs: number,
+});
+
+/** Checks the fields without which a list, a page or a timeline could not be shown. */
+const findingSchema = z.looseObject({
+  id: z.string().regex(/^[0-9a-f]{1,32}$/),
+  kind: z.string(),
+  foundAtMs: time,
+  resource: z.string(),
+  lock: z.string().regex(/^[0-9a-f]{16}$/),
+  key: text,
+  holder: party,
+  other: party.nullable(),
+  others: z.array(party),
+  suspectFromUs: time.nullable(),
+  suspectUntilUs: time.nullable(),
+  hold: z.looseObject({ sinceUs: time, heldMs: z.number(), leaseMs: number }).nullable(),
+  holderSeenAlive: z.literal(true).optional(),
+  trace: z
+    .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })
+    .optional(),
+  entries: z.array(entry),
+});
+
+/** Passes on each line of a file as a finding; a damaged one as undefined. Rejects if the file cannot be opened. */
+export async function readFindings(
+  path: string,
+  maxBytes: number,
+  take: (finding: WholeFinding | undefined) => void,
+): Promise<'ok' | 'not_readable' | 'newer_format'> {
+  // Without O_NONBLOCK, a named pipe in its place would block the start.
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const facts = await file.stat();
+    if (!facts.isFile() || facts.size > maxBytes) return 'not_readable';
+    let format: number | undefined;
+    for await (const line of file.readLines({ autoClose: false })) {
+      if (line.trim() === '') continue;
+      if (format !== undefined) take(readFinding(line));
+      format ??= readFormat(line);
+      if (format !== FORMAT) return format === undefined ? 'not_readable' : 'newer_format';
+    }
+    return 'ok';
+  } finally {
+    await file.close();
+  }
+}
+
+/** Replaces a file by a rename, so that a crash leaves the old one or the new one. */
+export async function replaceFile(path: string, lines: string): Promise<void> {
+  const next = `${path}.new`;
+  await mkdir(dirname(next), { recursive: true, mode: 0o700 });
+  await rm(next, { force: true });
+  try {
+    await writeDurably(next, 'wx', HEADER + lines);
+    await rename(next, path);
+  } finally {
+    await rm(next, { force: true });
+  }
+}
+
+export async function writeDurably(path: string, flags: 'a' | 'wx', content: string): Promise<void> {
+  const file = await open(path, flags, 0o600);
+  try {
+    await file.writeFile(content);
+    await file.datasync();
+  } finally {
+    await file.close();
+  }
+}
+
+/** The format that a first line names; undefined if it is not ours. */
+function readFormat(line: string): number | undefined {
+  return headerSchema.safeParse(parseJson(line.trim())).data?.format;
+}
+
+/** Undefined for a damaged line. */
+export function readFinding(line: string): WholeFinding | undefined {
+  const value = parseJson(line);
+  return findingSchema.safeParse(value).success ? (value as WholeFinding) : undefined;
+}
+
+export function writeFinding(
+  finding: WholeFinding,
+  { revealKeys }: { readonly revealKeys: boolean },
+): string {
+  return `${JSON.stringify(revealKeys ? finding : withoutNames(finding))}\n`;
+}
+
+function parseJson(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}
+
+export function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
+}

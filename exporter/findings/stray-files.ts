@@ -1,0 +1,81 @@
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Timer } from '../../contract/clock.js';
+import type { Settings } from '../config/settings.js';
+import type { Log } from '../model/log.js';
+import { FileClaim } from './file-claim.js';
+import type { WholeFinding } from './list.js';
+import { DEFAULT_STATE_LIMITS } from './state-file.js';
+import { codeOf, readFindings, replaceFile, writeFinding } from './state-format.js';
+
+export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs' | 'revealKeys'>;
+
+const FILE = /^findings-(.+)\.jsonl$/;
+const PAUSE_MS = { shortest: 10_000, longest: 3_600_000 };
+
+/** Applies `--state-max-age` and `--reveal-keys` to the files of stores that were renamed or removed. No method rejects. */
+export class StrayFiles {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  #running: Promise<void> = Promise.resolve();
+  #timer: Timer | undefined;
+  #isStopped = true;
+
+  constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /** Tidies now, and whenever a finding becomes too old. @param stores those that run */
+  start(settings: StraySettings, stores: readonly string[]): void {
+    const { stateDir } = settings;
+    if (stateDir === undefined) return;
+    this.#isStopped = false;
+    this.#running = this.#tidyAll(stateDir, settings, stores).then((dueAtMs) => {
+      const pauseMs = Math.min(PAUSE_MS.longest, Math.max(PAUSE_MS.shortest, dueAtMs - this.#clock.wallMs()));
+      if (!this.#isStopped) this.#timer = this.#clock.setTimer(() => this.start(settings, stores), pauseMs);
+    });
+  }
+
+  /** Call it before a store opens its file. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    await this.#running;
+  }
+
+  /** Returns the wall time at which the next finding is too old. */
+  async #tidyAll(dir: string, settings: StraySettings, stores: readonly string[]): Promise<number> {
+    const names = await readdir(dir).catch(() => []);
+    const strays = names.filter((name) => FILE.test(name) && !stores.includes(name.replace(FILE, '$1')));
+    let dueAtMs = Number.POSITIVE_INFINITY;
+    for (const file of strays.map((name) => join(dir, name))) {
+      const claim = new FileClaim(file, this.#clock);
+      if (!(await claim.take())) continue;
+      try {
+        dueAtMs = Math.min(dueAtMs, await this.#tidy(file, settings));
+      } catch (error) {
+        this.#log.warn('the findings of a former store cannot be tidied', { file, error: codeOf(error) });
+      }
+      await claim.release();
+    }
+    return dueAtMs;
+  }
+
+  async #tidy(file: string, settings: StraySettings): Promise<number> {
+    const sinceMs = this.#clock.wallMs() - settings.stateMaxAgeMs;
+    const kept = new Map<string, WholeFinding>();
+    let isOutdated = false;
+    const result = await readFindings(file, 4 * DEFAULT_STATE_LIMITS.maxBytes, (finding) => {
+      const isKept = finding !== undefined && finding.foundAtMs >= sinceMs;
+      if (isKept) kept.set(finding.id, finding);
+      isOutdated ||=
+        !isKept || writeFinding(finding, settings) !== writeFinding(finding, { revealKeys: true });
+    });
+    if (result !== 'ok') return Number.POSITIVE_INFINITY;
+    const findings = [...kept.values()];
+    if (findings.length === 0) await rm(file);
+    else if (isOutdated) await replaceFile(file, findings.map((one) => writeFinding(one, settings)).join(''));
+    return findings.reduce((least, one) => Math.min(least, one.foundAtMs), Infinity) + settings.stateMaxAgeMs;
+  }
+}

@@ -1,0 +1,50 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { LIBRARIES } from '../../../../exporter/libraries/all.js';
+import { nameIn } from '../../../../exporter/libraries/holder-names.js';
+import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
+import { runs } from '../../../support/properties.js';
+import { SECRET, VALUES } from '../../../support/secret-values.js';
+
+const UUID = '285475da-9152-4c83-822a-67ee2f116a79';
+
+it.each([
+  [`web-7:${UUID}`, 'web-7'],
+  [`web-7-${UUID}`, 'web-7'],
+  [`${UUID}:web-7`, 'web-7'],
+  [`"web-7:4711:${UUID}"`, 'web-7:4711'],
+  ['web-7:4711:1798118144408', 'web-7:4711'],
+  ['web-7:Zk3-abc_Qw9x0LmN7pR2tYv8', 'web-7'],
+  ['web-7:password:hunter2', 'web-7'],
+  [`{"host":"web-7","pid":4711,"token":"${UUID}"}`, 'web-7:4711'],
+  ['token_faba8193c53e4b054af228736c006de0', undefined],
+  ['{"user":"alice@example.com","card":"4111111111111111"}', undefined],
+  ['alice@example.com', undefined],
+  ['visa-4111-1111-1111-1111', undefined],
+  ['paid by Alice Smith', undefined],
+  ['redis://app:hunter2@cache', undefined],
+])('of the value %s, the name is %s', (value, name) => {
+  expect(nameIn(value)).toBe(name);
+});
+
+it('no library shows a secret as the name of a holder', () => {
+  const selected = fc.constantFrom(...LIBRARIES.map(({ id }) => id));
+  const keys = fc.constantFrom('order:1', 'lock:order:1', 'lock||shop||order', 'mutex:order');
+  const prefixes = fc.constantFrom('', `${UUID}-`, 'Zk3-abc_Qw9x0LmN7pR2tY');
+  fc.assert(
+    fc.property(
+      selected,
+      keys,
+      prefixes,
+      fc.constantFrom(...VALUES),
+      SECRET,
+      (library, key, prefix, write, secret) => {
+        const reply = Buffer.from(prefix + write(secret));
+        const holders =
+          new LockRecognizer([library]).recognise(key, { type: 'string', reply })?.holders ?? [];
+        for (const { name = '' } of holders) expect(name).not.toContain(secret.slice(-10));
+      },
+    ),
+    { numRuns: runs(500) },
+  );
+});
