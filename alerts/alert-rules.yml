@@ -1227,7 +1227,7 @@ groups:
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockFindingsNotSaved
-        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up{reason!="ok"}[2m])) == 0
+        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
         for: 10m
         labels:
           severity: warning

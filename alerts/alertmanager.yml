@@ -88,6 +88,7 @@ inhibit_rules:
   - source_matchers: ['alertname=~"RedisLockRedis(Was)?Down"']
     target_matchers:
       - 'alertname=~"RedisLock(Acquire(Failing|FailureRateHigh|WaitHigh)|ContentionHigh|NotAcquired|RenewalFailures|LeaseNearlyUsedUp|Sample(Stale|Truncated)|Not(Watched|Traced)|EventsMissing)"'
+      - 'signal="state"'
     equal: [cluster, namespace, store]
 
 receivers:

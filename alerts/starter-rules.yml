@@ -493,7 +493,7 @@ groups:
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFindingsNotSaved
-        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up{reason!="ok"}[2m])) == 0
+        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
         for: 10m
         labels:
           severity: warning

@@ -131,7 +131,7 @@ function findingsNotSaved({ durations }: Thresholds): AlertSpec {
     needs: 'exporter',
     subject: 'exporter',
     scope: 'instance',
-    expr: `max by (${INSTANCE}, reason) (${bridged('state_file_up{reason!="ok"}', durations.bridge)}) == 0`,
+    expr: `max by (${INSTANCE}, reason) (${bridged('state_file_up', durations.bridge)}) == 0`,
     pending: durations.findingsNotSavedFor,
     summary: 'A redis-lock-exporter cannot save its findings',
     says: 'findings are not saved in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored.',

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# The same, where the policy pages only on overruns: one ticket for the store, after a minute.
+# The same, where the policy pages only on overruns: one ticket for the store, after a minute. Another resource has lost a lock.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -15,6 +15,8 @@ tests:
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: 0x69 1x80
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockLocksExpired
@@ -102,6 +104,50 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
             value: 1
+  - name: "fires: a hold was given up on purpose"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="stock", role="application", detected_by="max_hold"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="trace"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
+  - name: "fires: another resource has lost a lock"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="trace"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: 0x69 1x80
+      - series: redis_lock_overruns_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="cart"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="cart"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="cart", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
   - name: "fires: it was never seen released"
     interval: 1m
     input_series:
@@ -164,6 +210,8 @@ tests:
         values: 1x64 stale _x9 1x75
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: 0x64 stale _x9 1x75
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
         eval_time: 76m
@@ -181,6 +229,8 @@ tests:
         values: 1x114 stale 1x34
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x114 stale 1x34
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: 0x69 1x44 0x35
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
         eval_time: 116m
@@ -202,6 +252,8 @@ tests:
         values: 1x150
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: 0x69 1x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
         eval_time: 71m
@@ -219,6 +271,8 @@ tests:
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="cart", role="application", detected_by="release"}
+        values: "0x150"
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
         eval_time: 60m

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# One renewal every minute from minute 70 on.
+# One renewal every minute from minute 70 to 99.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -8,7 +8,7 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_zombie_renewals_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
-        values: 0x69 1+1x79 80
+        values: 0x69 1+1x29 30x50
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockZombieRenewal
@@ -36,11 +36,20 @@ tests:
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing"}
+        eval_time: 102m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", signal="state", subject="renewal"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing"}
+        eval_time: 105m
+        exp_samples: []
   - name: "fires: a resource with an ordinary policy"
     interval: 1m
     input_series:
       - series: redis_lock_zombie_renewals_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
-        values: 0x69 1+1x79 80
+        values: 0x69 1+1x29 30x50
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
@@ -53,7 +62,7 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_zombie_renewals_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
-        values: 0x69 1+1x6 stale 9+1x71 80
+        values: 0x69 1+1x6 stale 9+1x21 30x50
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing"}
         eval_time: 81m
@@ -64,7 +73,7 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_zombie_renewals_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
-        values: 0x69 1+1x6 1+1x72 73
+        values: 0x69 1+1x6 1+1x22 23x50
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing"}
         eval_time: 81m
@@ -75,7 +84,7 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_zombie_renewals_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
-        values: 0x69 1+1x79 80
+        values: 0x69 1+1x29 30x50
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockZombieRenewal", alertstate="firing"}
         eval_time: 81m

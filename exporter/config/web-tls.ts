@@ -71,7 +71,9 @@ function readClients(
   fields: Fields,
   readFile: ReadFile,
 ): Pick<ServerTls, 'ca' | 'clientCert' | 'allowedNames'> {
-  const ca = readPem(fields, 'client_ca', readFile);
+  const text = readPem(fields, 'client_ca', readFile);
+  const ca =
+    text === undefined ? undefined : readCertificates(text, 'client_ca_file').map(asTrusted).join('');
   const allowedNames = listOf(fields, 'client_allowed_sans');
   const clientCert =
     choiceOf(fields, 'client_auth_type', CLIENT_AUTH_TYPES) ?? CLIENT_AUTH_TYPES.NoClientCert;
@@ -86,7 +88,7 @@ function readClients(
       `has ${unused}, which needs client_auth_type RequireAndVerifyClientCert or VerifyClientCertIfGiven`,
     );
   return {
-    ca: ca && readCertificates(ca, 'client_ca_file').map(asTrusted).join(''),
+    ca,
     clientCert,
     allowedNames,
   };

@@ -23,9 +23,9 @@ const HOST_OR_PID = /\b(?:host(?:name)?|pid)"?\s*[:=]\s*"?([\w.-]+)/gi;
 const LABEL =
   /^(?:token|secret|pass(?:word|wd)?|pwd|pin|(?:api[_-]?)?key|bearer|auth|session|card|ssn|lock|uuid|id)$/i;
 /** Times, and the numbers of cards, accounts and phones. */
-const LONG_NUMBER = /\d{8}(?![a-z\d])|\d{2,}(?:[_/-]\d{2,}){2}/;
+const LONG_NUMBER = /\d{8}(?![a-z\d])|\d{4}(?:[_./-]\d{2,}){2}|(?:\d{2,}[_./-]){2}\d{4}/;
 /** Kubernetes ends the name of a pod with two of these. */
-const SHORT_ID = /^[a-z\d]{1,10}$/;
+const SHORT_ID = /^(?:[a-z\d]{1,10}|[A-Z\d]{1,10})$/;
 const MAX_SHORT_IDS = 2;
 const LONG_RUN = /[a-z]{13,}|[A-Z]{13,}/g;
 const UNSPEAKABLE = /[^aeiouy]{4}|.{25}/i;

@@ -90,6 +90,8 @@ export type ConnectionEvidence = 'open' | 'closed' | 'silent' | 'unseen';
 export interface DroppedEvent extends ObservedEnd {
   readonly kind: 'dropped';
   readonly cause: 'flush' | 'restart' | 'eviction' | 'failover';
+  /** It had no expiry and was old, so its holder may have died long ago. Default false. */
+  readonly mayBeOrphan?: boolean;
 }
 
 export interface ObservedGrant extends Observation {

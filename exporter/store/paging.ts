@@ -61,7 +61,7 @@ function judgeOverruns({
   if (connections === undefined) return no(`add --watch-connections${orTrace}`);
   const { state, calmShare } = connections;
   if (state !== 'ok') return no(CONNECTION_HINTS[state]);
-  if (!isNormallyReleased) return no('it will after three releases, while most holds end by one');
+  if (!isNormallyReleased) return no('it needs three releases first, and more releases than expiries');
   const calm = `${Math.floor(calmShare * 100)}% of the time was free of churn`;
   if (calmShare >= CALM_ENOUGH) return { ...yes(`if no client of Redis goes away; ${calm}`), calmShare };
   const text = `connections come and go: ${calm}${canTrace ? '; add --trace after-expiry' : ''}`;

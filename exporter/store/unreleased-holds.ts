@@ -172,7 +172,7 @@ export class UnreleasedHolds {
       this.#amend(hold, { cause });
       return;
     }
-    const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex';
+    const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex' && !drop.mayBeOrphan;
     hold.isLost = hadHolder && cause !== 'failover';
     if (hold.isLost) metrics.countDropped(resource);
     else if (hadHolder) metrics.countLikelyLost(resource);

@@ -79,7 +79,7 @@ function meaningText(finding: ShownFinding): string {
   if (isDropCause(cause))
     return kind === 'lost'
       ? 'Redis dropped the lock within its lease, and did not notify the holder'
-      : 'Redis dropped the key within its lease; this does not page, because the resource is not a mutex that is normally released';
+      : 'Redis dropped the key within its lease; this does not page, because it may have had no holder: the resource is not a mutex that is normally released, or the key was old and had no expiry';
   if (kind === 'likely_lost')
     return 'the holder’s connection came back for the lock, but without a token, so it may have been another thread';
   if (kind === 'lost' && other)

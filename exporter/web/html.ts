@@ -79,7 +79,7 @@ tr+tr,thead+tbody{border-top:1px solid var(--line)}
 th{color:var(--dim);font-size:.8rem;font-weight:600;overflow-wrap:normal}
 td small{display:block;font-size:.75rem;line-height:1.2}
 .number{text-align:right}td.number{white-space:nowrap}
-td .why{max-width:15rem;overflow-wrap:normal}
+td .why{max-width:12rem;overflow-wrap:normal}td.wide{min-width:14rem}
 .sources{color:var(--dim);font-size:.82rem;overflow-wrap:normal}
 .facts th{width:9rem;vertical-align:baseline}.facts td{vertical-align:baseline}
 .group{padding:.65rem 0}.group+.group{border-top:1px solid var(--line)}

@@ -83,7 +83,8 @@ ${server.timed.map(({ entry, us }) => {
   return (
     row >= 0 &&
     us !== undefined &&
-    us <= toUs &&
+    // A lease is known only to the millisecond.
+    us <= toUs + US_PER_MS &&
     eventMark(entry.kind, entry.outcome, xOf(us), TOP + LABEL + row * ROW)
   );
 })}

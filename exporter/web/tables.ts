@@ -1,6 +1,6 @@
 import type { Source } from '../model/events.js';
 import { type Paging, type ResourceFigures, STEPS } from '../model/figures.js';
-import { TROUBLE_LIMITS, UNJUDGED } from '../model/verdict.js';
+import { TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
 import type { HotAnswer } from '../store/answers.js';
 import type { LocksAnswer, ShownLock } from '../store/locks-answer.js';
 import { concerns } from '../store/verdict.js';
@@ -41,15 +41,17 @@ export function resourcesSection({ resources, stores, verdict }: Scene, view: Vi
   const answers = new Map(
     verdict.resources.map(({ store, resource, answer }) => [`${store} ${resource}`, answer]),
   );
-  const gravityOf = ({ store, resource }: ResourceFigures) => {
-    const at = reasons.findIndex((one) => concerns(one, store, resource));
-    const isCalm = !troubles.some((one) => one.store === store && one.resource === resource);
-    return at < 0 ? reasons.length + Number(isCalm) : at;
+  const troubleOf = ({ store, resource }: ResourceFigures) =>
+    troubles.find((one) => one.store === store && one.resource === resource)?.kind;
+  const gravityOf = (figures: ResourceFigures) => {
+    const at = reasons.findIndex((one) => concerns(one, figures.store, figures.resource));
+    return at < 0 ? reasons.length + Number(troubleOf(figures) === undefined) : at;
   };
   const rows = resources
     .map((one) => ({
       ...one,
       answer: answers.get(`${one.store} ${one.resource}`) ?? 'unknown',
+      trouble: troubleOf(one),
       gravity: gravityOf(one),
     }))
     .sort(
@@ -63,7 +65,7 @@ export function resourcesSection({ resources, stores, verdict }: Scene, view: Vi
       title: 'Resource',
       kind: 'wide',
       cell: (row) =>
-        html`${badge(row.answer)} <b>${placeLink(row, stores.length > 1 ? 'several' : 'one')}</b>${row.answer === 'unjudged' && html` <span class="sources">${UNJUDGED}</span>`}`,
+        html`${badge(row.answer)} <b>${placeLink(row, stores.length > 1 ? 'several' : 'one')}</b>${row.answer === 'unjudged' && html` <span class="sources">${UNJUDGED}</span>`}${row.trouble && html`<small class="warn">${TROUBLES[row.trouble].brief}</small>`}`,
     },
     { title: 'Failed acquires', kind: 'number', cell: failedCell },
     { title: 'Lease used, P99', kind: 'number', cell: leaseCell },
@@ -78,6 +80,7 @@ export function resourcesSection({ resources, stores, verdict }: Scene, view: Vi
 ${list}
 ${traceProblem && html`<p class="note warn">The trace is not running as asked (${traceProblem}). The exporter’s log says what to do.</p>`}
 <p class="note">Graph: <span class="key work"></span>holds <span class="key beyond"></span>lost <span class="key expiry"></span>expired
+${shown.some(({ paging }) => paging.calmShare !== null) && html`<br>Churn: connections to Redis close, so a late holder cannot be told from a killed one, which never pages.`}
 ${hasGaps && html`<br>${withCode('A dash means that no source measures it. --trace after-expiry shows failed unlocks, --trace always (full trace) also failed acquires. The lock client shows both.')}`}
 ${rows.length > shown.length && html`<a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a>`}</p>
 </section>`;

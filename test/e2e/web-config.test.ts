@@ -82,6 +82,10 @@ it.each([
   [TLS.replace('server.key', 'client.key'), 'does not belong to'],
   [TLS.replace('server.pem', 'gone.pem'), '"gone.pem", which cannot be read (ENOENT)'],
   [`${TLS}  client_ca_file: ca.pem\n`, 'needs client_auth_type'],
+  [
+    `${TLS}  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: ${write('empty.pem', '')}\n`,
+    'no complete certificate',
+  ],
   [`${TLS}  max_version: TLS10\n`, 'supported: TLS12, TLS13'],
   ['tls_server_config:\n\tcert_file: a\n', 'line 2 is indented with a tab'],
 ])('refuses %j in one line', async (web, words) => {

@@ -115,10 +115,12 @@ export const REDIS_PROOFS: readonly Proof[] = [
   },
   {
     alert: 'ZombieRenewal',
-    why: 'One renewal every minute from minute 70 on.',
-    lines: [counter('redis_lock_zombie_renewals_total', AT_RESOURCE, fault(0, 1))],
+    why: 'One renewal every minute from minute 70 to 99.',
+    lines: [counter('redis_lock_zombie_renewals_total', AT_RESOURCE, fault(0, 1, 100))],
     notYet: 78,
     firesAt: 81,
+    stillAt: 102,
+    goneAt: 105,
     labels: { ...WARNING, subject: 'renewal' },
     scope: 'resource',
     says: 'a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever.',
@@ -503,6 +505,52 @@ function locksExpired(): Proof[] {
     'a cron lock is left to expire on purpose': [expired(30), LISTED, policyLine({ kind: 'cron', page })],
     'a lock that was never seen released': [expired(30), LISTED, policyLine({ kind: 'unknown', page })],
   });
+  const ticket: Proof = {
+    ...common,
+    variant: 'overruns-only',
+    why: 'The same, where the policy pages only on overruns: one ticket for the store, after a minute. Another resource has lost a lock.',
+    lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({}), ...atResource('cart', [loss(ONSET)])],
+    notYet: 70,
+    scope: 'store',
+    labels: { ...labels, severity: 'warning', page: 'false' },
+    says: 'several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.',
+    alsoFires: {
+      'a deploy kills the holders of three resources': ['stock', 'cart', 'order'].flatMap((resource) =>
+        atResource(resource, [expired(5), LISTED, OVERRUNS_ONLY, policyLine({})]),
+      ),
+      'an overrun of a resource that cannot page for it': [
+        expired(3),
+        overruns,
+        LISTED,
+        OVERRUNS_ONLY,
+        policyLine({ kind: 'try' }),
+      ],
+      'a hold was given up on purpose': [expired(3), loss(ONSET, 'max_hold'), LISTED, TRACED, policyLine({})],
+      'another resource has lost a lock': [
+        expired(3),
+        LISTED,
+        TRACED,
+        policyLine({}),
+        ...atResource('cart', [loss(ONSET), overruns, LISTED, policyLine({})]),
+      ],
+      'it was never seen released': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'unknown' })],
+      'the resource is traced': [expired(3), LISTED, TRACED, policyLine({})],
+      'the application reports its losses': [expired(3), LISTED, SELF_REPORTED, policyLine({})],
+    },
+    silent: {
+      'two expiries': [expired(2), LISTED, OVERRUNS_ONLY, policyLine({})],
+      'a resource that nobody listed': [expired(3), OVERRUNS_ONLY, policyLine({})],
+      'a cron lock': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'cron' })],
+      'it is traced, and was never seen released': [
+        expired(3),
+        LISTED,
+        TRACED,
+        policyLine({ kind: 'unknown' }),
+      ],
+      'an overrun pages instead': [expired(3), overruns, LISTED, OVERRUNS_ONLY, policyLine({})],
+      'a loss pages instead': [expired(3), loss(ONSET), LISTED, TRACED, policyLine({})],
+    },
+  };
   return [
     {
       ...common,
@@ -518,50 +566,25 @@ function locksExpired(): Proof[] {
       why: 'The same, where the policy pages nobody.',
       lines: [expired(3), LISTED, policyLine({ page: 'false' })],
       labels: { ...labels, page: 'false' },
+      alsoFires: {
+        'the resource is only watched': [expired(3), LISTED, WATCHED, policyLine({ page: 'false' })],
+      },
       silent: silent('false'),
     },
+    ticket,
     {
-      ...common,
-      variant: 'overruns-only',
-      why: 'The same, where the policy pages only on overruns: one ticket for the store, after a minute.',
-      lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({})],
-      notYet: 70,
-      scope: 'store',
-      labels: { ...labels, severity: 'warning', page: 'false' },
-      says: 'several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.',
-      alsoFires: {
-        'a deploy kills the holders of three resources': ['stock', 'cart', 'order'].flatMap((resource) =>
-          [expired(5), LISTED, OVERRUNS_ONLY, policyLine({})].map((line) => ({
-            ...line,
-            labels: { ...line.labels, resource },
-          })),
-        ),
-        'an overrun of a resource that cannot page for it': [
-          expired(3),
-          overruns,
-          LISTED,
-          OVERRUNS_ONLY,
-          policyLine({ kind: 'try' }),
-        ],
-        'it was never seen released': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'unknown' })],
-        'the resource is traced': [expired(3), LISTED, TRACED, policyLine({})],
-        'the application reports its losses': [expired(3), LISTED, SELF_REPORTED, policyLine({})],
-      },
-      silent: {
-        'two expiries': [expired(2), LISTED, OVERRUNS_ONLY, policyLine({})],
-        'a resource that nobody listed': [expired(3), OVERRUNS_ONLY, policyLine({})],
-        'a cron lock': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'cron' })],
-        'it is traced, and was never seen released': [
-          expired(3),
-          LISTED,
-          TRACED,
-          policyLine({ kind: 'unknown' }),
-        ],
-        'an overrun pages instead': [expired(3), overruns, LISTED, OVERRUNS_ONLY, policyLine({})],
-        'a loss pages instead': [expired(3), loss(ONSET), LISTED, TRACED, policyLine({})],
-      },
+      ...ticket,
+      variant: 'overruns-only-no-page',
+      why: 'The same, where the policy pages nobody: there is no second ticket for the resource.',
+      lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ page: 'false' })],
+      alsoFires: { 'the resource is traced': [expired(3), LISTED, TRACED, policyLine({ page: 'false' })] },
+      silent: {},
     },
   ];
+}
+
+function atResource(resource: string, lines: readonly Line[]): Line[] {
+  return lines.map((line) => ({ ...line, labels: { ...line.labels, resource } }));
 }
 
 /** The same series, as another exporter shows them. */

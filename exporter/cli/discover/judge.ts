@@ -147,7 +147,7 @@ export function libraryOf(family: KeyFamily): Library | undefined {
   const fitting = GUESSABLE.filter(
     ({ discover, read }) =>
       (discover?.fits?.({ shape, tokens, isTokenReused }) ?? true) &&
-      tokens.every((value) => read({ type: 'string', value })?.some(({ name }) => !name)),
+      tokens.every((value) => read({ type: 'string', value })?.length),
   );
   return fitting.length === 1 ? fitting[0] : undefined;
 }

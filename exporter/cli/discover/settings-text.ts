@@ -55,7 +55,7 @@ const CONNECTIONS = [
 ];
 
 const REVEAL_OFFER = [
-  'The page, the API and findings show digests of keys and holders. With the next line they show them in full,',
+  'The web UI, the API and findings show digests of keys and holders. With the next line they show them in full,',
   'to everybody who can reach the local listener (--local-listen). Metrics and logs never show them.',
   'reveal-keys: true',
 ];

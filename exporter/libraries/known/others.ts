@@ -28,6 +28,8 @@ export const OTHERS: readonly Library[] = [
     checked: { run: '0.10.0' },
     keys: [],
     read: valueLike(/^[\w-]{22}(?<name>.*)$/s),
+    // With metadata, nearly any value would fit.
+    discover: { fits: ({ tokens }) => tokens.every((token) => token.length === 22) },
     shows: ['name'],
     expiry: 'given by the caller, refreshed by hand',
     note: 'The holder has a name when the application gives metadata.',

@@ -17,6 +17,9 @@ type HoldEnd = 'released' | 'expired';
 /** At this size all last owners are evicted at once. Locks in active use are soon added again. */
 const MAX_LAST_OWNERS = 10_000;
 
+/** Nothing but its age speaks for a live holder of a lock without expiry. */
+const ORPHAN_MS = 300_000;
+
 /** Turns the changes of known keys into events, and measures the holds whose every change is read. */
 export class HoldFollower {
   readonly #emit: EmitEvent;
@@ -129,7 +132,8 @@ export class HoldFollower {
     const time = { ...key.lastSeen, monoMs: Math.max(openMs, key.lastSeen.monoMs) };
     const openUs = time.serverUs + Math.round((time.monoMs - key.lastSeen.monoMs) * 1000);
     const end = measuredEnd(key, 'released', time) ?? unmeasuredEnd(key, 'watch', openUs);
-    this.#emit({ kind: 'dropped', cause, ...end });
+    const mayBeOrphan = key.leftMs === null && (end.holdMs ?? Infinity) > ORPHAN_MS;
+    this.#emit({ kind: 'dropped', cause, mayBeOrphan, ...end });
     key.hold = undefined;
   }
 

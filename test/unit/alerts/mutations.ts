@@ -33,6 +33,8 @@ const FACTORS = { durations: [0.5, 2], limits: [0.83, 1.2], floors: [0.9, 1.1] }
 /** Changes that no test can tell, each for a reason. */
 const UNTOLD: Readonly<Record<string, string>> = {
   'redisDownFor less': 'a minute less is what the windows of Prometheus 3 make of it as well',
+  'locksExpiredFor less':
+    'the tests evaluate once a minute, so every shorter wait ends at the same evaluation',
   'policyWindow more': 'a policy that outlives its exporter for longer changes nothing that fires',
 };
 

@@ -3,7 +3,7 @@ import { simulatedStore } from './simulated-store.js';
 
 it('a replaced sampler leaves no timer that would keep it in memory', async () => {
   const settingsOf = (round: number) => `key-pattern: ['unused-${round}:*']`;
-  const { clock, reload } = await simulatedStore(settingsOf(0));
+  const { clock, reload } = simulatedStore(settingsOf(0));
   const timers = [];
   for (let round = 1; round <= 8; round += 1) {
     reload(settingsOf(round));

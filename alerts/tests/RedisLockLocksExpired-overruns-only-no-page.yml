@@ -1,0 +1,163 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# The same, where the policy pages nobody: there is no second ticket for the resource.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockLocksExpired
+        exp_alerts: []
+      - eval_time: 70m
+        alertname: RedisLockLocksExpired
+        exp_alerts: []
+      - eval_time: 71m
+        alertname: RedisLockLocksExpired
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              severity: warning
+              signal: event
+              subject: foreign
+              page: "false"
+            exp_annotations:
+              summary: Redis locks expired instead of being released
+              description: "Store main (job redis-lock): several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Run: redis-lock-exporter findings --store='main'"
+              command: redis-lock-exporter findings --store='main'
+              findings_url: https://exporter.example.com/?store=main
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 97m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 101m
+        exp_samples: []
+  - name: "fires: the resource is traced"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="trace"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x64 stale _x9 3x75
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x44 0x35
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 130m
+        exp_samples: []
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_resource_listed{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_overruns_only{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
+  - name: "silent: no traffic"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: "0x150"
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_overruns_only{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
