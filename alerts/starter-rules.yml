@@ -493,7 +493,7 @@ groups:
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFindingsNotSaved
-        expr: max by (cluster, namespace, job, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
+        expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
         for: 10m
         labels:
           severity: warning
@@ -502,9 +502,11 @@ groups:
           signal: state
         annotations:
           summary: A redis-lock-exporter cannot save its findings
-          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): findings are not saved in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): the exporter {{ $labels.instance }} cannot save findings in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m

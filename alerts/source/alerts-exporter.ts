@@ -130,11 +130,11 @@ function findingsNotSaved({ durations }: Thresholds): AlertSpec {
     name: 'FindingsNotSaved',
     needs: 'exporter',
     subject: 'exporter',
-    scope: 'instance',
-    expr: `max by (${INSTANCE}, reason) (${bridged('state_file_up', durations.bridge)}) == 0`,
+    scope: 'store',
+    expr: `max by (${STORE}, instance, reason) (${bridged('state_file_up', durations.bridge)}) == 0`,
     pending: durations.findingsNotSavedFor,
     summary: 'A redis-lock-exporter cannot save its findings',
-    says: 'findings are not saved in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored.',
+    says: 'the exporter {{ $labels.instance }} cannot save findings in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored.',
   };
 }
 

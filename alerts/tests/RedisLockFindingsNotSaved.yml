@@ -25,26 +25,44 @@ tests:
               cluster: eu1
               namespace: shop
               job: redis-lock
-              instance: 10.0.0.1:9722
+              store: main
               severity: warning
               page: "false"
               signal: state
               subject: exporter
               reason: disk_full
+              instance: 10.0.0.1:9722
             exp_annotations:
               summary: A redis-lock-exporter cannot save its findings
-              description: "Exporter 10.0.0.1:9722 (job redis-lock): findings are not saved in --state-dir (disk_full), so a restart would forget them. Locks are still monitored."
+              description: "Store main (job redis-lock): the exporter 10.0.0.1:9722 cannot save findings in --state-dir (disk_full), so a restart would forget them. Locks are still monitored."
+              command: redis-lock-exporter findings --store='main'
+              findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-              dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-instance=10.0.0.1%3A9722
+              dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
         eval_time: 99m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full", instance="10.0.0.1:9722"}
             value: 1
       - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
         eval_time: 102m
         exp_samples: []
+  - name: "fires: a resource with an ordinary policy"
+    interval: 1m
+    input_series:
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="disk_full"}
+        values: _x70 0x29 stale _x50
+      - series: redis_lock_state_file_up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", reason="ok"}
+        values: 1x69 stale _x29 1x50
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
+        eval_time: 81m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full", instance="10.0.0.1:9722"}
+            value: 1
   - name: fires across a failed scrape
     interval: 1m
     input_series:
@@ -56,7 +74,7 @@ tests:
       - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
         eval_time: 81m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full", instance="10.0.0.1:9722"}
             value: 1
   - name: fires across a restart of the exporter
     interval: 1m
@@ -69,7 +87,7 @@ tests:
       - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
         eval_time: 81m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full", instance="10.0.0.1:9722"}
             value: 1
   - name: fires without a label cluster
     interval: 1m
@@ -82,7 +100,7 @@ tests:
       - expr: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing"}
         eval_time: 81m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full"}
+          - labels: ALERTS{alertname="RedisLockFindingsNotSaved", alertstate="firing", namespace="shop", job="redis-lock", store="main", severity="warning", page="false", signal="state", subject="exporter", reason="disk_full", instance="10.0.0.1:9722"}
             value: 1
   - name: "silent: full for seven minutes"
     interval: 1m

@@ -185,9 +185,9 @@ function findingsNotSaved(): Proof {
     firesAt: 81,
     stillAt: 99,
     goneAt: 102,
-    labels: { ...WARNING, subject: 'exporter', reason: 'disk_full' },
-    scope: 'instance',
-    says: 'findings are not saved in --state-dir (disk_full), so a restart would forget them. Locks are still monitored.',
+    labels: { ...WARNING, subject: 'exporter', reason: 'disk_full', instance: '10.0.0.1:9722' },
+    scope: 'store',
+    says: 'the exporter 10.0.0.1:9722 cannot save findings in --state-dir (disk_full), so a restart would forget them. Locks are still monitored.',
     silent: { 'full for seven minutes': full(77) },
     skip: { traffic: 'it looks at a state' },
   };

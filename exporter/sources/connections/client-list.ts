@@ -13,9 +13,11 @@ export interface ListedClient {
   readonly idleMs: number;
   /** Redis resets `idle` also when it writes by itself, as to a subscriber or at the timeout of BLPOP. */
   readonly isIdleOwn: boolean;
+  /** A subscriber that sends no other commands, and so takes no lock. */
+  readonly isListener: boolean;
 }
 
-const FIELD = /(?:^| )(id|addr|name|age|idle|flags|cmd)=(\S*)/g;
+const FIELD = /(?:^| )(id|addr|name|age|idle|flags|cmd|resp)=(\S*)/g;
 const BLOCKING = /^(?:b[lrz]|xread|wait)/;
 /** Subscribers, clients with tracking, and monitors. */
 const WRITTEN_TO = /[PtO]/;
@@ -40,5 +42,6 @@ function parseClient(line: string): ListedClient | undefined {
     ageMs: age * MS_PER_SECOND,
     idleMs: idle * MS_PER_SECOND,
     isIdleOwn: !WRITTEN_TO.test(flags) && (flags.includes('b') || !BLOCKING.test(command)),
+    isListener: flags.includes('P') && field('resp') !== '3' && /subscribe$|^ping$/.test(command),
   };
 }

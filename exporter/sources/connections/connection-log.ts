@@ -17,8 +17,9 @@ export interface Connection {
   readonly notBeforeMs: number;
   /** It has certainly sent something at this time or later. */
   activeMs: number;
-  /** It has certainly sent nothing after this time. */
+  /** It has certainly taken no lock after this time. */
   silentMs: number;
+  isListener: boolean;
 }
 
 /** Connections that may have been open within this span are gone. */
@@ -144,11 +145,19 @@ function update(
   now: TimeSpan,
   previous?: TimeSpan,
 ): Connection {
-  const { host, role, ageMs, idleMs, isIdleOwn } = client;
+  const { host, role, ageMs, idleMs, isIdleOwn, isListener } = client;
   const notBeforeMs = Math.max(previous?.fromMs ?? -Infinity, now.fromMs - ageMs - MS_PER_SECOND);
-  const connection = known ?? { host, role, notBeforeMs, activeMs: -Infinity, silentMs: Infinity };
+  const connection = known ?? {
+    host,
+    role,
+    notBeforeMs,
+    activeMs: -Infinity,
+    silentMs: Infinity,
+    isListener: false,
+  };
   connection.role = role;
-  connection.silentMs = now.untilMs - idleMs + MS_PER_SECOND;
+  if (!isListener || !connection.isListener) connection.silentMs = now.untilMs - idleMs + MS_PER_SECOND;
+  connection.isListener = isListener;
   if (isIdleOwn) connection.activeMs = Math.max(connection.activeMs, now.fromMs - idleMs - MS_PER_SECOND);
   return connection;
 }

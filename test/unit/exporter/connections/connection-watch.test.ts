@@ -95,6 +95,13 @@ it('needs no sign of a host that was silent during the hold too', async () => {
   expect((await overrun()).at(-1)).toBe('open');
 });
 
+it('needs no sign of a host that only listens to a channel', async () => {
+  const { overrun, connect, clock } = await bench();
+  const subscriber = connect('10.0.0.2', { flags: 'P', cmd: 'subscribe' });
+  await clock.advance(5000);
+  expect((await overrun(subscriber.send)).at(-1)).toBe('open');
+});
+
 it.each([
   ['an exporter', { name: 'redis-lock-exporter-trace' }, 'open'],
   ['a replica', { flags: 'S' }, 'open'],

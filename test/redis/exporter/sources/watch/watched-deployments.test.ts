@@ -88,11 +88,17 @@ it.each(['kill', 'command'] as const)(
         what: 'a watch of the new master',
       },
     );
-    await next.set('lock:b', 'one', 'PX', 60_000);
-    await waitFor(() => seen.grants.length === 2, { what: 'the grant of the new master' });
-    await next.del('lock:b');
-    await waitFor(() => seen.counts.released === 1, { what: 'its release' });
-    expect(seen.ends).toHaveLength(1);
+    // The announcement of the Sentinels may interrupt the watch once more, and hide a hold.
+    let holds = 0;
+    const isHoldSeen = async () => {
+      const key = `lock:b${++holds}`;
+      await next.set(key, 'one', 'PX', 60_000);
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      await next.del(key);
+      return seen.ends.some((end) => seen.grants.some((grant) => grant.key === end.key));
+    };
+    await waitFor(isHoldSeen, { what: 'a grant and its release on the new master' });
+    expect(seen.ends.filter(({ kind, key }) => kind !== 'release' || key === 'lock:a')).toEqual([]);
   },
 );
 
