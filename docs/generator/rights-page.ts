@@ -36,10 +36,20 @@ export const FORM_RIGHTS =
 /** The groups of commands that each kind of Redis user needs. */
 const USERS: readonly (readonly [title: string, ...Purpose[]])[] = [
   ['Watch and sweep, the default', 'database', 'scan', 'script', 'watch'],
-  ['With `--watch-connections`, as `discover` sets it', 'database', 'scan', 'script', 'watch', 'connections'],
   ['Sweep only (`--sample-mode sweep`)', 'database', 'scan', 'script'],
   ['Sweep by plain commands, where scripts are not allowed', 'database', 'scan'],
   ['Held keys only (`--sample-mode held`)', 'database', 'script'],
+  ['Cluster, on every node: sweep', 'cluster', 'scan', 'script'],
+  ['Cluster: held keys only', 'cluster', 'script'],
+  ['Cluster: sweep the replicas', 'cluster', 'scan', 'script', 'replica'],
+  [
+    'Watch with `--watch-connections`, as `discover` sets it',
+    'database',
+    'scan',
+    'script',
+    'watch',
+    'connections',
+  ],
   [
     'Cluster, on every node: watch, with `--watch-connections`',
     'cluster',
@@ -48,9 +58,6 @@ const USERS: readonly (readonly [title: string, ...Purpose[]])[] = [
     'watch',
     'connections',
   ],
-  ['Cluster, on every node: sweep', 'cluster', 'scan', 'script'],
-  ['Cluster: held keys only', 'cluster', 'script'],
-  ['Cluster: sweep the replicas', 'cluster', 'scan', 'script', 'replica'],
 ];
 
 /** `docs/reference/redis-rights.md`: the least permissions of the exporter's user in Redis. */

@@ -43,6 +43,8 @@ const [
   CLUSTER = '',
   CLUSTER_HELD = '',
   CLUSTER_REPLICA = '',
+  CONNECTIONS = '',
+  CLUSTER_CONNECTIONS = '',
 ] = ACL_LINES;
 const KEY = 'lock:stock:1';
 
@@ -62,6 +64,10 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
       await expectWhole(exporter);
       if (mode === 'watch') await expectWatched(exporter);
     });
+  });
+
+  it('for the connections of a server', async () => {
+    await expectConnections((await startAlone(CONNECTIONS)).url);
   });
 
   describe('for a cluster', () => {
@@ -91,6 +97,11 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     ])('%s', async (_, line, flags) => {
       await allow(line);
       await expectWhole(await watchLock(url, ...flags));
+    });
+
+    it('connections', async () => {
+      await allow(CLUSTER_CONNECTIONS);
+      await expectConnections(url);
     });
 
     it.each([
@@ -136,6 +147,12 @@ async function expectWatched(exporter: ExporterProcess): Promise<void> {
   await waitFor(async () => (await exporter.value('redis_lock_watching', { reason: 'ok' })) === 1, {
     what: 'the locks to be watched',
   });
+}
+
+async function expectConnections(url: string): Promise<void> {
+  const exporter = await start('--redis-url', url, '--watch-connections');
+  await expectWatched(exporter);
+  await expect.poll(() => exporter.process.stdout.text()).toContain('connections are watched');
 }
 
 async function expectWhole(exporter: ExporterProcess): Promise<void> {
