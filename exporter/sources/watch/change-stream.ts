@@ -306,7 +306,7 @@ class ServerCheck {
   /** Asking again would fill the server's ACL LOG. */
   #isRefused = false;
 
-  /** What has happened since the last call. `replaced`: as by SWAPDB or by a new master of a replica. */
+  /** Reports changes since the last call. `replaced` follows SWAPDB, or a change of the replica’s master. */
   async compareData(node: SampledNode): Promise<'replaced' | 'flushed' | undefined> {
     if (this.#isRefused) return undefined;
     const now = await node.readDataSet();
