@@ -62,12 +62,26 @@ export interface Library {
   readonly shows?: readonly (HolderText | 'start')[];
   /** How long its locks live, and who renews them. For the docs. */
   readonly expiry: string;
+  /** What to do about a lock that expired under its holder. Default: advice that fits any library. */
+  readonly advice?: Advice;
+  /** The field of a hash beside the lock that has a readable name for the holder's `process`. */
+  readonly processName?: { readonly keyOf: (lockKey: string) => string; readonly field: string };
   /** The version that this row was compared with: `run` with the real library, or only `read` in its source. */
   readonly checked:
     | { readonly run: string; readonly read?: string }
     | { readonly run?: never; readonly read: string };
   /** Remark for the docs. */
   readonly note?: string;
+}
+
+/** Advice in a library's own words. Its settings and methods are in backticks. */
+interface Advice {
+  /** Part of the error that a late holder gets, as its logs would show it. Left out if there is no distinct one. */
+  readonly logs?: string;
+  /** One sentence that names the setting to change. A library that always renews by itself is not told to renew. */
+  readonly fix: string;
+  /** Replaces `fix` for a hold that was renewed, which shows that the library's renewal is turned on. */
+  readonly fixIfRenewed?: string;
 }
 
 /** Keys of a library that are never locks, even if a pattern selects them. */

@@ -19,6 +19,9 @@ export const JAVA: readonly Library[] = [
     trace: { triesOnce: true, releasesByDelete: true },
     shows: ['host', 'start'],
     expiry: 'lockAtMostFor of the job',
+    advice: {
+      fix: 'Raise `lockAtMostFor` of the job far above its slowest run.',
+    },
     note: 'After the work the key stays until lockAtLeastFor is over. An expiry counts as an overrun only if the hold was watched from its grant and never written again.',
     unlock: { ...PLAIN, does: 'Deletes the key, also before `lockAtLeastFor` is over.', ranWith: '6.10.0' },
   },
@@ -33,6 +36,12 @@ export const JAVA: readonly Library[] = [
     shows: ['process'],
     hasRunId: true,
     expiry: '60 s; renewed every 20 s only with a TaskScheduler',
+    advice: {
+      logs: 'Lock was released in the store due to expiration',
+      fix: 'Raise `expireAfter` of the `RedisLockRegistry` above the slowest work, or call its `setRenewalTaskScheduler`.',
+      fixIfRenewed:
+        'The renewals stopped, so look for a long GC pause or a busy scheduler, and raise `expireAfter` of the `RedisLockRegistry`.',
+    },
     note: 'All locks of one registry have the same value.',
     discover: { fits: ({ isTokenReused }) => isTokenReused },
     unlock: {

@@ -24,6 +24,11 @@ export const NODE: readonly Library[] = [
     keys: [],
     read: valueLike(new RegExp(`^${HEX_32}$`)),
     expiry: 'given by the caller; renewed shortly before its end with `using`',
+    advice: {
+      fix: 'Raise the `duration` of `acquire` above the slowest work, or let `using` extend the lock and do not block the event loop.',
+      fixIfRenewed:
+        'The extensions stopped, so look for a blocked event loop, and raise the `duration` of the lock.',
+    },
     note: 'A lock on several resources is one key for each of them.',
     discover: { fits: (seen) => !isRedisPy(seen) },
     unlock: PLAIN,
@@ -40,6 +45,10 @@ export const NODE: readonly Library[] = [
     isTokenReused: true,
     shows: ['name', 'start'],
     expiry: '10 s, renewed at four fifths of it',
+    advice: {
+      logs: 'Lost mutex for key',
+      fix: 'Raise `lockTimeout` above the longest time for which the event loop is blocked, because that stops the refresh.',
+    },
     unlock: {
       does: 'Deletes a mutex. Of a semaphore, it removes all permits of the holder.',
       writes: async (held) => {
@@ -76,6 +85,12 @@ export const NODE: readonly Library[] = [
     shows: ['process'],
     hasRunId: true,
     expiry: '30 s, renewed every 15 s',
+    advice: {
+      logs: 'Missing lock for job',
+      fix: 'Raise `lockDuration` of the worker, or move work that blocks the event loop into a sandboxed processor.',
+    },
+    // `processedBy` of the job, which is the option `name` of the worker.
+    processName: { keyOf: (key) => key.replace(/:lock$/, ''), field: 'pb' },
     note: 'With another prefix of the queue, select its locks with `--key-pattern "myprefix:*:lock"`.',
     unlock: { ...JOB_LOCK, ranWith: '6.9.0' },
   },
@@ -94,6 +109,10 @@ export const NODE: readonly Library[] = [
     shows: ['process'],
     hasRunId: true,
     expiry: '30 s, renewed every 15 s',
+    advice: {
+      logs: 'Missing lock for job',
+      fix: 'Raise `settings.lockDuration` of the queue, or move work that blocks the event loop into a sandboxed processor.',
+    },
     note: 'The process is one Queue object. With another prefix, as for BullMQ.',
     unlock: { ...JOB_LOCK, ranWith: '4.16.5' },
   },

@@ -19,6 +19,10 @@ export const OTHERS: readonly Library[] = [
     keys: [],
     read: valueLike(/^[A-Za-z0-9+/]{22}==$/),
     expiry: '8 s, extended by hand',
+    advice: {
+      logs: 'failed to unlock, lock was already expired',
+      fix: 'Raise `WithExpiry` above the slowest work, or call `Extend` during the work.',
+    },
     unlock: PLAIN,
   },
   {
@@ -32,6 +36,10 @@ export const OTHERS: readonly Library[] = [
     discover: { fits: ({ tokens }) => tokens.every((token) => token.length === 22) },
     shows: ['name'],
     expiry: 'given by the caller, refreshed by hand',
+    advice: {
+      logs: 'redislock: lock not held',
+      fix: 'Raise the `ttl` of `Obtain` above the slowest work, or call `Refresh` during the work.',
+    },
     note: 'The holder has a name when the application gives metadata.',
     unlock: { ...PLAIN, ranWith: '0.10.0' },
   },
@@ -86,6 +94,10 @@ export const OTHERS: readonly Library[] = [
     name: /^redlock:(?<resource>[^:]+):/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
     expiry: 'given by the caller, renewed at half of it',
+    advice: {
+      logs: 'Failed to extend lock',
+      fix: 'Raise `expiryTime` of `CreateLockAsync`, and look for a starved thread pool or a pause, which delay the timer that extends the lock.',
+    },
     unlock: PLAIN,
   },
   {

@@ -1,0 +1,17 @@
+import { libraryById } from './all.js';
+
+/**
+ * What to change after a lock of this library expired under its holder, and what to search the logs for. One or two
+ * sentences, with code in backticks. Undefined for a library without advice of its own.
+ * @param hold `renewals` is `null` or left out if it is not known
+ */
+export function libraryAdvice(
+  library: string | null | undefined,
+  hold?: { readonly renewals?: number | null | undefined } | null,
+): string | undefined {
+  const advice = libraryById(library ?? undefined)?.advice;
+  if (advice === undefined) return undefined;
+  const { logs, fix, fixIfRenewed = fix } = advice;
+  const change = hold?.renewals ? fixIfRenewed : fix;
+  return logs === undefined ? change : `${change} Search the application’s logs for \`${logs}\`.`;
+}

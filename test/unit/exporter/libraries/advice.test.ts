@@ -1,0 +1,37 @@
+import { describe, expect, it } from 'vitest';
+import { libraryAdvice } from '../../../../exporter/libraries/advice.js';
+
+describe('advice in the words of a library', () => {
+  it.each([
+    ['redisson', 'leaseTime', 'IllegalMonitorStateException'],
+    ['spring-integration', 'expireAfter', 'Lock was released in the store'],
+    ['redis-py', 'timeout', 'LockNotOwnedError'],
+    ['redis-semaphore', 'lockTimeout', 'Lost mutex for key'],
+    ['bullmq', 'lockDuration', 'Missing lock for job'],
+    ['bull', 'settings.lockDuration', 'Missing lock for job'],
+    ['redsync', 'WithExpiry', 'failed to unlock, lock was already expired'],
+    ['bsm-redislock', 'ttl', 'redislock: lock not held'],
+    ['redlock-net', 'expiryTime', 'Failed to extend lock'],
+  ])('of %s names %s, and the error in its logs', (library, setting, error) => {
+    expect(libraryAdvice(library)).toContain(`\`${setting}\``);
+    expect(libraryAdvice(library)).toContain(`logs for \`${error}`);
+  });
+
+  it('names no error where the library logs none', () => {
+    expect(libraryAdvice('shedlock')).toBe('Raise `lockAtMostFor` of the job far above its slowest run.');
+  });
+
+  it.each(['bullmq', 'bull', 'redis-semaphore', 'redlock-net'])('does not tell %s to renew', (library) => {
+    expect(libraryAdvice(library)).not.toMatch(/renew|during the work/i);
+  });
+
+  it('does not offer the watchdog to a holder that was renewed', () => {
+    expect(libraryAdvice('redisson', { renewals: 2 })).toMatch(/^The renewals stopped.*lockWatchdogTimeout/);
+    expect(libraryAdvice('redisson', { renewals: 2 })).not.toContain('leaseTime');
+    expect(libraryAdvice('redisson', { renewals: null })).toContain('leaseTime');
+  });
+
+  it.each([null, undefined, 'huey', 'of-a-newer-exporter'])('is left out for %s', (library) => {
+    expect(libraryAdvice(library)).toBeUndefined();
+  });
+});
