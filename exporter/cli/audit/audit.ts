@@ -1,6 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import type { TracedKey, TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
+import type { TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
 import type { Stopped } from '../../sources/trace/guards.js';
 import { openMonitor } from '../../sources/trace/monitor.js';
 import { createTracer } from '../../sources/trace/rules/tracer.js';
@@ -34,7 +34,10 @@ export interface TrafficRead {
   stopped: { readonly reason: string; readonly message: string } | undefined;
 }
 
-export type AuditResult = TrafficRead | { readonly problem: string };
+/** `obstacles`: why the exporter would not trace the masters of a live audit. */
+export type AuditResult =
+  | (TrafficRead & { readonly obstacles?: readonly Stopped[] })
+  | { readonly problem: string };
 
 /** A holder that comes back later is not found. */
 const WAIT_FOR_HOLDER_MS = 3_600_000;
@@ -55,8 +58,6 @@ export interface Auditor {
   /** A problem continues a sentence that names the file. @param path `-` is standard input */
   readFile(path: string, request: AuditRequest): Promise<AuditResult>;
   readRedis(forMs: number, request: AuditRequest): Promise<AuditResult>;
-  /** Flags of the exporter, with their values, that select keys like these. */
-  flagsFor(keys: readonly TracedKey[]): readonly (readonly [flag: string, value: string])[];
 }
 
 /** A tracer for one stream of an audit, which includes the locks of our own client. */

@@ -2,13 +2,14 @@ import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { MAX_DB, writeRedisAddress } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { count, duration } from '../../config/values.js';
-import { shapeOf } from '../../libraries/key-shape.js';
 import { lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
-import type { TracedKey, TraceSelection } from '../../sources/trace/events.js';
+import type { SampledNode } from '../../redis/deployment.js';
+import type { TraceSelection } from '../../sources/trace/events.js';
+import { Guards, type Stopped } from '../../sources/trace/guards.js';
 import { countText, plainText } from '../../text/plain.js';
 import { type Command, CommandError, ProgressBar } from '../command.js';
 import {
@@ -99,15 +100,23 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
     const source = file === '-' ? 'standard input' : (file ?? writeRedisAddress(settings.redisUrl));
     if ('problem' in result)
       throw new CommandError(file === undefined ? result.problem : `${plainText(source)} ${result.problem}`);
-    const report = auditReport(tally, result, {
+    const { obstacles, ...traffic } = result;
+    const report = auditReport(tally, traffic, {
       source,
       database,
       hasSelection: request.hasSelection,
       limit,
     });
     if (json) return tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
-    const keys = [...tally.resources.values()].flatMap(({ examples }) => [...examples.values()]);
-    tools.writeOut(auditText(report, { width: tools.width, flags: auditor.flagsFor(keys) }));
+    const { config, keyPrefixes, keyPatterns, locksOf } = line.options;
+    const next = {
+      settings,
+      config: config?.texts[0],
+      isSelectionTyped: (keyPrefixes ?? keyPatterns ?? locksOf) !== undefined,
+      keys: tally.exampleKeys(),
+      obstacles,
+    };
+    tools.writeOut(auditText(report, { width: tools.width, next }));
   },
 };
 
@@ -132,7 +141,6 @@ export function createAuditor(settings: Settings, context: ConnectionContext): A
       return await auditCapture(capture, optionsOf(request)).finally(capture.close);
     },
     readRedis: (forMs, request) => readRedis(settings, context, { ...optionsOf(request), forMs }),
-    flagsFor: (keys) => flagsFor(settings, keys),
   };
 }
 
@@ -159,7 +167,7 @@ async function readRedis(
     const message =
       'some masters of the cluster were not traced: use a redis+cluster:// URL, and check its nodes';
     if (isPartial) result.stopped ??= { reason: 'other_nodes', message };
-    return result;
+    return { ...result, obstacles: await obstaclesOf(nodes.masters) };
   } catch (error) {
     return { problem: explain(error) };
   } finally {
@@ -178,13 +186,9 @@ function selectionOf(settings: Settings): TraceSelection {
   };
 }
 
-function flagsFor(settings: Settings, keys: readonly TracedKey[]): [string, string][] {
-  const locksOf = [...new Set(keys.flatMap(({ library }) => library ?? []))].sort();
-  const { matches } = lockKeys(selectedPatterns({ ...settings, locksOf }));
-  const shapes = new Set(keys.filter(({ key }) => !matches(key)).map(({ key }) => shapeOf(key)));
-  shapes.delete('*');
-  return [
-    ...locksOf.map((id): [string, string] => ['--locks-of', id]),
-    ...[...shapes].sort().map((shape): [string, string] => ['--key-pattern', shape]),
-  ];
+/** Why the exporter would not trace these masters. Unlike an audit, it needs a limit on the server. */
+async function obstaclesOf(masters: readonly SampledNode[]): Promise<Stopped[]> {
+  const check = (node: SampledNode) =>
+    new Guards({ node, budgetBytesPerS: Infinity, needsServerLimit: true }).beforeStart();
+  return (await Promise.all(masters.map(check))).filter((stop) => stop !== undefined);
 }

@@ -6,6 +6,8 @@ const MAX_RESOURCES = 1000;
 const OTHER_RESOURCES = '(others)';
 /** Keys of a resource from which flags are suggested. */
 const MAX_EXAMPLE_KEYS = 10;
+/** Keys that differ only in this count as one example. */
+const ID = /\d+/g;
 
 /** Counts of one resource. */
 export class ResourceTally {
@@ -67,7 +69,8 @@ export class Tally {
     const resource = this.resources.get(name) ?? new ResourceTally();
     this.resources.set(name, resource);
     resource.databases.add(lock.db);
-    if (resource.examples.size < MAX_EXAMPLE_KEYS) resource.examples.set(lock.key, lock);
+    if (resource.examples.size < MAX_EXAMPLE_KEYS)
+      resource.examples.set(`${lock.db} ${lock.library} ${lock.key.replace(ID, '')}`, lock);
     const { counts, calls } = resource;
     switch (event.kind) {
       case 'granted':
@@ -106,6 +109,15 @@ export class Tally {
       default:
         this.#addAfterLapse(resource, event);
     }
+  }
+
+  /** Some keys of each resource, and those of the lost locks and mistakes. */
+  exampleKeys(): TracedKey[] {
+    return [
+      ...[...this.resources.values()].flatMap(({ examples }) => [...examples.values()]),
+      ...this.losses.map(({ first }) => first.hold),
+      ...[...this.mistakes.values()].map(({ example }) => example),
+    ];
   }
 
   #addAfterLapse(

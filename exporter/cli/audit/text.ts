@@ -1,21 +1,19 @@
 import { worksWithoutExpiry } from '../../libraries/all.js';
 import { TROUBLE_LIMITS, TROUBLES, type Wording } from '../../model/verdict.js';
-import { countText, measuredTime, percentText, plainText, shellWord } from '../../text/plain.js';
+import { countText, measuredTime, percentText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
-import { shownKey } from '../locks/rows.js';
+import { listText, placeText, sectionsText, whoText } from './lines.js';
+import { type NextStep, nextLines } from './next-step.js';
 import type { AuditReport, LostLock, ResourceRow } from './report.js';
 
 export interface AuditPage {
   /** Terminal width in columns; undefined for a file or a pipe. */
   readonly width: number | undefined;
-  /** Flags that select the locks that were found. */
-  readonly flags: readonly (readonly [string, string])[];
+  readonly next: NextStep;
 }
 
 const TEXT_WIDTH = 100;
 const MAX_ROWS = 60;
-const MAX_NAMES = 5;
-const MAX_FLAGS = 8;
 const UNKNOWN = 'unknown';
 
 const time = (ms: number | null) => (ms === null ? UNKNOWN : measuredTime(ms));
@@ -45,7 +43,7 @@ const LAPSES: Readonly<Record<LostLock['endedBy'], string>> = {
 };
 
 /** The audit for people: numbers, lost locks, mistakes, and the next step. */
-export function auditText(report: AuditReport, { width, flags }: AuditPage): string {
+export function auditText(report: AuditReport, { width, next }: AuditPage): string {
   const sections =
     report.resources.length === 0
       ? [headLines(report), nothingLines(report)]
@@ -58,12 +56,9 @@ export function auditText(report: AuditReport, { width, flags }: AuditPage): str
           ...lossSections(report),
           ...mistakeSections(report),
           ...troubleSections(report),
-          nextLines(report, flags),
+          nextLines(next),
         ];
-  const columns = Math.min(width ?? TEXT_WIDTH, TEXT_WIDTH);
-  const lineText = (line: string | { text: string }) =>
-    typeof line === 'string' ? wrap(line, columns) : line.text;
-  return `${sections.map((lines) => lines.map(lineText).join('\n')).join('\n\n')}\n`;
+  return sectionsText(sections, Math.min(width ?? TEXT_WIDTH, TEXT_WIDTH));
 }
 
 function hasNoLease({ leaseMs, grants }: ResourceRow): boolean {
@@ -204,48 +199,4 @@ function troubleSections({ resources, mistakes }: AuditReport): string[][] {
     .filter(([, names]) => names.length > 0)
     .map(([{ statement, advice }, names]) => `  In ${listText(names)}, ${statement}. ${advice}`);
   return lines.length > 0 ? [['First, look at this:', ...lines]] : [];
-}
-
-function nextLines(
-  { hasSelection, resources }: AuditReport,
-  flags: AuditPage['flags'],
-): (string | { text: string })[] {
-  const start = 'redis-lock-exporter --trace after-expiry';
-  const words = flags.map(([flag, value]) => ` ${flag} ${shellWord(value)}`).join('');
-  const hasOtherDatabases = resources.some(({ databases }) => databases.some((db) => db !== 0));
-  const needsFile = flags.length > MAX_FLAGS || hasOtherDatabases;
-  const found = needsFile
-    ? ['redis-lock-exporter discover > locks.yaml', `${start} --config locks.yaml`]
-    : [start + words];
-  return [
-    `Next, be alerted to every lost lock. Run this with ${hasSelection ? 'the same settings' : 'your --redis-url'}:`,
-    ...(hasSelection ? [start] : found).map((command) => ({ text: `  ${plainText(command)}` })),
-  ];
-}
-
-function placeText(lock: { key?: string; keyBase64?: string; database: number }): string {
-  return `${shownKey(lock)}${lock.database === 0 ? '' : ` (database ${lock.database})`}`;
-}
-
-function whoText({ holder, client }: Pick<LostLock, 'holder' | 'client'>): string {
-  return client === null ? holder : `${holder} at ${client}`;
-}
-
-function listText(names: readonly string[]): string {
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return names.slice(0, MAX_NAMES).join(', ') + more;
-}
-
-/** Escapes a line, and breaks it at spaces. Further lines begin below the text that follows a label. */
-function wrap(line: string, width: number): string {
-  const indent = ' '.repeat(/^ +\S+ {2,}/.exec(line)?.[0].length ?? line.search(/\S/) + 2);
-  const lines: string[] = [];
-  let rest = plainText(line);
-  while (rest.length > width) {
-    const at = rest.lastIndexOf(' ', width);
-    if (at <= indent.length) break;
-    lines.push(rest.slice(0, at));
-    rest = indent + rest.slice(at + 1);
-  }
-  return [...lines, rest].join('\n');
 }

@@ -9,6 +9,8 @@ export interface Stopped {
   readonly reason: TraceStop;
   /** One line with the cause and the fix. It has no secret, and nothing from the stream. */
   readonly message: string;
+  /** The limit on output buffers with which the trace would start. */
+  readonly advisedLimitMb?: number;
 }
 
 export const MB = 1024 * 1024;
@@ -62,7 +64,14 @@ const MAX_OUTPUT_BYTES = 4 * MB;
 const MIN_FREE_BYTES = 2 * MAX_OUTPUT_BYTES;
 /** A limit must leave a margin, because Redis allocates more for a buffer than it counts. */
 const MAX_LIMIT_SHARE = 0.8;
-const SUGGESTED_LIMIT_MB = 32;
+/** As large as it can be, because it also binds the applications. The rest up to `MAX_LIMIT_SHARE` lets the data grow. */
+const ADVISED_LIMIT_SHARE = 0.7;
+/** For a server that shows neither `maxmemory` nor the memory of its host. */
+const ASSUMED_FREE_BYTES = 1024 * MB;
+/** Goes with every advice to set a limit. */
+export const LIMIT_RISK =
+  "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
+  'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
 /** A line of MONITOR is about this much longer than the request, because of its time and address. */
 const LINE_OVERHEAD_BYTES = 25;
 
@@ -161,13 +170,20 @@ function judgeLimits(replies: readonly unknown[], maxBytes: number, freeBytes: n
     cause = `Redis's limit on client buffers (${sizeText(limitBytes)}) is too large for its free memory (${sizeText(freeBytes)})`;
   else if (Number.isNaN(bufferBytes))
     cause = 'CONFIG GET (+config|get) is refused or does not show a limit on the output buffer of a client';
-  const suggestedMb = Math.min(SUGGESTED_LIMIT_MB, Math.floor(freeBytes / 2 / MB));
+  const roomBytes = Number.isFinite(freeBytes) ? freeBytes : ASSUMED_FREE_BYTES;
+  const advisedLimitMb = Math.floor((roomBytes * ADVISED_LIMIT_SHARE) / MB);
+  const fits = maxBytes > 0 ? 'the free memory' : 'the host (in a container, set maxmemory first)';
   const message =
     `${cause}, so a frozen exporter could make Redis evict locks. ` +
-    `Set a limit with: CONFIG SET client-output-buffer-limit "normal ${suggestedMb}mb 0 0" ` +
-    "(it also applies to the applications' connections, and closes one whose replies are larger). " +
+    `Set a limit that fits ${fits}: ${limitCommand(advisedLimitMb)}. ${LIMIT_RISK} ` +
     'Or trace without this check, with --trace-accept-risk.';
-  return { reason: 'no_server_limit', message };
+  // Where the limit cannot be read, setting one does not start the trace.
+  return { reason: 'no_server_limit', message, ...(!Number.isNaN(bufferBytes) && { advisedLimitMb }) };
+}
+
+/** The Redis command that limits the output buffer of every normal client. */
+export function limitCommand(limitMb: number): string {
+  return `CONFIG SET client-output-buffer-limit "normal ${limitMb}mb 0 0"`;
 }
 
 function textOf(reply: unknown): string {

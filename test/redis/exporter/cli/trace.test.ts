@@ -123,10 +123,10 @@ it('names a folder and a missing file', async () => {
   );
 });
 
-async function startTrace(url: string) {
+async function startTrace(url: string, form = ['--json']) {
   let progress = '';
   let interrupt = (_signal: string) => {};
-  const running = runCommand(url, ['trace', '--for', '1h', '--json'], {
+  const running = runCommand(url, ['trace', '--for', '1h', ...form], {
     showsProgress: true,
     writeError: (text) => {
       progress += text;
@@ -176,6 +176,23 @@ it('traces a library in any database until it is interrupted', async () => {
     resources: [{ databases: [3], grants: 2, releases: 1, stillHeld: 1, lost: 0 }],
   });
   for (const hidden of [SECRET, mutex.identifier]) expect(out).not.toContain(hidden);
+});
+
+it('names the limit that the exporter needs on this server, until it is set', async ({ onTestFinished }) => {
+  const own = await startRedis({ args: ['--maxmemory', '200mb'] });
+  onTestFinished(() => own.stop());
+  const redis = own.client();
+  const audit = async () => {
+    const trace = await startTrace(own.url, []);
+    const mutex = new Mutex(redis, 'stock:1', { lockTimeout: 600_000, refreshInterval: 0 });
+    await mutex.acquire();
+    await mutex.release();
+    return (await trace.endAt('1 grant')).out;
+  };
+  const advice = /pipeline.*CONFIG SET (\S+) "(normal 13\dmb 0 0)".*--trace after-expiry/s;
+  const [, name = '', value = ''] = advice.exec(await audit()) ?? [];
+  await redis.config('SET', name, value);
+  expect(await audit()).not.toContain('CONFIG SET');
 });
 
 it('says in one line that MONITOR is refused, and names --file', async () => {

@@ -17,7 +17,7 @@ describe('the limit on the server', () => {
     const options = monitorOptions(await testNode(server.port), { needsServerLimit: true });
     const stopped = await checkServer(options);
     expect(stopped?.reason).toBe('no_server_limit');
-    expect(stopped?.message).toMatch(/^.*applications' connections.*--trace-accept-risk.*$/);
+    expect(stopped?.message).toMatch(/^.*applications' connections.*pipeline.*--trace-accept-risk.*$/);
     expect(await openMonitor(options)).toEqual(stopped);
     expect(await server.client().info('commandstats')).not.toContain('cmdstat_monitor');
 
@@ -55,6 +55,17 @@ describe('the limit on the server', () => {
         ['', clients],
       ])?.reason,
     ).toBe(reason);
+  });
+
+  it.each([
+    [150, 70],
+    [4050, 2800],
+    [0, 665],
+  ])('advises most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
+    const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
+    const judge = (bytes: number) => judgeMemory(info, [['', `normal ${bytes} 0 0`]]);
+    expect(judge(0)?.message).toContain(`"normal ${limitMb}mb 0 0"`);
+    expect(judge(limitMb * MB)).toBeUndefined();
   });
 });
 

@@ -1,0 +1,46 @@
+import { plainText } from '../../text/plain.js';
+import { shownKey } from '../locks/rows.js';
+
+/** A sentence that is escaped and wrapped, or a text that is printed as it is. */
+export type Line = string | { readonly text: string };
+
+const MAX_NAMES = 5;
+
+/** Joins sections, with an empty line between them. */
+export function sectionsText(sections: readonly (readonly Line[])[], columns: number): string {
+  const lineText = (line: Line) => (typeof line === 'string' ? wrap(line, columns) : line.text);
+  return `${sections.map((lines) => lines.map(lineText).join('\n')).join('\n\n')}\n`;
+}
+
+export function placeText(lock: { key?: string; keyBase64?: string; database: number }): string {
+  return `${shownKey(lock)}${lock.database === 0 ? '' : ` (database ${lock.database})`}`;
+}
+
+export function whoText({
+  holder,
+  client,
+}: {
+  readonly holder: string;
+  readonly client: string | null;
+}): string {
+  return client === null ? holder : `${holder} at ${client}`;
+}
+
+export function listText(names: readonly string[]): string {
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return names.slice(0, MAX_NAMES).join(', ') + more;
+}
+
+/** Escapes a line, and breaks it at spaces. Further lines begin below the text that follows a label. */
+function wrap(line: string, width: number): string {
+  const indent = ' '.repeat(/^ +\S+ {2,}/.exec(line)?.[0].length ?? line.search(/\S/) + 2);
+  const lines: string[] = [];
+  let rest = plainText(line);
+  while (rest.length > width) {
+    const at = rest.lastIndexOf(' ', width);
+    if (at <= indent.length) break;
+    lines.push(rest.slice(0, at));
+    rest = indent + rest.slice(at + 1);
+  }
+  return [...lines, rest].join('\n');
+}

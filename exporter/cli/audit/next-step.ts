@@ -1,0 +1,91 @@
+import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
+import { shapeOf } from '../../libraries/key-shape.js';
+import { lockKeys } from '../../libraries/patterns.js';
+import { type KeySelection, selectedPatterns } from '../../libraries/selection.js';
+import type { TracedKey } from '../../sources/trace/events.js';
+import { LIMIT_RISK, limitCommand, type Stopped } from '../../sources/trace/guards.js';
+import { plainText, shellWord } from '../../text/plain.js';
+import { type Line, listText } from './lines.js';
+
+/** The facts from which the exporter's command is built. */
+export interface NextStep {
+  /** The selection that the audit had. */
+  readonly settings: KeySelection;
+  /** The value of `--config`. */
+  readonly config: string | undefined;
+  /** The selection was typed, and does not come from the settings file or from variables. */
+  readonly isSelectionTyped: boolean;
+  /** Keys that the audit has shown, and examples of the others. */
+  readonly keys: readonly TracedKey[];
+  /** Why the exporter would not trace the masters. Undefined for a file, whose server is not known. */
+  readonly obstacles: readonly Stopped[] | undefined;
+}
+
+type Flag = readonly [flag: string, value: string];
+
+const START = 'redis-lock-exporter --trace after-expiry';
+/** With more flags, each gets a line of its own. */
+const FLAGS_IN_LINE = 4;
+
+/** The steps from an audit to alerts: the limit that the trace needs, and an exporter that selects the same keys. */
+export function nextLines(step: NextStep): Line[] {
+  const databases = [...new Set(step.keys.map(({ db }) => db))].sort((a, b) => a - b);
+  const unnamed = step.keys.filter((key) => shapeOf(key.key) === '*' && !selects(step.settings, key));
+  return [
+    'Next, be alerted to every lost lock.',
+    ...limitLines(step.obstacles),
+    ...databases.flatMap((db) => [
+      `  Run this with your --redis-url${databases.some(Boolean) ? `, which must end in /${db}` : ''}:`,
+      ...commandLines(flagsFor({ ...step, keys: step.keys.filter((key) => key.db === db) })),
+    ]),
+    ...(databases.length > 1
+      ? ['  To watch these databases with one exporter, give each a store in its settings.']
+      : []),
+    ...(unnamed.length > 0
+      ? [
+          `  No pattern selects keys that are only an id, so give them a prefix: ${listText([...new Set(unnamed.map(({ resource }) => resource))])}`,
+        ]
+      : []),
+  ];
+}
+
+function limitLines(obstacles: NextStep['obstacles']): Line[] {
+  if (obstacles === undefined)
+    return [
+      `  The trace starts only if Redis has a client-output-buffer-limit. The exporter logs the CONFIG SET that fits your server. ${LIMIT_RISK}`,
+    ];
+  const other = obstacles.find(({ advisedLimitMb }) => advisedLimitMb === undefined);
+  if (other) return [`  ${other.message}`];
+  if (obstacles.length === 0) return [];
+  const limitMb = Math.min(...obstacles.map(({ advisedLimitMb = Infinity }) => advisedLimitMb));
+  return [
+    `  The trace needs a limit that fits Redis’s free memory. ${LIMIT_RISK} Send this to each master:`,
+    { text: `    ${limitCommand(limitMb)}` },
+  ];
+}
+
+function flagsFor({ settings, config, isSelectionTyped, keys }: NextStep): Flag[] {
+  const locksOf = [...new Set([...settings.locksOf, ...keys.flatMap(({ library }) => library ?? [])])].sort();
+  const shapes = keys.filter((key) => !selects({ ...settings, locksOf }, key)).map(({ key }) => shapeOf(key));
+  const keyPatterns = [...new Set([...settings.keyPatterns, ...shapes.sort()])].filter((one) => one !== '*');
+  const keyPrefixes = settings.keyPrefixes.join() === DEFAULT_KEY_PREFIX ? [] : settings.keyPrefixes;
+  const file: Flag[] = config === undefined ? [] : [['--config', config]];
+  if (config !== undefined && !isSelectionTyped && keys.every((key) => selects(settings, key))) return file;
+  // A flag replaces the whole list of the settings file.
+  const each = (flag: string, values: readonly string[]) => values.map((value): Flag => [flag, value]);
+  return [
+    ...file,
+    ...each('--locks-of', locksOf),
+    ...each('--key-prefix', keyPrefixes),
+    ...each('--key-pattern', keyPatterns),
+  ];
+}
+
+function selects(selection: KeySelection, { key }: TracedKey): boolean {
+  return lockKeys(selectedPatterns(selection)).matches(key);
+}
+
+function commandLines(flags: readonly Flag[]): Line[] {
+  const words = [START, ...flags.map(([flag, value]) => plainText(`${flag} ${shellWord(value)}`))];
+  return [{ text: `    ${words.join(flags.length > FLAGS_IN_LINE ? ' \\\n      ' : ' ')}` }];
+}

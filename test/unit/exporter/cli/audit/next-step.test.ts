@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { loadConfig } from '../../../../../exporter/config/load.js';
+import { lockKeys } from '../../../../../exporter/libraries/patterns.js';
+import { selectedPatterns } from '../../../../../exporter/libraries/selection.js';
+import { A } from '../../sources/trace/rules/stream.js';
+import { auditFiles, monitorLines } from './audit-files.js';
+
+const holds = (keys: readonly string[]) =>
+  monitorLines(
+    ...keys.flatMap((key, at) => [
+      `${at * 10} 1 set ${key} ${A}${at} NX PX 1000`,
+      `${at * 10 + 5} 1 evalsha r 1 ${key} ${A}${at} | get ${key} | del ${key}`,
+    ]),
+  );
+const FILE = "key-pattern: ['order:*']\n";
+const WORDS = [...'abcdefghijklm'].map((letter) => `queue-${letter}x:1`);
+
+it.each<readonly [string, readonly string[], readonly string[]]>([
+  ['no selection', ['order:1', 'lock:stock:1', 'bull:mail:1:lock'], []],
+  ['many kinds of keys', WORDS, []],
+  [
+    'a rare kind of key in a busy resource',
+    [...WORDS.map((_, at) => `order:${at}`), 'order:1:lock', 'order/1'],
+    [],
+  ],
+  ['a pattern', ['order:1'], ['--key-pattern', 'order:*']],
+  ['a prefix', ['app:order:1'], ['--key-prefix', 'app:']],
+  ['a library', ['redlock:order:1'], ['--locks-of', 'redlock-net']],
+  ['a settings file', ['order:1'], ['--config', 'locks.yml']],
+  ['a settings file and a flag', ['cart:1'], ['--config', 'locks.yml', '--key-pattern', 'cart:*']],
+])('the suggested exporter selects the keys of an audit with %s', async (_, keys, flags) => {
+  const { out } = await auditFiles([holds(keys)], flags, FILE);
+  const command = out.slice(out.lastIndexOf('--trace after-expiry')).replaceAll('\\\n', '');
+  const argv = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
+  const reading = loadConfig({ argv, env: {}, readFile: () => FILE });
+  if (!reading.ok) throw new Error(reading.problems.join());
+  expect(keys.filter(lockKeys(selectedPatterns(reading.config.settings)).matches)).toEqual(keys);
+});
+
+it('names the limit and its risk before it offers the trace', async () => {
+  const { out } = await auditFiles([holds(['order:1'])]);
+  expect(out).toMatch(/client-output-buffer-limit.*pipeline.*--trace after-expiry/s);
+});
+
+it('names the database that the exporter must read', async () => {
+  const { out } = await auditFiles([holds(['order:1']).map((line) => line.replace('[0 ', '[3 '))]);
+  expect(out).toMatch(/must end in \/3:\n.*--key-pattern 'order:\*'/);
+});
+
+it('says that no pattern selects a key that is only an id', async () => {
+  expect((await auditFiles([holds(['1234'])])).out).toContain('No pattern selects keys that are only an id');
+});
