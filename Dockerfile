@@ -17,6 +17,7 @@ ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 WORKDIR /app
 COPY --from=pruned /app/node_modules ./node_modules
 COPY --from=build /app/package.json ./package.json
+COPY --from=build /app/dist/alerts ./dist/alerts
 COPY --from=build /app/dist/client ./dist/client
 COPY --from=build /app/dist/contract ./dist/contract
 COPY --from=build /app/dist/exporter ./dist/exporter

@@ -1,8 +1,9 @@
 # docker compose --profile demo up --build        a Redis, workers whose locks now and then are lost, and all the rest
 # REDIS_URL=redis://host:6379 docker compose --profile own-redis up --build      the same on a Redis of your own
 #
-# Then: Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090, Alertmanager http://127.0.0.1:9093,
-# the exporter http://127.0.0.1:9722/metrics. Every port is published on loopback only.
+# Then: the web UI http://127.0.0.1:9723, Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090,
+# Alertmanager http://127.0.0.1:9093. Every port is published on loopback only.
+# On your own Redis the web UI shows digests. With REVEAL_KEYS=true it shows keys and holders in full.
 name: redis-lock
 
 x-hardened: &hardened
@@ -17,10 +18,22 @@ x-exporter: &exporter
   image: redis-lock-exporter:local
   # Longer than --final-scrape-wait, the second of refusals after it, and what is under way then.
   stop_grace_period: 30s
-  ports: ['127.0.0.1:9722:9722']
+  ports: ['127.0.0.1:9722:9722', '127.0.0.1:9723:9724']
   networks:
     default:
       aliases: [exporter]
+
+# The web UI listens on the loopback of its container, which a published port does not reach. This passes connections on.
+x-web-ui: &web-ui
+  <<: *hardened
+  build: .
+  init: true
+  healthcheck: { disable: true }
+  entrypoint:
+    - node
+    - --eval
+    - >-
+      net.createServer((browser) => stream.pipeline(browser, net.connect(9723, '127.0.0.1'), browser, () => {})).listen(9724)
 
 x-worker: &worker
   <<: *hardened
@@ -66,6 +79,11 @@ services:
     depends_on:
       redis: { condition: service_healthy }
 
+  web-ui-demo:
+    <<: *web-ui
+    profiles: [demo]
+    network_mode: service:exporter-demo
+
   # Worker 1 also leaves keys without an expiry.
   demo:
     <<: *worker
@@ -85,7 +103,15 @@ services:
     profiles: [own-redis]
     environment:
       REDIS_LOCK_REDIS_URL: ${REDIS_URL:-redis://host.docker.internal:6379}
+      REDIS_LOCK_DISCOVER: 'true'
+      REDIS_LOCK_WATCH_CONNECTIONS: 'true'
+      REDIS_LOCK_REVEAL_KEYS: ${REVEAL_KEYS:-false}
     extra_hosts: ['host.docker.internal:host-gateway']
+
+  web-ui-own-redis:
+    <<: *web-ui
+    profiles: [own-redis]
+    network_mode: service:exporter-own-redis
 
   prometheus:
     <<: *hardened

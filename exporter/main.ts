@@ -4,6 +4,7 @@ import type { Clock, Random } from '../contract/clock.js';
 import type { ListenAddress } from '../contract/listen-address.js';
 import { BATCH_RESULTS, type RefusalId } from '../contract/wire/refusals.js';
 import type { StopMode } from './cli/run.js';
+import { ADDRESS } from './config/flags.js';
 import type { ConfigReading } from './config/load.js';
 import { OPTIONS, STORE_OPTIONS } from './config/options.js';
 import { changedOptions, type Settings, storesOf } from './config/settings.js';
@@ -19,8 +20,9 @@ import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
 import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
-import type { Log } from './model/log.js';
+import { type Log, MESSAGES } from './model/log.js';
 import type { ReadFile } from './model/read-file.js';
+import { sleep } from './model/sleep.js';
 import { Ingest } from './sources/client/ingest.js';
 import { statusOfStores } from './store/status.js';
 import type { Store } from './store/store.js';
@@ -142,7 +144,7 @@ class Exporter implements RunningExporter {
     this.#phase = 'serving';
     const { metricsAddress: metrics, localAddress: local } = this;
     const names = stores.length > 0 ? { stores: stores.length } : { store };
-    this.#context.log.info('listening', { metrics, local, ...names });
+    this.#context.log.info(MESSAGES.listening, { metrics, local, ...names });
   }
 
   reload(reading: ConfigReading): Promise<void> {
@@ -167,6 +169,9 @@ class Exporter implements RunningExporter {
       log.warn('some settings change only with a restart', {
         options: fixed.map((option) => OPTIONS[option].flag).join(' '),
       });
+    // The listener keeps its address, so keys must not be shown because the new one would be local.
+    if (fixed.includes('localListen') && reading.config.origins.revealKeys === ADDRESS)
+      fixed.push('revealKeys');
     const running = Object.fromEntries(fixed.map((option) => [option, this.#settings[option]]));
     const before = [...stores.byName.keys()];
     await this.#applyStores(
@@ -194,15 +199,14 @@ class Exporter implements RunningExporter {
     const { stores, finalScrape } = this.#parts;
     const graceMs = how === 'at-once' ? 0 : this.#settings.shutdownGraceMs;
     const waitMs = how === 'after-scrape' ? this.#settings.finalScrapeWaitMs : 0;
-    const pause = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(resolve, ms));
     finalScrape.beginEnd(clock.monoMs() + Math.max(graceMs, waitMs));
     await this.#reloaded;
-    await Promise.all(stores.all().map(({ sampling }) => sampling?.stop()));
+    await stores.stopSampling();
     log.debug('sampling has ended; events are still taken', { graceMs, waitMs });
-    await pause(graceMs);
+    await sleep(clock, graceMs);
     await finalScrape.untilShown(() => this.#refuse());
     this.#refuse();
-    await pause(Math.min(REFUSE_MS, graceMs));
+    await sleep(clock, Math.min(REFUSE_MS, graceMs));
     await this.#closeAll();
     finalScrape.logUnseen(waitMs > 0 ? 'warn' : 'info');
   }

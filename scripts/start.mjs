@@ -5,12 +5,16 @@ import { ensureBuilt, ensureDependencies, ensurePrograms, ROOT, requireNode } fr
 
 requireNode();
 const args = process.argv.slice(2);
-const ALONE = /^--(redis-url|config|help|version|check-config|print-config)(=|$)/;
+const ALONE = /^(-h$|--(redis-url|config|help|version|check-config|print-config)(=|$))/;
 const ownRedis = ['REDIS_URL', 'REDIS_LOCK_REDIS_URL', 'REDIS_LOCK_CONFIG'].some((name) => process.env[name]);
-const hasRedis = ownRedis || args.some((arg) => ALONE.test(arg));
+// The demo takes only flags, so a first word is an address or a command. Later, `host:port` may be the value of a flag.
+const hasAddress =
+  /^[^-]/.test(args[0] ?? '') || args.some((arg) => /^(rediss?|valkeys?)(\+\w+)?:\/\//i.test(arg));
+const hasRedis = ownRedis || hasAddress || args.some((arg) => ALONE.test(arg));
 if (!hasRedis) ensurePrograms(['redis-server'], ', or set REDIS_URL to a Redis that runs already');
 await ensureDependencies();
-await ensureBuilt();
+// `npm test` checks the types.
+await ensureBuilt(['--noCheck']);
 
 // With a Redis of one's own: the exporter alone. Without: a private Redis, the exporter and a demo workload.
 // Loaded into this process and not started as another, so that a signal reaches it whoever sends it.

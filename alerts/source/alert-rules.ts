@@ -100,8 +100,8 @@ function toRule(
       description: `${SUBJECTS[scope]}: ${spec.says}${library}${command}`,
       ...(spec.seenBy === undefined ? {} : { seen_by: seenBy(spec.seenBy, durations.eventWindow) }),
       ...found,
-      runbook_url: `${links.runbooks}/${PREFIX}${runbook}.md`,
-      dashboard_url: `${links.grafana}/d/${DASHBOARDS[scope]}`,
+      ...(links.runbooks && { runbook_url: `${links.runbooks}/${PREFIX}${runbook}.md` }),
+      ...(links.grafana && { dashboard_url: `${links.grafana}/d/${DASHBOARDS[scope]}` }),
     },
   };
 }
@@ -130,7 +130,7 @@ const DASHBOARDS: Readonly<Record<Scope, string>> = {
 };
 
 /** The command and the page that list the findings of the alert's resource or store. */
-function findings(scope: Scope, exporter: string): Record<string, string> {
+function findings(scope: Scope, exporter: string | undefined): Record<string, string> {
   if (scope !== 'resource' && scope !== 'store') return {};
   // Findings keep the real names of the resources that metrics fold into `__other__`.
   const ofResource = (text: string) =>
@@ -140,7 +140,9 @@ function findings(scope: Scope, exporter: string): Record<string, string> {
   const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
   return {
     command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'))}`,
-    findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`)}`,
+    ...(exporter && {
+      findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`)}`,
+    }),
   };
 }
 

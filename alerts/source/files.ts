@@ -1,7 +1,6 @@
-import { stringify } from 'yaml';
-import { alertMemory, alertRules, starterRules } from './alert-rules.js';
+import { alertRules, starterRules } from './alert-rules.js';
+import { groupsText, ruleGroups } from './groups.js';
 import { proofFiles } from './proofs/proofs.js';
-import { dailyRules, recordingRules } from './recording-rules.js';
 import { DEFAULT_OPTIONS, type RuleGroup, type RuleOptions } from './rule.js';
 import { THRESHOLDS, type Thresholds } from './thresholds.js';
 
@@ -16,13 +15,7 @@ export function ruleFiles(
   options: RuleOptions = DEFAULT_OPTIONS,
   hour?: number,
 ): Map<string, string> {
-  const alerts = alertRules(thresholds, options);
-  const rules = [...alertMemory(thresholds), ...alerts.rules];
-  return new Map([
-    ['alert-rules.yml', toYaml({ ...alerts, rules })],
-    ['recording-rules.yml', toYaml(recordingRules(options))],
-    ['recording-rules-daily.yml', toYaml(dailyRules(hour))],
-  ]);
+  return new Map([...ruleGroups(thresholds, options, hour)].map(([name, group]) => [name, toYaml(group)]));
 }
 
 /** The text of `starter-rules.yml`, which is loaded instead of `alert-rules.yml`, never beside it. */
@@ -35,7 +28,7 @@ export function starterFile(
 
 /** One rule file with one group. */
 export function toYaml(group: RuleGroup<object>): string {
-  return HEADER + stringify({ groups: [group] }, { lineWidth: 0, aliasDuplicateObjects: false });
+  return HEADER + groupsText([group]);
 }
 
 /** The unit tests for promtool, by their names in `alerts/`; they prove the shipped values, no others. */

@@ -86,11 +86,12 @@ export interface Links {
 export interface RuleOptions {
   /** The value of `job` under which Prometheus scrapes the exporters. */
   readonly job: string;
-  readonly links: Links;
+  /** A link without an address is left out. */
+  readonly links: { readonly [Name in keyof Links]?: string | undefined };
 }
 
-/** The shipped values. `example.com` never resolves to anything of somebody else's: give the own addresses to `write.ts`. */
-export const DEFAULT_OPTIONS: RuleOptions = {
+/** The shipped values. `example.com` never resolves to anything of somebody else's: `redis-lock-exporter rules` takes the real addresses. */
+export const DEFAULT_OPTIONS: RuleOptions & { readonly links: Links } = {
   job: 'redis-lock',
   links: {
     runbooks: 'https://runbooks.example.com/redis-lock',

@@ -2,6 +2,7 @@
 # scrapes port 9722. One replica: two would each see half of the events. The Helm chart in deploy/helm does the same, and
 # also installs alerts and dashboards.
 #   kubectl create secret generic redis-lock-exporter --from-file=tokens --from-file=redis-password
+#   kubectl port-forward deploy/redis-lock-exporter 9723     the web UI; a token is its password
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -41,6 +42,10 @@ spec:
             - { name: REDIS_LOCK_REDIS_URL, value: 'redis://redis:6379' }
             - { name: REDIS_LOCK_REDIS_USER, value: 'exporter' }
             - { name: REDIS_LOCK_REDIS_PASSWORD_FILE, value: '/etc/redis-lock/redis-password' }
+            - { name: REDIS_LOCK_DISCOVER, value: 'true' }
+            - { name: REDIS_LOCK_WATCH_CONNECTIONS, value: 'true' }
+            # With 'true' the web UI shows keys and holders in full, to everybody who has a token.
+            - { name: REDIS_LOCK_REVEAL_KEYS, value: 'false' }
             - { name: REDIS_LOCK_LOCAL_LISTEN, value: '0.0.0.0:9723' }
             - { name: REDIS_LOCK_TOKEN_FILE, value: '/etc/redis-lock/tokens' }
           ports:

@@ -75,6 +75,11 @@ export function httpPage(): string {
           '–',
           'takes by POST that a person freed a lock: `{"owner": "…"}`, the digest of its owner. Its client’s report of the loss then counts as no loss',
         ],
+        [
+          '`/locks.yml`',
+          '–',
+          'with `--discover`: the selected and the found locks as a settings file, in YAML',
+        ],
         ['[`/api/v1/status`](#status)', '–', 'how the exporter is'],
       ],
     ),

@@ -1,6 +1,6 @@
 import { DEFAULT_KEY_PREFIX } from '../../contract/resource.js';
 import { prefixPattern } from '../../exporter/libraries/patterns.js';
-import { aclLine, COMMANDS, type Purpose } from '../../exporter/redis/rights.js';
+import { aclLine, COMMANDS, DISCOVER_RIGHTS, type Purpose } from '../../exporter/redis/rights.js';
 import { code, page, table } from './markdown.js';
 
 const MEANINGS: Readonly<Record<Purpose, string>> = {
@@ -67,6 +67,8 @@ export function rightsPage(): string {
     'Permissions in Redis',
     `The least that the users of exporter and lock client need. The exporter only reads. Give it one key pattern (${code('~lock:*')}) for each ${code('--key-prefix')} and ${code('--key-pattern')}. The tests run each line on real servers.`,
     ...USERS.flatMap(([title, ...needed]) => [`## ${title}`, aclBlock(needed)]),
+    '## Finding locks',
+    `For ${code('--discover')}, an address alone and the command ${code('discover')}, add ${code(DISCOVER_RIGHTS)} to one of the lines above. The user can then read every key. The exporter reads the values of small keys only.`,
     '## Trace',
     `**MONITOR shows every command with all its values, whatever the key patterns of the user.** For ${code('--trace')}, add ${code(`${COMMANDS.trace} ${COMMANDS.traceLimit}`)} to one of the lines above. A trace never starts without ${code('+info')} and ${code('+time')}.`,
     '## What each command is for',

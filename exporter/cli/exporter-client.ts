@@ -102,6 +102,10 @@ export class ExporterGroup {
   /** @throws CommandError, UsageError */
   constructor(line: CommandLine<typeof GROUP_FLAGS>, tools: CommandTools) {
     const settings = readSettings(line, tools);
+    if (line.options.revealKeys)
+      tools.writeError(
+        '--reveal-keys has no effect here. Give it to the running exporter, or put reveal-keys: true into its settings file.\n',
+      );
     const named = new Set(line.flags.exporter.filter((address) => address !== ''));
     this.#clients = (named.size > 0 ? [...named] : [undefined]).map(
       (address) => new ExporterClient(address, settings, tools, chosenStore(line)),

@@ -26,7 +26,7 @@ const MAX_TROUBLES = 10;
 export const FINDINGS: Command = {
   name: 'findings',
   usage: '[ID] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
-  purpose: 'lists what a running exporter found: overlaps, losses, expired locks, dead holders',
+  purpose: 'lists expired and lost locks, and holders that overlapped',
   help: `Lists the findings that a running exporter remembers, newest first. With an ID from that list or
 from the log, it shows all facts of one finding, and the timeline around it. The list ends with trouble
 that is no loss, such as a stuck holder or a lock without expiry.

@@ -1,20 +1,24 @@
 import { RedisLockError } from '../../contract/errors.js';
-import { helpText } from '../config/help.js';
-import { type ConfigReading, loadConfig, readAction } from '../config/load.js';
+import { ADDRESS } from '../config/flags.js';
+import { helpText, shortHelpText } from '../config/help.js';
+import { type Config, type ConfigReading, loadConfig, readAction } from '../config/load.js';
 import { printConfig } from '../config/print-config.js';
+import { isAddress } from '../config/redis-url.js';
 import { Reloads } from '../config/reloads.js';
 import type { Settings } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import { createLog, type Log } from '../model/log.js';
 import { TRACE } from './audit/command.js';
 import { type Command, type CommandTools, runCommand } from './command.js';
-import { DISCOVER } from './discover/command.js';
+import { DISCOVER } from './discover.js';
 import { FINDINGS } from './findings.js';
 import { HOT } from './hot.js';
 import { LOCKS } from './locks/list.js';
 import { RELEASE } from './locks/release.js';
 import { WHO } from './locks/who.js';
 import { REPORT } from './report/command.js';
+import { RULES } from './rules.js';
+import { createTerminalLog, impliedFlags } from './terminal-log.js';
 import { TIMELINE } from './timeline.js';
 
 /** All commands, in the order in which `--help` shows them. */
@@ -26,6 +30,7 @@ export const COMMANDS: readonly Command[] = [
   TIMELINE,
   HOT,
   REPORT,
+  RULES,
   DISCOVER,
   TRACE,
 ];
@@ -58,18 +63,18 @@ export async function run(tools: CliTools): Promise<number> {
   const command = COMMANDS.find((one) => one.name === name);
   if (command) return await runCommand(command, argv.slice(1), tools);
   const names = COMMANDS.map((one) => one.name);
-  const hint = /^[A-Za-z][A-Za-z-]{0,31}$/.test(name) ? suggest(name, names) : '';
+  const hint = /^[A-Za-z][A-Za-z-]{0,31}$/.test(name) && !isAddress(name) ? suggest(name, names) : '';
   if (hint !== '') {
     writeError(`redis-lock-exporter: "${name}" is not a command${hint}; --help shows all\n`);
     return EXIT.config;
   }
   const action = readAction(argv);
-  if (action === 'help') writeOut(helpText(COMMANDS));
+  if (action === 'help') writeOut((argv.includes('--help') ? helpText : shortHelpText)(COMMANDS));
   if (action === 'version') writeOut(`redis-lock-exporter ${tools.version}\n`);
   if (action === 'help' || action === 'version') return EXIT.ok;
 
   const reading = loadConfig(tools);
-  if (reading.ok && action === 'run') return await serve(tools, reading.config.settings, reading.warnings);
+  if (reading.ok && action === 'run') return await serve(tools, reading.config, reading.warnings);
   for (const warning of reading.warnings) writeError(`redis-lock-exporter: warning: ${warning}\n`);
   if (!reading.ok) {
     const { problems } = reading;
@@ -82,8 +87,15 @@ export async function run(tools: CliTools): Promise<number> {
   return EXIT.ok;
 }
 
-async function serve(tools: CliTools, settings: Settings, warnings: readonly string[]): Promise<number> {
-  const log = createLog(settings.logLevel, tools.writeOut, tools.clock);
+async function serve(tools: CliTools, config: Config, warnings: readonly string[]): Promise<number> {
+  const { settings, origins } = config;
+  const hasAddress = origins.redisUrl === ADDRESS;
+  const isPlain = hasAddress && tools.width !== undefined && settings.logLevel === 'info';
+  const log = isPlain
+    ? createTerminalLog(config, tools)
+    : createLog(settings.logLevel, tools.writeOut, tools.clock);
+  if (hasAddress)
+    log.info('the address stands for further options', { options: impliedFlags(config).join(' ') });
   const warn = (warning: string) => log.warn('a setting may not do what was meant', { warning });
   warnings.forEach(warn);
   // Subscribe first, because the signal may arrive as soon as the exporter logs that it is listening.

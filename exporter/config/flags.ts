@@ -1,5 +1,6 @@
 import { type Given, type GivenTexts, orProblem } from './given.js';
 import { ALL_ROWS, type FlagSpec } from './options.js';
+import { isAddress } from './redis-url.js';
 import { InvalidValue, quote, suggest, type ValueForm } from './values.js';
 
 /** The arguments that a command takes besides the exporter's options. */
@@ -20,6 +21,16 @@ export interface Arguments {
   readonly words: string[];
 }
 
+/** The origin of `--redis-url` when an address stands alone on the command line, and of the settings that it implies. */
+export const ADDRESS = 'the address';
+
+/** Flags of redis_exporter, whose nearest names here mean something else. */
+const FOREIGN_FLAGS: Readonly<Record<string, string>> = {
+  '--redis.addr': '--redis-url',
+  '--redis.password': '--redis-password-file',
+  '--web.listen-address': '--metrics-listen',
+};
+
 /** Captures a flag and, after `=`, its value. */
 const FLAG = /^(--?[^=]+)(?:=(.*))?$/s;
 
@@ -38,6 +49,7 @@ export function readArguments(
 ): Arguments {
   const found: Arguments = { options: {}, typedOptions: [], own: {}, words: [] };
   const rows = rowsOf(command);
+  const addresses: string[] = [];
   for (let at = 0; at < argv.length; at += 1) {
     const arg = argv[at] ?? '';
     if (command && arg === '--') {
@@ -46,7 +58,8 @@ export function readArguments(
     }
     const [, flag, inline] = FLAG.exec(arg === '-h' ? '--help' : arg) ?? [];
     if (flag === undefined || (command?.takes === 'key' && !flag.startsWith('--'))) {
-      if (command) found.words.push(arg);
+      if ((command?.takes ?? 'nothing') === 'nothing' && isAddress(arg)) addresses.push(arg);
+      else if (command) found.words.push(arg);
       else problems.push(strayArgument(arg, at));
       continue;
     }
@@ -66,7 +79,16 @@ export function readArguments(
       given[name] = { texts: [...before, textOf(spec, inline ?? next)], origin: flag, subject: flag };
     });
   }
+  addAddress(addresses, found, problems);
   return found;
+}
+
+function addAddress([address, ...others]: readonly string[], found: Arguments, problems: string[]): void {
+  if (address === undefined) return;
+  if (others.length > 0 || found.options.redisUrl)
+    problems.push('Redis is named twice: give one address, or list several under stores: in a settings file');
+  found.options.redisUrl = { texts: [address], origin: ADDRESS, subject: ADDRESS };
+  found.typedOptions.push('--redis-url', address);
 }
 
 function rowsOf(command: CommandSyntax | undefined): [string, FlagSpec][] {
@@ -97,8 +119,10 @@ function textOf({ type: { form, range } }: FlagSpec, value: string | undefined):
 function unknownFlag(flag: string, command: CommandSyntax | undefined): string {
   const known = rowsOf(command).flatMap(([, spec]) => spec.flag ?? []);
   const shown = /^--?[A-Za-z0-9.-]{1,64}$/.test(flag) ? flag : 'an argument that begins with "-"';
+  const foreign = FOREIGN_FLAGS[flag.replace(/^-+/, '--')];
+  const hint = foreign ? ` (did you mean ${foreign}?)` : suggest(flag, known);
   // A command prints its usage after all problems.
-  return `${shown} is not an option${suggest(flag, known)}${command ? '' : '; --help shows all'}`;
+  return `${shown} is not an option${hint}${command ? '' : '; --help shows all'}`;
 }
 
 /** Quotes only a plain word or the name of a settings file, because anything else may be a misplaced secret. */

@@ -19,17 +19,27 @@ export interface CommandHelp {
   readonly purpose: string;
 }
 
-const USAGE = `Usage: redis-lock-exporter [options]
+const USAGE = `Usage: redis-lock-exporter [ADDRESS] [options]
        redis-lock-exporter COMMAND [options]
+`;
 
-Shows what happens to Redis locks as Prometheus metrics: from Redis itself, and from events of lock clients.
+const INTRODUCTION = `Shows what happens to Redis locks as Prometheus metrics: from Redis itself, and from events of lock clients.
+An ADDRESS, such as redis://host:6379, stands for --redis-url, --discover and --watch-connections, and for
+--reveal-keys while the web UI listens only on this machine. Each of the three switches can be set to false.
 A setting is taken from its flag, else from its variable, the YAML file (keys are the flags without dashes)
 or its default. If a flag is given twice, the last one applies.
+`;
+
+const EXAMPLES = `Examples:
+  redis-lock-exporter redis://127.0.0.1:6379  finds and shows your locks
+  redis-lock-exporter rules > lock-rules.yml  writes the alerts for Prometheus
+  redis-lock-exporter --config locks.yml      runs with a settings file
 `;
 
 const COMMON: readonly OptionSpec[] = [
   OPTIONS.redisUrl,
   ACTIONS.config,
+  OPTIONS.discover,
   OPTIONS.keyPatterns,
   OPTIONS.locksOf,
   OPTIONS.metricsListen,
@@ -47,20 +57,30 @@ const SECTIONS: Readonly<Record<string, Readonly<Record<string, OptionSpec>>>> =
   Actions: ACTIONS,
 };
 
+/** The text of `-h`, which fits a terminal of 24 lines. */
+export function shortHelpText(commands: readonly CommandHelp[]): string {
+  return [USAGE, EXAMPLES, commandsSection(commands), '--help shows every option.\n'].join('\n');
+}
+
 export function helpText(commands: readonly CommandHelp[]): string {
-  const width = Math.max(...commands.map(({ name }) => name.length));
-  const purposes = commands.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`);
   const others = Object.entries(SECTIONS).map(([heading, table]) => {
     const rows = Object.values(table).filter((row) => !COMMON.includes(row));
     return section(heading, rows.flatMap(entry));
   });
   return [
     USAGE,
-    section('Commands, each with a --help of its own', purposes),
+    INTRODUCTION,
+    commandsSection(commands),
     section('Common options', COMMON.flatMap(entry)),
     ...others,
     section('Libraries for --locks-of', wrap(OPTIONS.locksOf.type.range, '  ')),
   ].join('\n');
+}
+
+function commandsSection(commands: readonly CommandHelp[]): string {
+  const width = Math.max(...commands.map(({ name }) => name.length));
+  const purposes = commands.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`);
+  return section('Commands, each with a --help of its own', purposes);
 }
 
 function section(heading: string, lines: readonly string[]): string {

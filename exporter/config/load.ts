@@ -1,9 +1,10 @@
 import type { ReadFile } from '../model/read-file.js';
 import { checkSettings } from './checks.js';
 import { readSettingsFile } from './file.js';
-import { readArguments } from './flags.js';
+import { ADDRESS, readArguments } from './flags.js';
 import { type Diagnostics, type Given, type GivenTexts, orProblem, type Sources } from './given.js';
-import { ALL_ROWS, OPTION_ROWS, type OptionName, type OptionSpec } from './options.js';
+import { isLocalOnly } from './listen-address.js';
+import { ALL_ROWS, OPTION_ROWS, OPTIONS, type OptionName, type OptionSpec } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY } from './policy.js';
 import type { Settings } from './settings.js';
 import { completeStore, findDoubles } from './stores.js';
@@ -75,7 +76,8 @@ export function loadWithFlags(
   const { problems, warnings } = diagnostics;
   const variables = readVariables(env, warnings);
   const file = readSettingsFile((flags.config ?? variables.config)?.texts[0], readFile, diagnostics);
-  const sources: Sources = { ...DEFAULTS, ...file.given, ...variables, ...flags };
+  const given: Given = { ...file.given, ...variables, ...flags };
+  const sources: Sources = { ...DEFAULTS, ...impliedByAddress({ ...DEFAULTS, ...given }), ...given };
   // A value with a problem is undefined, and then the settings are not returned.
   const top = { ...readOptions(sources, diagnostics), ...splitPolicies(file.policies), stores: [] };
   const stores = file.stores.map((entry) => {
@@ -91,12 +93,24 @@ export function loadWithFlags(
   const checked = stores.length > 0 ? stores : [{ settings: top, sources }];
   problems.push(...new Set(checked.flatMap((one) => checkSettings(one.settings, one.sources, readFile))));
   problems.push(...findDoubles(stores));
+  if (
+    checked.some(({ settings }) => settings.discover && ['held', 'off'].includes(settings.sampleMode ?? ''))
+  )
+    warnings.push(`${OPTIONS.discover.flag} has no effect with --sample-mode held or off`);
   if (problems.length > 0) return { ok: false, problems, warnings };
   if (stores.length > 0 && sources.store !== DEFAULTS.store)
     warnings.push(`${sources.store.subject} has no effect, because each entry of stores has its own name`);
   const settings = { ...top, stores: stores.map((one) => one.settings) } as Settings;
   const storeOrigins = stores.map((one) => originsOf(one.sources));
   return { ok: true, config: { settings, origins: originsOf(sources), storeOrigins }, warnings };
+}
+
+/** An address alone changes three defaults. Keys are shown only where no other machine can reach the web UI. */
+function impliedByAddress({ redisUrl, localListen }: Sources): Given {
+  if (redisUrl.origin !== ADDRESS) return {};
+  const on: GivenTexts = { texts: ['true'], origin: ADDRESS, subject: ADDRESS };
+  const listen = readOptions({ localListen }, { problems: [], warnings: [] }).localListen;
+  return { discover: on, watchConnections: on, ...(listen && isLocalOnly(listen) && { revealKeys: on }) };
 }
 
 function readOptions(given: Given, diagnostics: Diagnostics): Partial<Settings> {

@@ -282,6 +282,21 @@ const RULE: ValueType<ResourceRule> = {
 };
 
 export const SAMPLING_OPTIONS = {
+  discover: option('--discover', SWITCH, {
+    default: 'false',
+    description:
+      'Find the locks in Redis, at the start and later, and watch them besides those that you selected. Locks of a known library page; ' +
+      'others open tickets until a settings file lists them. The user needs permission to read all keys.',
+  }),
+  ignore: option(
+    '--ignore',
+    { ...PATTERN, read: readKeyPattern },
+    {
+      count: 'many',
+      description:
+        'Keys that match it are never locks, whatever selects or finds them; * stands for any text.',
+    },
+  ),
   keyPrefixes: option(
     '--key-prefix',
     { ...PREFIX, read: readPrefix },
@@ -305,7 +320,7 @@ export const SAMPLING_OPTIONS = {
     count: 'many',
     description:
       'Libraries whose locks are in this Redis. The exporter finds their keys, if the library names them itself, and leaves out helper keys. ' +
-      'docs/reference/libraries.md describes each; redis-lock-exporter discover finds yours.',
+      'docs/reference/libraries.md describes each; --discover finds yours.',
   }),
   resourceRules: option('--resource-rule', RULE, {
     count: 'many',

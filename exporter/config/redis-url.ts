@@ -37,13 +37,20 @@ const DEFAULT_SENTINEL_PORT = 26_379;
 export const MAX_DB = 99_999;
 export const REDIS_URL_FORMS =
   'redis://[user[:password]@]host[:port][/db], redis+sentinel://[…@]host[:port],…/master[/db], ' +
-  'redis+cluster://[…@]host[:port],…, each with rediss for TLS; or unix:/path[?db=n]';
+  'redis+cluster://[…@]host[:port],…, each with rediss for TLS, or valkey for redis; host:port; or unix:/path[?db=n]';
 const ENCODE =
   'must be percent-encoded where user or password hold a character such as @ : / # % (@ is %40); ' +
   'or hand the password over with --redis-password-file';
 
 /** `scheme://[login@]hosts[/path][/]`. No URL class reads a list of hosts. */
 const SERVER_URL = /^(rediss?)(?:\+(sentinel|cluster))?:\/\/(?:([^/#]*)@)?([^@/#]*)(?:\/([^@#]*?))?\/?$/i;
+
+const HOST_PORT = /^(?:(?:[\w.-]+|\[[\da-f:.]+\]):\d{1,5}|localhost|\d+\.\d+\.\d+\.\d+)(?:\/\d+)?$/i;
+
+/** Whether a word on the command line is meant as the address of Redis, be it valid or not. */
+export function isAddress(word: string): boolean {
+  return /^(?:[a-z+]+:\/\/|unix:)/i.test(word) || HOST_PORT.test(word);
+}
 
 /**
  * Reads the URL of a Redis deployment. User and password are percent-decoded.
@@ -55,11 +62,15 @@ export function readRedisUrl(text: string, warn: Warn): RedisTarget {
   const [url = '', ...rest] = unquoted.split('?');
   const query = rest.join('?');
   if (/[@#]/.test(query)) throw new InvalidValue(ENCODE);
-  const target = url.startsWith('unix:') ? readSocketUrl(url) : readServerUrl(url);
+  const target = url.startsWith('unix:') ? readSocketUrl(url) : readServerUrl(withRedisScheme(url));
   const db = readQuery(query, target.db, warn);
   if (target.address.kind === 'cluster' && db !== 0)
     throw new InvalidValue('must end after the hosts: a cluster has database 0 only');
   return { ...target, db };
+}
+
+function withRedisScheme(url: string): string {
+  return HOST_PORT.test(url) ? `redis://${url}` : url.replace(/^valkey(?=s?[:+])/i, 'redis');
 }
 
 function readSocketUrl(url: string): RedisTarget {

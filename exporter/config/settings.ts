@@ -1,3 +1,4 @@
+import type { GivenSelection } from '../libraries/live-selection.js';
 import { type FlagValue, OPTION_ROWS, type OPTIONS, type OptionName } from './options.js';
 import type { ResourcePolicy } from './policy.js';
 import { Secret } from './values.js';
@@ -21,6 +22,15 @@ export function storesOf(settings: Settings): readonly Settings[] {
 
 export function policiesOf({ policies, commonPolicy }: Settings) {
   return { byResource: policies, byDefault: commonPolicy };
+}
+
+export function selectionOf(settings: Settings): GivenSelection {
+  return { ...settings, discover: discovers(settings), resources: [...settings.policies.keys()] };
+}
+
+/** `--discover` needs a mode that reads all lock keys. */
+export function discovers(settings: Settings): boolean {
+  return settings.discover && sampledBy(settings) === 'sweep';
 }
 
 /** A watch goes on beside sweeps; alert rules and readers of the status ask whether there are any. */

@@ -1,5 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
 import { suggest } from '../config/values.js';
+import type { StoreDiscovery } from '../discovery/store-discovery.js';
 import type { ResourceFigures } from '../model/figures.js';
 import {
   createAnswers,
@@ -32,6 +33,8 @@ export interface Answers {
   timeline(lock: string): ShownTimeline;
   /** The timeline by the key as Redis stores it. @throws RequestRefused if several stores have the key */
   timelineOfKey(key: Buffer): ShownTimeline;
+  /** By store. */
+  discoveries(): ReadonlyMap<string, Pick<StoreDiscovery, 'view' | 'settingsText'>>;
   /** A person freed the lock of this owner. Returns whether its client reports here. */
   freedByPerson(owner: string): boolean;
 }
@@ -96,6 +99,7 @@ export function answersFrom(
           (one) => one.timelineOfKey(key),
           (all) => chooseTimeline(all, each, key),
         ),
+      discoveries: () => new Map(chosen.map(({ settings, discovery }) => [settings.store, discovery])),
       freedByPerson: (owner) => stores.freedByPerson(owner, chosen),
     };
   };

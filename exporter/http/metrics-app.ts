@@ -22,8 +22,18 @@ const MAX_SCRAPES = 16;
 /** Prometheus gives up after 10 s by default, so a page that takes longer gives way when others wait. */
 const SCRAPE_TURN_MS = 10_000;
 
+const LANDING_PAGE = `<!doctype html>
+<html lang="en">
+<meta name="color-scheme" content="light dark">
+<title>redis-lock-exporter</title>
+<h1>redis-lock-exporter</h1>
+<p><a href="/metrics">/metrics</a></p>
+<p>The web UI has a port of its own: 9723, unless --local-listen names another.</p>
+</html>
+`;
+
 /**
- * `/metrics`, `/-/healthy` and `/-/ready`, and nothing else. There are no conditional answers: a scrape is always
+ * `/metrics`, `/-/healthy`, `/-/ready` and a link at `/`, and nothing else. There are no conditional answers: a scrape is always
  * 200 with a page, or fails. A page that fails half-way is cut off, so that Prometheus drops it instead of
  * taking half of it for the whole.
  */
@@ -44,7 +54,11 @@ export function createMetricsApp(options: MetricsAppOptions): RequestListener {
     if (!options.isReady()) throw new RequestRefused('not_ready', 'The exporter is starting or stopping');
     sendText(response, 'ready\n');
   });
-  app.all(['/metrics', '/-/healthy', '/-/ready'], refuseMethod('GET, HEAD'));
+  app.get('/', (_request, response) => {
+    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' });
+    response.end(LANDING_PAGE);
+  });
+  app.all(['/', '/metrics', '/-/healthy', '/-/ready'], refuseMethod('GET, HEAD'));
   closeApp(app, options);
   return app;
 }

@@ -1,3 +1,4 @@
+import { DEFAULT_RESOURCE } from '../../contract/resource.js';
 import { UUID } from './holder-names.js';
 
 /** Separators between the segments of a key name, and those between the words of a segment too. */
@@ -99,4 +100,22 @@ export function resourceNameOf(shape: string): string {
     .filter((segment) => !/^(?:locks?|mutex)?$/i.test(segment))
     .join(':')
     .replaceAll('=', '-');
+}
+
+/** A resource name without the ids in it: `import` for `import-4711`. */
+export function withoutIds(resource: string): string {
+  const shape = shapeOf(Buffer.from(resource).toString('latin1'));
+  return shape.includes('*') ? resourceNameOf(shape) || DEFAULT_RESOURCE : resource;
+}
+
+/**
+ * A resource name that needs no other key to be right: the first segment, and the one before an id. Any other segment
+ * may be an id without digits, such as the name of a user.
+ */
+export function steadyName(shape: string): string {
+  const [head = '', ...rest] = shape.split('*');
+  const [first = '', ...later] = (resourceNameOf(head) || resourceNameOf(shape)).split(':');
+  const last = later.at(-1) ?? '';
+  const isBeforeId = rest.length > 0 && resourceNameOf(head) !== '';
+  return last !== '' && (isBeforeId || /leader|elect/i.test(last)) ? `${first}:${last}` : first;
 }

@@ -3,7 +3,7 @@ import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { OwnerInfo } from '../model/events.js';
 import type { Holder } from './holders.js';
 import type { Companion } from './library.js';
-import { currentHolders, type LockRecognizer, leftMsOf, type RecognisedLock } from './recognizer.js';
+import { currentHolders, type KeyRecognizer, leftMsOf, type RecognisedLock } from './recognizer.js';
 
 /** Facts about a lock from its key's content. They include no random tokens, so they are safe to keep. */
 export interface LockFacts {
@@ -45,11 +45,11 @@ export const UNREAD: LockFacts = {
 
 /** Reads locks of all libraries. */
 export class LockReader {
-  readonly #recognizer: LockRecognizer;
+  readonly #recognizer: KeyRecognizer;
   /** Most locks store only a token. Those of one library share one facts object, to save memory. */
   readonly #plainFacts = new Map<string, LockFacts>();
 
-  constructor(recognizer: LockRecognizer) {
+  constructor(recognizer: KeyRecognizer) {
     this.#recognizer = recognizer;
   }
 

@@ -62,22 +62,41 @@ export interface LockKeys {
   readonly matches: (name: string) => boolean;
 }
 
-/** Selects every key except fence keys. */
-export const ALL_KEYS = lockKeys([['', '']]);
+export const ANY_KEY: KeyPattern = ['', ''];
 
-/** @param patterns at least one */
-export function lockKeys(patterns: readonly KeyPattern[]): LockKeys {
+/** Selects every key except fence keys. */
+export const ALL_KEYS = lockKeys([ANY_KEY]);
+
+/** Whether a name matches one of these patterns, as a user writes them. */
+export function matcherOf(patterns: readonly string[]): (name: string) => boolean {
+  const expressions = patterns.map(readPattern).map(toRegExp);
+  return (name) => expressions.some((expression) => expression.test(name));
+}
+
+/** {@link LockKeys.matches} alone, for any number of patterns. */
+export function lockMatcher(
+  patterns: readonly KeyPattern[],
+  ignore: readonly string[] = [],
+): LockKeys['matches'] {
+  const expressions = patterns.map(toRegExp);
+  const isIgnored = matcherOf(ignore);
+  return (name) =>
+    expressions.some((expression) => expression.test(name)) &&
+    !name.includes(FENCE_MARKER) &&
+    !isIgnored(name);
+}
+
+/** @param patterns at least one. @param ignore patterns of keys that are never locks */
+export function lockKeys(patterns: readonly KeyPattern[], ignore: readonly string[] = []): LockKeys {
   const needed = withoutCovered(patterns);
   const [only, ...others] = needed;
-  const expressions = needed.map(toRegExp);
   const prefixes = needed.map(prefixOf);
   const isSingle = only !== undefined && others.length === 0;
   return {
     pattern: isSingle ? toScanPattern(only) : scanPattern(prefixes),
     luaPatterns: isSingle ? [] : needed.map(toLuaPattern),
     prefixes: prefixes.map((prefix) => Buffer.from(prefix, 'latin1')),
-    matches: (name) =>
-      expressions.some((expression) => expression.test(name)) && !name.includes(FENCE_MARKER),
+    matches: lockMatcher(needed, ignore),
   };
 }
 

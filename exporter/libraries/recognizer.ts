@@ -41,6 +41,8 @@ const ANY_HELPER = anyOf(HELPERS.map(({ expression }) => expression));
 
 type Reading = Pick<RecognisedLock, 'library' | 'holders'>;
 
+export type KeyRecognizer = Pick<LockRecognizer, 'recognise' | 'isHelper' | 'mainKeyOf'>;
+
 /**
  * Recognises the library of a lock: by the key name under any prefix if the library chooses it, or by content that no
  * other library writes. A generic token such as a UUID is attributed only to a library that the user selected.

@@ -29,6 +29,8 @@ import { readTotals } from './totals.js';
 export interface Policies {
   readonly byResource: ReadonlyMap<string, ResourcePolicy>;
   readonly byDefault: ResourcePolicy;
+  /** Those of `--discover`, which count as listed too. They come on top of the limit on resources. */
+  readonly found?: ReadonlyMap<string, ResourcePolicy>;
 }
 
 export interface StoreMetricsOptions extends FamilySettings {
@@ -56,7 +58,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   );
 
   const info = new ResourceInfo(policy, policies);
-  const names = new ResourceNames(resourceCap, {
+  const names = new ResourceNames(() => resourceCap() + info.found, {
     onOverflow: () => count('exporter_label_overflow_total', 1, 'resource'),
     onAdmitted: (resource) => info.show(resource),
   });
@@ -80,8 +82,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     );
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 
-  const admitListed = ({ byResource }: Policies) => {
-    for (const resource of byResource.keys()) names.admit(resource);
+  const admitListed = ({ byResource, found }: Policies) => {
+    for (const resource of [...byResource.keys(), ...(found?.keys() ?? [])]) names.admit(resource);
   };
   admitListed(policies);
 
@@ -170,6 +172,11 @@ class ResourceInfo {
     this.#policies = policies;
   }
 
+  /** Number of resources that `--discover` has found. */
+  get found(): number {
+    return this.#policies.found?.size ?? 0;
+  }
+
   replace(policies: Policies): void {
     const shown = [...this.#shown];
     const { resource_source_info: _, ...ofPolicies } = this.#families;
@@ -182,10 +189,11 @@ class ResourceInfo {
   show(resource: string): void {
     if (this.#shown.has(resource)) return;
     this.#shown.add(resource);
-    const { byResource, byDefault } = this.#policies;
-    const { kind, page, expiry, events, pageOn, intervalMs } = byResource.get(resource) ?? byDefault;
+    const { byResource, byDefault, found } = this.#policies;
+    const listed = byResource.get(resource) ?? found?.get(resource);
+    const { kind, page, expiry, events, pageOn, intervalMs } = listed ?? byDefault;
     this.#families.resource_info.series(resource, kind, String(page), expiry, events).set(1);
-    if (byResource.has(resource)) this.#families.resource_listed.series(resource).set(1);
+    if (listed) this.#families.resource_listed.series(resource).set(1);
     if (pageOn === 'overruns') this.#families.resource_overruns_only.series(resource).set(1);
     if (intervalMs === undefined) return;
     this.#families.resource_interval_seconds.series(resource).set(intervalMs / MS_PER_SECOND);

@@ -3,6 +3,14 @@ import type { Clock } from '../../contract/clock.js';
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
+/** The messages that become sentences of their own on a terminal. */
+export const MESSAGES = {
+  listening: 'listening',
+  sampling: 'sampling works',
+  notSampling: 'sampling does not work; sampled metrics are withdrawn',
+  found: 'locks were found, and are watched',
+} as const;
+
 /** Facts beside a message. Never a secret, a token or a full key. */
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
 

@@ -89,6 +89,11 @@ export class ChangeListener {
       onPush: ([kind, names]: unknown[]) => String(kind) === 'invalidate' && this.#onInvalidate(names),
     });
     this.#redis.stream.on('data', (chunk: Buffer) => decoder.write(chunk));
+    await this.trackMore(selection);
+  }
+
+  /** Adds to the prefixes of {@link trackHere}. */
+  async trackMore(selection: readonly (string | Buffer)[]): Promise<void> {
     await this.#redis.call('CLIENT', 'TRACKING', 'ON', 'BCAST', ...selection);
   }
 

@@ -20,6 +20,9 @@ export const COMMANDS = {
 
 export type Purpose = keyof typeof COMMANDS;
 
+/** The ACL rules that `--discover` needs besides those for the watch. */
+export const DISCOVER_RIGHTS = '~* +select +dbsize';
+
 const ALWAYS = ['keys', 'owners', 'sizes', 'info', 'name'] as const;
 
 /** The command that creates a user who may read these keys, with the commands that are always needed and those given. */

@@ -31,6 +31,14 @@ export class StepSize {
   }
 }
 
+/** Progress of a pass through all keys. */
+export interface KeysRead {
+  /** Keys read. */
+  readonly keys: number;
+  /** Keys in Redis when the pass began; 0 when Redis refuses DBSIZE. */
+  readonly total: number;
+}
+
 /** Passes through the keys of one server, one step at a time. The sweep has its own loop, which overlaps the steps. */
 export class Scan {
   readonly #node: Pick<SampledNode, 'step'>;

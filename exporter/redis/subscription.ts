@@ -1,16 +1,21 @@
 import { toScanPattern } from '../libraries/patterns.js';
 import type { ChangeHandlers, ChangeListener } from './change-listener.js';
+import type { BatchCommand } from './connection.js';
 import type { SampledNode } from './deployment.js';
 import { isTransient, redisReasonOf } from './errors.js';
 
 /** How Redis names changed keys. `redirect` and `push` are CLIENT TRACKING, over RESP2 and RESP3. */
 export type WatchMethod = 'redirect' | 'push' | 'notifications';
 
+type AddPrefixes = (prefixes: readonly string[]) => Promise<void>;
+
 export interface Subscription {
   readonly method: WatchMethod;
   readonly listener: ChangeListener;
   /** Subscribes to further notifications. False if the server refuses; rejects if it cannot be asked now. */
   readonly addChannels: (channels: readonly string[]) => Promise<boolean>;
+  /** Adds prefixes to a tracking. Redis refuses one that overlaps a tracked one. */
+  readonly addPrefixes: AddPrefixes;
 }
 
 interface SubscriptionOptions {
@@ -20,6 +25,8 @@ interface SubscriptionOptions {
   readonly channels: readonly string[];
   /** The user says that notifications are on. Counts only where the server does not say. */
   readonly areNotificationsOn: boolean;
+  /** The node's connection tracks already, so `redirect` would end that. Default false. */
+  readonly isNodeTaken?: boolean;
 }
 
 /** Classes of notifications that locks need: generic commands, strings, hashes, sets, sorted sets and expiries. */
@@ -36,11 +43,12 @@ export async function subscribe(
   handlers: ChangeHandlers,
 ): Promise<Subscription | undefined> {
   for (const method of ['redirect', 'push', 'notifications'] as const) {
+    if (method === 'redirect' && options.isNodeTaken) continue;
     if (method === 'notifications' && !(await areNotificationsOn(node, options))) break;
     const listener = node.listen(handlers);
     try {
-      await start(method, node, listener, options);
-      return { method, listener, addChannels: (channels) => addChannels(listener, channels) };
+      const addPrefixes = await start(method, node, listener, options);
+      return { method, listener, addPrefixes, addChannels: (channels) => addChannels(listener, channels) };
     } catch (error) {
       listener.close();
       // A server without RESP3 may hang up instead of refusing.
@@ -92,24 +100,49 @@ async function start(
   node: SampledNode,
   listener: ChangeListener,
   { prefixes, channels }: SubscriptionOptions,
-): Promise<void> {
+): Promise<AddPrefixes> {
   const serverId = await listener.connect(method === 'push' ? 3 : 2);
   if (serverId !== (await node.readServerInfo()).id) {
     // The newer connection has the newer address.
     node.redis.reconnect();
     throw new Error('another server');
   }
-  if (method === 'notifications') return listener.subscribeToEvents(channels);
-  const selection = prefixes.filter(Boolean).flatMap((prefix) => ['PREFIX', Buffer.from(prefix, 'latin1')]);
-  if (method === 'push') return listener.trackHere(selection);
+  if (method === 'notifications') {
+    await listener.subscribeToEvents(channels);
+    return (more) => listener.subscribeToEvents(channelsOf(node.db, more));
+  }
+  if (method === 'push') {
+    await listener.trackHere(prefixArguments(prefixes));
+    return (more) => listener.trackMore(prefixArguments(more));
+  }
   // On another server the client id would belong to an unrelated client, which would receive our messages.
   if (serverId === null) throw new Error('NOPERM: without INFO it is not known which server this is');
   const clientId = await listener.awaitRedirected();
-  const { replies } = await node.ask([
-    ['CLIENT', 'TRACKING', 'OFF'],
-    ['CLIENT', 'TRACKING', 'ON', 'REDIRECT', clientId, 'BCAST', ...selection],
-  ]);
-  if (replies[1] instanceof Error) throw replies[1];
+  const track = async (more: readonly string[], ...before: BatchCommand[]) => {
+    const on: BatchCommand = [
+      'CLIENT',
+      'TRACKING',
+      'ON',
+      'REDIRECT',
+      clientId,
+      'BCAST',
+      ...prefixArguments(more),
+    ];
+    const reply = (await node.ask([...before, on])).replies.at(-1);
+    if (reply instanceof Error) throw reply;
+  };
+  await track(prefixes, ['CLIENT', 'TRACKING', 'OFF']);
+  return track;
+}
+
+function prefixArguments(prefixes: readonly string[]): (string | Buffer)[] {
+  return prefixes.filter(Boolean).flatMap((prefix) => ['PREFIX', Buffer.from(prefix, 'latin1')]);
+}
+
+/** Ends a subscription. Redirected tracking belongs to the node's connection, and would outlive the listener. */
+export function unsubscribe({ method, listener }: Subscription, node: SampledNode): void {
+  listener.close();
+  if (method === 'redirect') void node.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(() => {});
 }
 
 /** Managed servers word their refusals in many ways, so every lasting error reply is one. */

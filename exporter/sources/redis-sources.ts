@@ -1,8 +1,7 @@
-import type { Settings } from '../config/settings.js';
+import { type Settings, selectionOf } from '../config/settings.js';
+import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
-import { lockKeys } from '../libraries/patterns.js';
-import { LockRecognizer } from '../libraries/recognizer.js';
-import { createLockClassifier, selectedPatterns } from '../libraries/selection.js';
+import { ANY_KEY } from '../libraries/patterns.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
@@ -51,6 +50,8 @@ export interface RedisSources {
   handOver(next: RedisSources | undefined): void;
   /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
   nameResources(resources: readonly string[]): boolean;
+  /** Also samples the locks that `--discover` has found. Those that are followed already have no gap. */
+  setFound(found: FoundSelection): void;
   start(): void;
   /** Waits for the running samples. Never rejects. */
   stop(): Promise<void>;
@@ -71,19 +72,18 @@ export function createSources(
   { deployment, lastError }: Pick<ReturnType<typeof connectRedis>, 'deployment' | 'lastError'>,
 ): RedisSources {
   const { clock, log, onInternalError, heldKeys } = context;
-  let classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
-  const recognizer = new LockRecognizer(settings.locksOf);
+  const selection = new LiveSelection(selectionOf(settings));
+  const { recognizer, patterns, lockKeys } = selection;
   const unused = new UnusedKeys(settings.sampleMode === 'held' ? NO_KEYS : settings, {
     clock,
     log,
     state: () => sweep.sampler.state(),
   });
-  const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? classify(key);
+  const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? selection.classify(key);
   const view = new KeyspaceView(classifyKey, context.emit, new LockReader(recognizer));
   const server = context.servers.join(settings, clock);
   const keys = context.servers.keys.join(() => view.size, settings.sampleMaxKeys);
-  const patterns = selectedPatterns(settings);
-  const shared = { deployment, view, patterns, lockKeys: lockKeys(patterns), clock, log, onInternalError };
+  const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError };
 
   const sweep: Sweeping = makeSweep(settings, {
     ...context,
@@ -102,6 +102,8 @@ export function createSources(
   });
   const tracing = makeTracing(settings, {
     ...shared,
+    // An open stream cannot change its filter.
+    patterns: settings.discover ? [ANY_KEY] : patterns,
     port: context.trace,
     recognizer,
     watches: (key) => watch.watches(key),
@@ -116,19 +118,26 @@ export function createSources(
     tracing,
     connections,
     view,
-    selects: (name) => shared.lockKeys.matches(name),
+    selects: (name) => lockKeys.matches(name),
     handOver: (next) => {
       for (const { name } of view.all()) if (!next?.selects(name)) view.vanish(name);
       next?.view.inherit(view);
       next?.watch.inherit(watch);
     },
     nameResources: (resources) => {
-      const before = classify;
-      classify = createLockClassifier({ ...settings, resources });
+      const before = selection.classify;
+      selection.setResources(resources);
       return [...view.values()].every(({ name }) => {
         const key = Buffer.from(name, 'latin1');
-        return before(key) === classify(key);
+        return before(key) === selection.classify(key);
       });
+    },
+    setFound: (found) => {
+      const selected = [...view.all()].filter(({ name }) => lockKeys.matches(name));
+      selection.setFound(found);
+      for (const { name } of selected) if (!lockKeys.matches(name)) view.vanish(name);
+      watch.setFound(selection.foundPatterns);
+      if (sweep.sampler.state().status === 'ok') sweep.sampler.sampleSoon();
     },
     start: () => {
       for (const source of running) source?.start();

@@ -81,7 +81,7 @@ export class SharedServers {
 }
 
 /** Equal for stores that log in alike. Other logins have other rights, so they share no stream. Contains secrets. */
-function accessKey(settings: Settings): string {
+export function accessKey(settings: Settings): string {
   const { address, user, password } = settings.redisUrl;
   return JSON.stringify([
     settings.redisUser ?? user,

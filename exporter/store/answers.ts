@@ -86,6 +86,7 @@ export function createAnswers(
         findings: findings.shown(),
         troubles,
         kindOf,
+        discovery: of.discovery.view(),
         nowMs,
         resource,
       });

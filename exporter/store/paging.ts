@@ -7,6 +7,8 @@ import { CONNECTION_HINTS, type ConnectionWatch } from '../sources/connections/c
 export interface PagingFacts {
   readonly policy: ResourcePolicy;
   readonly isListed: boolean;
+  /** Its policy comes from `--discover`. Default false. */
+  readonly isFound?: boolean;
   readonly sources: readonly Source[];
   readonly library: Library | undefined;
   readonly isNormallyReleased: boolean;
@@ -22,6 +24,8 @@ const CALM_ENOUGH = 0.9;
 /** Whether a holder that outlives its lock would page now, by the shipped alerts. If not, what would change that. */
 export function judgePaging(facts: PagingFacts): Paging {
   const { policy, sources, library, hasUnfollowed } = facts;
+  if (!policy.page && facts.isFound)
+    return no('it is of no known library, so it opens tickets until a settings file lists it');
   if (!policy.page) return no('its policy has page: false');
   if (sources.includes('client')) return yes('its lock client reports losses');
   if (policy.kind === 'cron') return no('set kind: mutex if its holders should release it');
@@ -42,6 +46,7 @@ export function judgePaging(facts: PagingFacts): Paging {
 function judgeOverruns({
   policy,
   isListed,
+  isFound,
   sources,
   library,
   isNormallyReleased,
@@ -50,6 +55,10 @@ function judgeOverruns({
   const canTrace = !library?.trace?.releasesByDelete;
   const orTrace = canTrace ? ', or add --trace after-expiry' : '';
   if (!sources.includes('watch')) return no('its keys are not watched; the log says why');
+  if (isFound && policy.kind === 'unknown')
+    return no(
+      'it has not been seen released, so it may be meant to expire; if not, list it with kind: mutex',
+    );
   if (!isListed || policy.kind !== 'mutex') return no(`list it under resources: with kind: mutex${orTrace}`);
   if (library?.hasRunId) return yes('when its process uses a lock again');
   if (library?.hasNoOwnConnection)

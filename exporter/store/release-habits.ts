@@ -29,6 +29,10 @@ export class ReleaseHabits {
     this.#of(resource).cameBack = true;
   }
 
+  hasExpired(resource: string): boolean {
+    return (this.#habits.get(resource)?.expired ?? 0) > 0;
+  }
+
   isNormallyReleased(resource: string): boolean {
     const { release = 0, expired = 0 } = this.#habits.get(resource) ?? {};
     return release >= MIN_ENDS && release > expired;

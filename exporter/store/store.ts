@@ -4,7 +4,8 @@ import { createResourceClassifier, DEFAULT_RESOURCE } from '../../contract/resou
 import type { Wishes } from '../../contract/wire/batch.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 import type { ResourcePolicy } from '../config/policy.js';
-import { changedOptions, policiesOf, type Settings, sampledBy } from '../config/settings.js';
+import { changedOptions, discovers, policiesOf, type Settings, sampledBy } from '../config/settings.js';
+import { StoreDiscovery } from '../discovery/store-discovery.js';
 import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
 import { FindingLog } from '../findings/log.js';
@@ -63,6 +64,7 @@ export class Store implements ReportPort {
   readonly findings: Findings;
   readonly history: ResourceHistory;
   readonly stateFile: StateFile | undefined;
+  readonly discovery: StoreDiscovery;
   /** Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
   readonly #context: StoreContext;
@@ -126,6 +128,18 @@ export class Store implements ReportPort {
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
     });
+    const { habits } = this.#observed;
+    this.discovery = new StoreDiscovery(settings, {
+      clock,
+      log,
+      watched: {
+        hasClient: (resource) => this.#sources.hasClient(resource),
+        hasExpired: (resource) => habits.hasExpired(resource),
+        isNormallyReleased: (resource) => habits.isNormallyReleased(resource),
+      },
+      onSelection: (found) => this.sampling?.setFound(found),
+      onPolicies: () => this.#publishPolicies(),
+    });
     this.#gaps = new WatchGaps(metrics.countUnwatched);
     const onUnsaved = metrics.countUnsaved;
     const saving = { store, maxAgeMs, revealKeys, clock, log, onState: metrics.publishSaving, onUnsaved };
@@ -152,7 +166,8 @@ export class Store implements ReportPort {
     const changed = changedOptions(this.settings, settings).filter((option) => option !== 'revealKeys');
     this.settings = settings;
     this.#nameResource = createResourceNamer(settings);
-    this.#context.metrics.setPolicies(policiesOf(settings));
+    this.discovery.reconfigure(settings);
+    this.#publishPolicies();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     if (changed.length === 0 && this.sampling?.nameResources([...settings.policies.keys()]) !== false) return;
     const old = this.sampling;
@@ -272,7 +287,8 @@ export class Store implements ReportPort {
   }
 
   policyOf(resource: string): ResourcePolicy {
-    return this.settings.policies.get(resource) ?? this.settings.commonPolicy;
+    const { policies, commonPolicy } = this.settings;
+    return policies.get(resource) ?? this.discovery.policies.get(resource) ?? commonPolicy;
   }
 
   /** Adds what the sources know of a resource besides its counts. */
@@ -289,7 +305,8 @@ export class Store implements ReportPort {
       library: library ?? null,
       paging: judgePaging({
         ...{ sources, hasUnfollowed, policy: this.policyOf(resource), library: libraryById(library) },
-        isListed: this.settings.policies.has(resource),
+        isListed: this.settings.policies.has(resource) || this.discovery.policies.has(resource),
+        isFound: this.discovery.policies.has(resource) && this.settings.commonPolicy.page,
         isNormallyReleased: this.#observed.habits.isNormallyReleased(resource),
         connections: connections && {
           state: connections.state,
@@ -325,6 +342,11 @@ export class Store implements ReportPort {
     metrics.beginSampling(sampledBy(settings));
     metrics.publishTracing(undefined);
     this.sampling = settings.sampleMode === 'off' ? undefined : connect(settings, this.#samplingPorts());
+    if (discovers(settings)) this.sampling?.setFound(this.discovery.selection);
+  }
+
+  #publishPolicies(): void {
+    this.#context.metrics.setPolicies({ ...policiesOf(this.settings), found: this.discovery.policies });
   }
 
   #samplingPorts(): SourcePorts {

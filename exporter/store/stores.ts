@@ -1,4 +1,5 @@
 import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
+import { Searches } from '../discovery/searches.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { withFields } from '../model/log.js';
 import type { ConnectionContext } from '../redis/connect.js';
@@ -18,9 +19,11 @@ export class Stores {
   readonly #memory = new MemoryLimits();
   readonly #servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
   readonly #byName = new Map<string, Store>();
+  readonly #searches: Searches;
 
   constructor(context: StoresContext) {
     this.#context = context;
+    this.#searches = new Searches(context);
   }
 
   /** The stores that run. The map changes with them. */
@@ -48,7 +51,13 @@ export class Stores {
       metrics.removeStore(name);
     }
     await Promise.all([...kept, ...removed.map(([, store]) => store.close())]);
+    await this.#searches.apply(this.all());
     metrics.settingsApplied(list.map(sampledBy));
+  }
+
+  /** Ends all reading of Redis. Events are still accepted. Never rejects. */
+  async stopSampling(): Promise<void> {
+    await Promise.all([this.#searches.apply([]), ...this.all().map(({ sampling }) => sampling?.stop())]);
   }
 
   /** A person freed the lock of this owner. Returns whether its client reports here. */

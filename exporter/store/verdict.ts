@@ -1,4 +1,5 @@
 import type { ResourcePolicy } from '../config/policy.js';
+import type { DiscoveryView } from '../discovery/store-discovery.js';
 import { CAUSES } from '../findings/causes.js';
 import { judgeFinding, kindRank } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
@@ -39,7 +40,7 @@ export interface Reason {
   readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & { readonly count: number };
 }
 
-/** A setting of Redis that can lose locks. */
+/** A setting of Redis that can lose locks, or a reason why `--discover` may miss some. */
 type Warning = Pick<Reason, 'store' | 'statement' | 'advice'>;
 
 export interface VerdictInput {
@@ -50,6 +51,8 @@ export interface VerdictInput {
   readonly findings: readonly ShownFinding[];
   readonly troubles: readonly Trouble[];
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
+  /** Undefined without `--discover`. */
+  readonly discovery?: Pick<DiscoveryView, 'hasLooked' | 'problems'> | undefined;
   readonly nowMs: number;
   /** Only this resource is judged. */
   readonly resource?: string | undefined;
@@ -99,7 +102,7 @@ export function judgeStore(all: VerdictInput): Verdict {
     sinceAtMs: nowMs - knownMs,
     reasons,
     troubles,
-    warnings: warningsOf(status),
+    warnings: [...warningsOf(status), ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one }))],
     resources: answers,
   };
 }
@@ -219,13 +222,17 @@ function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreS
   return { store, ...unknown(`Redis cannot be read (${reason ?? status})`, advice) };
 }
 
-function emptyReasons({ status: { store }, resources, resource }: VerdictInput): Reason[] {
+function emptyReasons({ status: { store }, resources, resource, discovery }: VerdictInput): Reason[] {
+  if (discovery?.hasLooked === false)
+    return [{ store, ...unknown('the search for locks has just begun', 'Wait a few seconds.') }];
   if (resources.length > 0) return [];
   const doubt =
     resource === undefined
       ? unknown(
           'no lock has been seen',
-          'Select your lock keys. While the application works, run `redis-lock-exporter discover > locks.yml`, then start the exporter with `--config locks.yml`.',
+          discovery
+            ? 'Use your application. The exporter keeps looking, and shows its locks here.'
+            : 'Start the exporter with --discover, so that it finds your locks.',
         )
       : unknown(
           'no lock of this resource has been seen since the exporter started',

@@ -7,6 +7,7 @@ import type { FindingAnswer } from '../store/answers.js';
 import { byAnswer, byGravity, type Verdict, worstOf } from '../store/verdict.js';
 import { partyText, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText, shortTime } from '../text/plain.js';
+import { foundSection } from './found.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { ANSWER_TEXTS, amount, overviewUrl, placeLink, type Scene, type View, withCode } from './parts.js';
 import { holdsFigure } from './picture.js';
@@ -23,7 +24,10 @@ const SEARCHED_HOT = 1024;
 
 /** The page at `/`: whether locks are safe, the figures of each resource, findings, hot locks and held locks. */
 export function overviewPage(
-  answers: Pick<Answers, 'status' | 'findings' | 'finding' | 'resources' | 'verdict' | 'hot' | 'locks'>,
+  answers: Pick<
+    Answers,
+    'status' | 'findings' | 'finding' | 'resources' | 'verdict' | 'hot' | 'locks' | 'discoveries'
+  >,
   view: View,
   nowMs: number,
 ): string {
@@ -50,6 +54,7 @@ ${worstId !== undefined && worstSection(answers.finding(worstId))}
 ${findings.length > 0 && findingsSection(scene, view)}
 ${resources.length > 0 && hotSection({ ...hot, locks: chosen(hot.locks) }, stores, nowMs)}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, view)}
+${foundSection(answers, view)}
 ${!['ok', 'off'].includes(saving) && html`<p class="warn">Findings are not being saved (${saving}): the log says what to do.</p>`}
 </main>
 <footer>${!keysRevealed && withCode(REVEAL_HINT)} Version ${status.version}, up for ${shortTime(status.uptimeS * 1000)}.

@@ -3,6 +3,7 @@ import type { Clock } from '../../contract/clock.js';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { AnswersOf } from '../http/answers.js';
 import { readStore } from '../http/api.js';
+import { SETTINGS_PATH, settingsFile } from './found.js';
 import { frame, html, SECURITY_POLICY } from './html.js';
 import { findingPage, lockPage } from './lock-page.js';
 import { overviewPage } from './overview.js';
@@ -29,6 +30,13 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
     };
     const answers = answersOf(view.store);
     send(response, overviewPage(answers, view, clock.wallMs()));
+  });
+  app.get(SETTINGS_PATH, (request, response) => {
+    const text = settingsFile(answersOf(readStore(request.query.store)));
+    response
+      .attachment('locks.yml')
+      .set({ 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' })
+      .send(text);
   });
   app.get('/lock/:id', (request, response, next) => {
     const { id } = request.params;

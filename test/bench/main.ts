@@ -2,6 +2,7 @@ import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { runClientBench } from './client.js';
 import { runClientLayersBench } from './client-layers.js';
+import { runDiscoverBench } from './discover.js';
 import { runIngestBench } from './ingest.js';
 import { runMemoryBench } from './memory.js';
 import type { BenchResult } from './result.js';
@@ -23,6 +24,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   memory: runMemoryBench,
   watch: runWatchBench,
   trace: runTraceBench,
+  discover: runDiscoverBench,
 };
 
 /** Bars held, a bar missed, or no measurement. */

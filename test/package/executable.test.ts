@@ -77,6 +77,10 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     expect(await outcome(exporter)).toMatchObject({ code: 0, error: '' });
   });
 
+  it('prints the rules', async () => {
+    expect((await runToEnd('rules', '--job=locks')).out).toContain('job="locks"');
+  });
+
   it('discovers a lock', async () => {
     // A short search may end before its first sweep on a busy machine.
     await expect.poll(async () => (await runToEnd('discover', '--for=1s')).out).toContain('mutex:');

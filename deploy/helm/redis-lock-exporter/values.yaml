@@ -22,6 +22,15 @@ redis:
     name: ''
     key: redis-password
 
+# Find the locks in Redis, at the start and later. The Redis user must be able to read all keys.
+# Without it, only keys that begin with lock: and those that `settings` selects are watched.
+discover: false
+# Tell a late holder from a dead one by the connections of Redis, so that a lost lock pages and a deploy does not.
+# Leave it off behind a proxy that shares its connections among applications.
+watchConnections: false
+# Show keys and holders in full, not as digests, to everybody who can open the web UI or run commands in the pod.
+revealKeys: false
+
 clients:
   # Secret with the tokens of lock clients, one a line. Clients post their events to port 9723 of the Service.
   # Without this Secret no client can report, and the exporter shows only what it sees in Redis.
@@ -155,12 +164,13 @@ prometheusRule:
 rulesConfigMap:
   enabled: false
 
-# Where the links in alerts lead.
+# Where the links in alerts lead. A link without an address is left out.
 links:
-  runbooks: https://runbooks.example.com/redis-lock
-  grafana: https://grafana.example.com
-  # The exporter's own page, as the people on call reach it.
-  exporter: https://exporter.example.com
+  # Where the folder alerts/runbooks is published.
+  runbooks: ''
+  grafana: ''
+  # The web UI, as the people on call reach it.
+  exporter: ''
 
 # One ConfigMap for each dashboard. The sidecar of Grafana finds them by their label.
 dashboards:

@@ -59,7 +59,7 @@ const FLAGS = {
 export const TRACE: Command = {
   name: 'trace',
   usage: '[--for TIME | --file FILE] [--json] [options]',
-  purpose: 'audits the locks of any library in a minute: their numbers, lost locks and mistakes',
+  purpose: 'audits your locks with MONITOR: numbers, lost locks and mistakes',
   help: `Reads the commands of a Redis with MONITOR, which slows Redis down and needs the permission +monitor. Writes nothing.
 It stops by itself above --trace-budget. It prints keys and holders, but never tokens or other values.
 

@@ -2,7 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { cleanResourceName, DEFAULT_KEY_PREFIX, DEFAULT_RESOURCE } from '../../../contract/resource.js';
 import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import type { Settings } from '../../config/settings.js';
-import { ALL_KEYS, type LockKeys, lockKeys } from '../../libraries/patterns.js';
+import { ANY_KEY, type LockKeys, lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
@@ -10,10 +10,11 @@ import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
 import { StepFailure } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
+import type { KeysRead } from '../../redis/scan.js';
 import { CompanionReader } from '../../sources/keys/companions.js';
 import { type FoundHolder, type FoundLock, isListed, readFoundLock, suspectPatterns } from './found-lock.js';
 import { HoldToFree } from './hold-to-free.js';
-import { type KeysRead, readAllKeys } from './read-all-keys.js';
+import { readAllKeys } from './read-all-keys.js';
 
 interface InspectorOptions {
   readonly deployment: Deployment;
@@ -64,10 +65,14 @@ export interface Inspection {
  */
 export function openInspection(settings: Settings, context: ConnectionContext): Inspection {
   const { deployment, address, explain } = connectRedis(settings, context);
-  const selected = lockKeys(selectedPatterns(settings));
-  const searched = hasSelection(settings)
-    ? lockKeys([...selectedPatterns(settings), ...suspectPatterns(settings.locksOf)])
-    : ALL_KEYS;
+  const patterns = selectedPatterns(settings);
+  const selected = lockKeys(patterns, settings.ignore);
+  const searched = lockKeys(
+    hasSelection(settings) && !settings.discover
+      ? [...patterns, ...suspectPatterns(settings.locksOf)]
+      : [ANY_KEY],
+    settings.ignore,
+  );
   const recognizer = new LockRecognizer(settings.locksOf);
   const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   return {

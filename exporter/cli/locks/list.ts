@@ -61,7 +61,7 @@ interface ListOptions extends ListForm, RowChoice {
 export const LOCKS: Command = {
   name: 'locks',
   usage: '[--holder TEXT] [--resource NAME] [--older-than TIME] [--watch] [--json | --csv] [options]',
-  purpose: 'lists the locks in a Redis: who holds them, since when, and what looks wrong',
+  purpose: 'lists the held locks, their holders, and what looks wrong',
   help: `Reads the locks of all libraries straight from Redis, with your own login. Writes nothing.
 
 ${flagsHelp(FLAGS)}

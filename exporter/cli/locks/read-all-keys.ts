@@ -1,17 +1,10 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import type { LockKeys } from '../../libraries/patterns.js';
+import { sleep } from '../../model/sleep.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
 import { COMMAND_DUTY_SHARE, DutyBudget } from '../../redis/duty-budget.js';
-import { countKeys, Scan } from '../../redis/scan.js';
-
-/** Progress of a pass through all keys. */
-export interface KeysRead {
-  /** Keys read. */
-  readonly keys: number;
-  /** Keys in Redis when the pass began; 0 when Redis refuses DBSIZE. */
-  readonly total: number;
-}
+import { countKeys, type KeysRead, Scan } from '../../redis/scan.js';
 
 interface AllKeysOptions {
   readonly deployment: Pick<Deployment, 'nodes'>;
@@ -68,9 +61,4 @@ async function readNode(
     await sleep(clock, duty.waitMs(clock.monoMs()));
     if (step.isLast) return true;
   }
-}
-
-/** Resolves after `ms` of this clock. */
-export function sleep(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => void clock.setTimer(resolve, ms));
 }

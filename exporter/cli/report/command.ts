@@ -56,7 +56,7 @@ const FLAGS = {
 export const REPORT: Command = {
   name: 'report',
   usage: '[--prometheus URL [--days 7]] [--resource NAME] [--json | --csv] [options]',
-  purpose: 'reviews how locks are used, whether their leases fit, and which lease would',
+  purpose: 'reviews how locks are used, and which lease would fit',
   help: `Prints usage, hold times and a suggested lease for each resource.
 
 ${flagsHelp(FLAGS)}

@@ -3,7 +3,7 @@ import { writeRedisAddress } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { CAUSES } from '../../findings/causes.js';
 import type { LockKeys } from '../../libraries/patterns.js';
-import type { Log, LogFields } from '../../model/log.js';
+import { type Log, type LogFields, MESSAGES } from '../../model/log.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { failureHint } from '../../redis/failure-hint.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
@@ -148,7 +148,7 @@ function logSampling(
     if (isSingleNode) log.warn('sampling sees one node of a cluster only', { ...facts, hint: CLUSTER_HINT });
     else if (last?.incomplete.some((reason) => reason !== 'time_limit')) {
       log.warn('sampling does not see every lock', { ...facts, ...describeGaps(last, settings) });
-    } else log.info('sampling works', facts);
+    } else log.info(MESSAGES.sampling, facts);
     const policy = last?.evictionPolicy;
     if (policy !== undefined && policy !== before.last?.evictionPolicy)
       log.warn('Redis may evict held locks when its memory is full', { policy, hint: CAUSES.eviction.fix });
@@ -157,7 +157,7 @@ function logSampling(
   const redisReason = reason === 'starting' || reason === 'stale' ? undefined : reason;
   const isConnectionReason =
     reason === 'other' || reason === 'connection' || reason === 'no_auth' || reason === 'command_timeout';
-  log.warn('sampling does not work; sampled metrics are withdrawn', {
+  log.warn(MESSAGES.notSampling, {
     status,
     reason,
     redis: writeRedisAddress(settings.redisUrl),

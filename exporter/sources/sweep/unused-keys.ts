@@ -14,6 +14,10 @@ interface KeyContext {
   readonly state: () => SamplerState;
 }
 
+interface Selection extends KeySelection {
+  readonly discover?: boolean;
+}
+
 interface Selector {
   readonly warning: string;
   readonly fields: LogFields;
@@ -30,7 +34,7 @@ export class UnusedKeys {
   #isInUse = false;
   #timer: Timer | undefined;
 
-  constructor(settings: KeySelection, context: KeyContext) {
+  constructor(settings: Selection, context: KeyContext) {
     this.#context = context;
     this.#unused = new Set(selectorsOf(settings));
   }
@@ -76,8 +80,8 @@ export class UnusedKeys {
 }
 
 /** Skips the default prefix if the user selected other keys, because then it may well be unused. */
-function selectorsOf({ keyPrefixes, keyPatterns, locksOf }: KeySelection): Selector[] {
-  const hasOtherSelection = keyPatterns.length + locksOf.length > 0;
+function selectorsOf({ keyPrefixes, keyPatterns, locksOf, discover }: Selection): Selector[] {
+  const hasOtherSelection = discover || keyPatterns.length + locksOf.length > 0;
   const prefixes = keyPrefixes.filter((prefix) => !hasOtherSelection || prefix !== DEFAULT_KEY_PREFIX);
   return [
     ...prefixes.map((prefix) => ({

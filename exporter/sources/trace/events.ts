@@ -1,3 +1,4 @@
+import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
 import type { TraceAnswer, TracedEvent } from '../../model/traced-events.js';
 
@@ -131,6 +132,8 @@ export interface TraceSelection {
   resourceOf(db: number, key: string): string | undefined;
   /** Ids of the libraries that the user named. */
   readonly locksOf: readonly string[];
+  /** Replaces `locksOf` where the libraries may change while the trace runs. */
+  readonly recognizer?: KeyRecognizer;
 }
 
 export interface TracerOptions {

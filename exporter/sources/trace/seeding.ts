@@ -1,5 +1,5 @@
 import { ownerDigest } from '../../../contract/lock-id.js';
-import { currentHolders, type LockRecognizer } from '../../libraries/recognizer.js';
+import { currentHolders, type KeyRecognizer } from '../../libraries/recognizer.js';
 import { US_PER_MS } from '../../model/basics.js';
 import { expiryUs, type ObservedEvent } from '../../model/events.js';
 import type { SampledNode } from '../../redis/deployment.js';
@@ -20,7 +20,7 @@ export interface KeyHolders {
 
 export interface HoldSources {
   readonly view: Pick<KeyspaceView, 'find' | 'values' | 'resourceOf' | 'size' | 'mainKeyOf'>;
-  readonly recognizer: LockRecognizer;
+  readonly recognizer: KeyRecognizer;
 }
 
 /** Most commands that wait for a reading. */

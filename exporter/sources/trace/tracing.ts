@@ -192,6 +192,7 @@ export function makeTracing(
     mustContain: context.patterns.map((parts) => parts.toSorted((a, b) => b.length - a.length)[0] ?? ''),
     selection: {
       locksOf,
+      recognizer: context.recognizer,
       resourceOf: (db, key) =>
         db === redisUrl.db && lockKeys.matches(key) ? view.resourceOf(view.mainKeyOf(key)) : undefined,
     },

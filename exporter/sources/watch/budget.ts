@@ -25,6 +25,8 @@ export class WatchAccount {
   readonly aside = new Map<string, { readonly rate: number; readonly sinceMs: number }>();
   /** Changes of each resource in this window. */
   readonly changes = new Map<string, number>();
+  /** Resources that only `--discover` has watched. They are set aside first. */
+  readonly found = new Set<string>();
   readingsUs = 0;
 
   get isPartial(): boolean {
@@ -89,10 +91,20 @@ export class WatchBudget {
       .flatMap((spender) =>
         [...spender.account.changes.keys()]
           .filter((resource) => !spender.account.isAside(resource))
-          .map((resource) => ({ spender, resource, rate: rateOf(spender, resource) })),
+          .map((resource) => ({
+            spender,
+            resource,
+            rate: rateOf(spender, resource),
+            isFound: spender.account.found.has(resource),
+          })),
       )
       .filter(({ rate }) => isOver || (isLagging && this.#wasLagging && rate >= NOISY_RATE))
-      .sort((a, b) => b.spender.account.readingsUs - a.spender.account.readingsUs || b.rate - a.rate)
+      .sort(
+        (a, b) =>
+          Number(b.isFound) - Number(a.isFound) ||
+          b.spender.account.readingsUs - a.spender.account.readingsUs ||
+          b.rate - a.rate,
+      )
       .slice(0, 1);
     const returned = spenders.flatMap((spender) =>
       [...spender.account.aside]

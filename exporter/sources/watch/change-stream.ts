@@ -9,6 +9,7 @@ import {
   channelsOf,
   type Subscription,
   subscribe,
+  unsubscribe,
   type WatchMethod,
 } from '../../redis/subscription.js';
 import { WatchBudget } from './budget.js';
@@ -29,10 +30,13 @@ interface ChangeStreamOptions {
 }
 
 /** A store that asks for the changes of its database. */
-interface JoinRequest {
+interface Request {
   readonly node: SampledNode;
   readonly prefixes: readonly string[];
   readonly areNotificationsOn: boolean;
+}
+
+interface JoinRequest extends Request {
   /** Called when no further change can be missed. Undefined if the store has stopped meanwhile. */
   follow(method: WatchMethod): Follower | undefined;
 }
@@ -41,7 +45,7 @@ interface JoinRequest {
 interface ActiveSubscription extends Subscription {
   readonly host: SampledNode;
   readonly connection: number;
-  readonly prefixes: readonly string[];
+  prefixes: readonly string[];
   readonly releaseHost: () => void;
 }
 
@@ -49,8 +53,8 @@ interface ActiveSubscription extends Subscription {
  * The changes of one server, for all stores that are its databases: one subscription, one budget and one series of
  * checks. It begins with its first follower, and ends with its last or when changes are lost.
  *
- * Redis refuses a prefix that overlaps a tracked one, and a pause would lose changes. So a store that needs further
- * prefixes gets a second subscription with all of them, which then replaces the first.
+ * Further prefixes are added to the subscription. Redis refuses one that overlaps a tracked one, and a pause would lose
+ * changes. In that case a second subscription with all prefixes replaces the first.
  */
 export class ChangeStream {
   readonly #options: ChangeStreamOptions;
@@ -90,14 +94,22 @@ export class ChangeStream {
   async join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed'> {
     this.#requests.add(request);
     this.#membersChanged();
-    const outcome = this.#joins.then(() => this.#join(request));
-    this.#joins = outcome.catch(() => {});
     try {
-      return await outcome;
+      return await this.#inTurn(() => this.#join(request));
     } finally {
       this.#requests.delete(request);
       this.#membersChanged();
     }
+  }
+
+  /** Gives a follower further prefixes, without a gap. Returns false if Redis refuses, or cannot be asked now. */
+  widen(follower: Follower, prefixes: readonly string[]): Promise<boolean> {
+    const { node, areNotificationsOn } = follower;
+    return this.#inTurn(async () => {
+      const method = await this.#cover({ node, prefixes, areNotificationsOn }).catch(() => undefined);
+      if (method !== undefined) follower.setPrefixes(prefixes);
+      return method !== undefined;
+    });
   }
 
   /** Prefixes that only this follower needed stay subscribed. */
@@ -140,6 +152,12 @@ export class ChangeStream {
     }
   }
 
+  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+    const outcome = this.#joins.then(change);
+    this.#joins = outcome.catch(() => {});
+    return outcome;
+  }
+
   async #join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed'> {
     const method = await this.#cover(request).catch(() => 'failed' as const);
     if (method === undefined) return 'refused';
@@ -150,31 +168,35 @@ export class ChangeStream {
   }
 
   /** Makes Redis report the request's keys. Undefined if it refuses. */
-  async #cover(request: JoinRequest): Promise<WatchMethod | undefined> {
+  async #cover(request: Request): Promise<WatchMethod | undefined> {
     const { node, prefixes } = request;
     const old = this.#subscription;
     if (this.#isEnded) throw new Error('the stream has ended');
     if (old?.method === 'notifications')
       return (await old.addChannels(channelsOf(node.db, prefixes))) ? old.method : undefined;
-    if (old && prefixes.every((one) => old.prefixes.some((prefix) => one.startsWith(prefix))))
+    const missing = prefixes.filter((one) => !old?.prefixes.some((prefix) => one.startsWith(prefix)));
+    if (old && !missing.some((one) => old.prefixes.some((prefix) => prefix.startsWith(one)))) {
+      if (missing.length > 0) await old.addPrefixes(missing);
+      old.prefixes = [...old.prefixes, ...missing];
       return old.method;
+    }
     const active = await this.#subscribe(request);
     if (active === undefined) return undefined;
     // Changes from before the new subscription come only through the old one.
     if (old && (active.method === 'notifications' || !(await old.listener.isAlive()))) this.#end('starting');
-    if (this.#isEnded) unsubscribe(active);
+    if (this.#isEnded) release(active);
     else {
       this.#subscription = active;
-      if (old) unsubscribe(old);
+      if (old) release(old);
     }
     return active.method;
   }
 
-  async #subscribe(request: JoinRequest): Promise<ActiveSubscription | undefined> {
+  async #subscribe(request: Request): Promise<ActiveSubscription | undefined> {
     const all = [request, ...this.#followers];
     // A connection can have only one tracking.
-    const host = all.find(({ node }) => node !== this.#subscription?.host)?.node;
-    if (host === undefined) throw new Error('no connection is free');
+    const taken = this.#subscription?.method === 'redirect' ? this.#subscription.host : undefined;
+    const host = all.find(({ node }) => node !== taken)?.node ?? request.node;
     const prefixes = joinPrefixes(all.flatMap((one) => one.prefixes));
     const connection = host.redis.connections();
     const releaseHost = host.redis.keepOpen();
@@ -183,7 +205,7 @@ export class ChangeStream {
       const channels = channelsOf(request.node.db, request.prefixes);
       subscription = await subscribe(
         host,
-        { prefixes, channels, areNotificationsOn: request.areNotificationsOn },
+        { prefixes, channels, areNotificationsOn: request.areNotificationsOn, isNodeTaken: host === taken },
         {
           onNames: (names) => this.#onNames(names),
           onEvent: (name, event, channels) => this.#onEvent(name, event, channels),
@@ -286,17 +308,16 @@ export class ChangeStream {
     this.#isEnded = true;
     const active = this.#subscription;
     this.#subscription = undefined;
-    if (active) unsubscribe(active);
+    if (active) release(active);
     this.#unread.leave();
     this.#options.onEnd();
     for (const follower of [...this.#followers]) follower.stop(why);
   }
 }
 
-function unsubscribe({ method, listener, host, releaseHost }: ActiveSubscription): void {
-  listener.close();
-  if (method === 'redirect') void host.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(() => {});
-  releaseHost();
+function release(active: ActiveSubscription): void {
+  unsubscribe(active, active.host);
+  active.releaseHost();
 }
 
 /** Asks a server for what its messages do not say. Its methods reject only with `StepFailure`. */

@@ -13,6 +13,8 @@ export interface FollowerOptions {
   readonly lockKeys: LockKeys;
   /** One character for each byte. An empty prefix stands for all keys. */
   readonly prefixes: readonly string[];
+  /** Whether only `--discover` has this key watched. Default: none. */
+  readonly isFound?: (name: string) => boolean;
   /** The user says that notifications are on. Counts only where the server does not say. */
   readonly areNotificationsOn: boolean;
   /** Maximum changes of lock keys per second; undefined: only their cost counts. */
@@ -54,28 +56,24 @@ const MESSAGES = new Map<string, Message | undefined>([
 /** Picks the changes of one store from a server's stream, for as long as the store misses none. */
 export class Follower {
   readonly node: SampledNode;
-  readonly prefixes: readonly string[];
+  prefixes: readonly string[] = [];
   readonly areNotificationsOn: boolean;
   readonly reader: ChangeReader;
   readonly account = new WatchAccount();
   readonly stop: FollowerLink['stop'];
   readonly #options: FollowerOptions;
   readonly #hasKey: FollowerLink['hasKey'];
-  readonly #channels: ReadonlySet<string>;
+  #channels: ReadonlySet<string> = new Set();
   readonly #rates: Readonly<Record<'locks' | 'keys', ChangeRate>>;
 
   constructor({ node, method, stream, hasKey, stop }: FollowerLink, options: FollowerOptions) {
     const { clock, prefixes, limit = Number.POSITIVE_INFINITY } = options;
     this.node = node;
-    this.prefixes = prefixes;
+    this.setPrefixes(prefixes);
     this.areNotificationsOn = options.areNotificationsOn;
     this.stop = stop;
     this.#options = options;
     this.#hasKey = hasKey;
-    this.#channels = new Set([
-      ...channelsOf(node.db, prefixes).map((one) => Buffer.from(one, 'latin1').toString()),
-      evictionChannelOf(node.db),
-    ]);
     this.#rates = {
       locks: new ChangeRate(limit, clock.monoMs()),
       keys: new ChangeRate(limit * OTHERS_PER_LOCK, clock.monoMs()),
@@ -92,6 +90,16 @@ export class Follower {
       onRead: (costUs) => this.account.read(costUs),
       onBroken: () => stop('starting'),
     });
+  }
+
+  /** Call it when Redis reports these prefixes. */
+  setPrefixes(prefixes: readonly string[]): void {
+    const { db } = this.node;
+    this.prefixes = prefixes;
+    this.#channels = new Set([
+      ...channelsOf(db, prefixes).map((one) => Buffer.from(one, 'latin1').toString()),
+      evictionChannelOf(db),
+    ]);
   }
 
   /** Whether the changes of this key are read here. */
@@ -147,14 +155,17 @@ export class Follower {
   }
 
   #onChange(key: string, message: Message): void {
-    const { lockKeys, view } = this.#options;
+    const { lockKeys, view, isFound } = this.#options;
     const { reader, account } = this;
-    this.#rates.keys.add(1);
+    // Found locks must not end the watch of those that the user selected.
+    const isGiven = !isFound?.(key);
+    if (isGiven) this.#rates.keys.add(1);
     if (!lockKeys.matches(key)) return;
     const name = view.mainKeyOf(key);
     const resource = view.resourceOf(name);
     // One command may cause a second notification, for its TTL.
-    if (message !== 'ttl' || !reader.isUnread(name)) this.#rates.locks.add(1);
+    if (isGiven && (message !== 'ttl' || !reader.isUnread(name))) this.#rates.locks.add(1);
+    if (!isGiven) account.found.add(resource);
     account.changed(resource);
     if (!account.isAside(resource)) reader.changed(name, message);
   }

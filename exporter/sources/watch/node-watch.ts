@@ -50,7 +50,7 @@ const OVERLOAD_PAUSE_MS = 20_000;
  * - `too_many_changes`: the limit or the budget was exceeded. Retried after a pause.
  */
 export class NodeWatch {
-  readonly #options: NodeWatchOptions;
+  #options: NodeWatchOptions;
   readonly #node: SampledNode;
   #following: { readonly stream: ChangeStream; readonly follower: Follower } | undefined;
   #whyNot: 'starting' | 'refused' | 'too_many_changes' = 'starting';
@@ -80,7 +80,19 @@ export class NodeWatch {
 
   /** Follows a lock that a sweep has found. */
   adopt(key: KnownKey): void {
-    if (this.follows(key.resource)) this.#following?.follower.reader.adopt(key);
+    const follower = this.#following?.follower;
+    if (follower?.owns(key.name)) follower.reader.adopt(key);
+  }
+
+  /** Follows these prefixes from now on. Those that stay have no gap. */
+  async setPrefixes(prefixes: readonly string[]): Promise<void> {
+    this.#options = { ...this.#options, prefixes };
+    const following = this.#following;
+    if (following === undefined) return;
+    const isCovered = await following.stream.widen(following.follower, prefixes);
+    if (following !== this.#following) return;
+    if (isCovered) this.#options.sweepSoon();
+    else this.#stop('starting');
   }
 
   close(): void {
@@ -132,9 +144,10 @@ export class NodeWatch {
     }
     const stream = streamOf(node, id);
     const follow = (method: WatchMethod) =>
-      this.#isClosed ? undefined : this.#follow(stream, method, server);
+      this.#isClosed ? undefined : this.#follow(stream, { method, prefixes }, server);
     const outcome = await stream.join({ node, prefixes, areNotificationsOn, follow });
     if (outcome !== 'joined') this.#whyNot = outcome === 'refused' ? 'refused' : 'starting';
+    else if (prefixes !== this.#options.prefixes) await this.setPrefixes(this.#options.prefixes);
     else if (this.#following) sweepSoon();
   }
 
@@ -146,7 +159,11 @@ export class NodeWatch {
     return data && origin && { data, origin, monoMs: this.#options.clock.monoMs() };
   }
 
-  #follow(stream: ChangeStream, method: WatchMethod, server: ServerNow | undefined): Follower {
+  #follow(
+    stream: ChangeStream,
+    { method, prefixes }: { readonly method: WatchMethod; readonly prefixes: readonly string[] },
+    server: ServerNow | undefined,
+  ): Follower {
     const { view, hasKey } = this.#options;
     const node = this.#node;
     const link = {
@@ -156,7 +173,7 @@ export class NodeWatch {
       hasKey: (name: string) => hasKey(node, name),
       stop: this.#stop.bind(this),
     };
-    const follower = new Follower(link, this.#options);
+    const follower = new Follower(link, { ...this.#options, prefixes });
     this.#following = { stream, follower };
     if (server) follower.reader.reread(view.resume(server, (name) => follower.owns(name)));
     return follower;

@@ -15,7 +15,10 @@ export interface WatchPort {
 }
 
 export interface LiveWatchOptions
-  extends Omit<NodeWatchOptions, 'prefixes' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey'> {
+  extends Omit<
+    NodeWatchOptions,
+    'prefixes' | 'isFound' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey'
+  > {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
   /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
@@ -79,9 +82,25 @@ export class LiveWatch {
   swept(): void {
     if (this.#timer === undefined) return;
     const { view } = this.#options;
-    if (this.#prefixes.learn(view.values())) this.#closeNodes();
+    if (this.#prefixes.learn(view.values())) this.#widen();
     this.#openNodes();
     this.#adoptSwept();
+  }
+
+  /** Also watches these patterns, as far as the user's own leave room. */
+  setFound(patterns: readonly KeyPattern[]): void {
+    const before = this.#prefixes.unwatched;
+    const hasChanged = this.#prefixes.setFound(patterns);
+    if (this.#timer === undefined) return;
+    const { unwatched } = this.#prefixes;
+    if (unwatched.length > before.length) this.#options.onUnwatched(unwatched);
+    if (hasChanged) this.#widen();
+    this.#openNodes();
+  }
+
+  #widen(): void {
+    for (const node of this.#nodes.values())
+      void node.setPrefixes(this.#prefixes.watched).catch(this.#options.onInternalError);
   }
 
   #adoptSwept(): void {
@@ -113,6 +132,7 @@ export class LiveWatch {
     const options: NodeWatchOptions = {
       ...this.#options,
       prefixes: this.#prefixes.watched,
+      isFound: (name) => this.#prefixes.isFound(name),
       onChange: () => this.#publish(),
       onBlind: (sinceMs) => this.#options.port.watchWasBlind(sinceMs),
       onInterrupted: (heardMs) => {

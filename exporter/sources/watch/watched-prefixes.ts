@@ -14,27 +14,40 @@ interface Prefixes {
 /** A segment of a key that is probably an id: a number, or a text with several digits. Not the version in `:1:`. */
 const ID_SEGMENT = /(?<=[^:]:)(?:\d+(?::|$)|(?:[^:\d]*\d){4})/;
 
-/** The prefixes to watch. For a pattern that begins with `*` it learns them from the locks that sweeps find. */
+const EVERY_KEY: Prefixes = { watched: [''], unwatched: [] };
+
+/** A pattern that begins with `*`. */
+interface OpenPattern {
+  readonly pattern: KeyPattern;
+  readonly names: RegExp;
+  /** Receives the prefixes that are learned from its locks. */
+  readonly learned: KeyPattern[];
+}
+
+/**
+ * The prefixes to watch: first the user's, then those that `--discover` found. For a pattern that begins with `*` it
+ * learns them from the locks that sweeps find.
+ */
 export class WatchedPrefixes {
-  readonly #patterns: KeyPattern[];
-  /** Patterns that begin with `*`, and whether a lock of each was found. */
-  readonly #open: { readonly pattern: KeyPattern; readonly names: RegExp; isFound: boolean }[];
-  readonly #mayBeUnused: boolean;
-  #chosen: Prefixes;
+  readonly #given: KeyPattern[];
+  #found: readonly KeyPattern[] = [];
+  readonly #learnedOfFound: KeyPattern[] = [];
+  #open: readonly OpenPattern[] = [];
+  readonly #mayWatchAll: boolean;
+  /** A pattern of the user begins with `*`, and no lock of such a pattern has been seen. */
+  #isWaiting: boolean;
+  #chosen: Prefixes = { watched: [], unwatched: [] };
+  #givenPrefixes: readonly string[] = [];
 
   /**
    * @param mayWatchAll Redis may name every key, where prefixes do not cover all locks
    * @param mayBeUnused the application need not have any lock of the patterns that begin with `*`
    */
   constructor(patterns: readonly KeyPattern[], mayWatchAll: boolean, { mayBeUnused = false } = {}) {
-    this.#mayBeUnused = mayBeUnused;
-    const chosen = choosePrefixes(patterns);
-    const isAll = mayWatchAll && chosen.unwatched.length > 0;
-    this.#patterns = [...patterns];
-    this.#chosen = isAll ? { watched: [''], unwatched: [] } : chosen;
-    this.#open = patterns
-      .filter((pattern) => !isAll && prefixOf(pattern) === '')
-      .map((pattern) => ({ pattern, names: toRegExp(pattern), isFound: false }));
+    this.#given = [...patterns];
+    this.#mayWatchAll = mayWatchAll;
+    this.#isWaiting = !mayBeUnused && patterns.some((pattern) => prefixOf(pattern) === '');
+    this.setFound([]);
   }
 
   get watched(): readonly string[] {
@@ -48,27 +61,55 @@ export class WatchedPrefixes {
   /** `learned`: a pattern begins with `*`, and all its locks that were found so far are watched. */
   get coverage(): 'ok' | 'learned' | 'partly' {
     if (this.unwatched.length === 0) return 'ok';
-    const isFound = this.#mayBeUnused || this.#open.some(({ isFound }) => isFound);
-    return isFound && !this.unwatched.some(Boolean) ? 'learned' : 'partly';
+    return this.#isWaiting || this.unwatched.some(Boolean) ? 'partly' : 'learned';
   }
 
   covers(name: string): boolean {
     return this.watched.some((prefix) => name.startsWith(prefix));
   }
 
+  /** Whether a watched key would not be watched without the found patterns. */
+  isFound(name: string): boolean {
+    return this.#found.length > 0 && !this.#givenPrefixes.some((prefix) => name.startsWith(prefix));
+  }
+
+  /** Returns whether the watched prefixes have changed. */
+  setFound(patterns: readonly KeyPattern[]): boolean {
+    this.#found = patterns;
+    this.#open = [...openPatterns(this.#given, this.#given), ...openPatterns(patterns, this.#learnedOfFound)];
+    return this.#choose();
+  }
+
   /** Returns whether the watched prefixes have changed. */
   learn(locks: Iterable<{ readonly name: string }>): boolean {
-    const before = this.watched.join('\n');
+    let hasChanged = false;
     for (const { name } of this.#open.length > 0 ? locks : []) {
       const open = this.#open.find(({ names }) => names.test(name));
-      if (open) open.isFound = true;
+      if (open?.learned === this.#given) this.#isWaiting = false;
       // One prefix beyond the limit shows that the limit is reached.
       if (open === undefined || this.covers(name) || this.unwatched.some(Boolean)) continue;
-      this.#patterns.push([foundPrefix(name, open.pattern), '']);
-      this.#chosen = choosePrefixes(this.#patterns);
+      open.learned.push([foundPrefix(name, open.pattern), '']);
+      hasChanged = this.#choose() || hasChanged;
     }
-    return this.watched.join('\n') !== before;
+    return hasChanged;
   }
+
+  #choose(): boolean {
+    const before = this.watched;
+    const given = choosePrefixes(this.#given);
+    const all = choosePrefixes([...this.#given, ...this.#found, ...this.#learnedOfFound]);
+    const widened = (chosen: Prefixes) =>
+      this.#mayWatchAll && chosen.unwatched.length > 0 ? EVERY_KEY : chosen;
+    this.#givenPrefixes = widened(given).watched;
+    this.#chosen = widened(all);
+    return JSON.stringify(this.watched) !== JSON.stringify(before);
+  }
+}
+
+function openPatterns(patterns: readonly KeyPattern[], learned: KeyPattern[]): OpenPattern[] {
+  return patterns
+    .filter((pattern) => prefixOf(pattern) === '')
+    .map((pattern) => ({ pattern, names: toRegExp(pattern), learned }));
 }
 
 /** Replaces each prefix that begins with another by the shorter one, and keeps the order. */

@@ -88,6 +88,17 @@ describe('the exporter of the chart', () => {
     );
   });
 
+  it.each([
+    [{}, false, false],
+    [{ discover: true, watchConnections: true }, true, false],
+    [{ revealKeys: true }, false, true],
+  ])('finds locks and shows keys only on request: %o', async (values, discover, revealKeys) => {
+    const objects = await render(values);
+    expect(readSettings(podOf(objects), objects)).toMatchObject({
+      config: { settings: { discover, watchConnections: discover, revealKeys } },
+    });
+  });
+
   it('misses no events when no client can report', async () => {
     const eventsOf = async (values: object) => {
       const objects = await render(values);

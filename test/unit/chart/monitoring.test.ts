@@ -93,12 +93,15 @@ describe('the job that the alerts look for', () => {
     expect(Object.keys(annotations ?? {}).filter((name) => name.startsWith('prometheus.io'))).toEqual([]);
   });
 
-  it('is in the rules, with the links of the values', async () => {
-    const links = {
+  it.each([
+    {
       runbooks: 'https://wiki.example.net/locks',
       grafana: 'https://grafana.example.net',
       exporter: 'https://locks.example.net',
-    };
+    },
+    { runbooks: '', grafana: 'https://grafana.example.net', exporter: '' },
+    { runbooks: '', grafana: '', exporter: '' },
+  ])('is in the rules, with the links that have an address: %o', async (links) => {
     const objects = await render({ ...CASES['all parts'], job: 'my-locks', links });
     const expected = [...ruleFiles(THRESHOLDS, { job: 'my-locks', links })];
     const parsed = expected.map(([, text]) => parse(text)).sort(byGroup);

@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { spawnChild } from '../../support/processes.js';
 import { requireBinary } from '../../support/require-binary.js';
 import { makeTempDir } from '../../support/temp-dir.js';
@@ -14,6 +17,7 @@ interface Service {
   profiles?: string[];
   user?: string;
   command?: string[];
+  entrypoint?: string[];
   environment?: Record<string, string>;
   ports?: string[];
   volumes?: string[];
@@ -32,13 +36,19 @@ const mounts = services.flatMap(([, { volumes = [] }]) =>
   volumes.map((text) => text.split(':')).filter(([source]) => source?.startsWith('./')),
 );
 
+function withDefaults(environment: Record<string, string>) {
+  return Object.fromEntries(
+    Object.entries(environment).map(([name, value]) => [name, value.replace(/^\$\{\w+:-(.*)\}$/, '$1')]),
+  );
+}
+
 describe('docker-compose.yml', () => {
-  it('has what the issue asks for, in the profiles demo and own-redis', () => {
+  it('has its services in the profiles demo and own-redis', () => {
     const inProfile = (profile: string) =>
       services.filter(([, { profiles }]) => profiles?.includes(profile)).map(([name]) => name);
     const always = ['prometheus', 'alertmanager', 'grafana'];
-    expect(inProfile('demo')).toEqual(['redis', 'exporter-demo', 'demo', 'demo-2', ...always]);
-    expect(inProfile('own-redis')).toEqual(['exporter-own-redis', ...always]);
+    expect(inProfile('demo')).toEqual(['redis', 'exporter-demo', 'web-ui-demo', 'demo', 'demo-2', ...always]);
+    expect(inProfile('own-redis')).toEqual(['exporter-own-redis', 'web-ui-own-redis', ...always]);
   });
 
   it.each(services)(
@@ -57,7 +67,7 @@ describe('docker-compose.yml', () => {
   it('publishes nothing beyond loopback', () => {
     const ports = services.flatMap(([, { ports: own = [] }]) => own);
     expect(ports.length).toBeGreaterThan(3);
-    expect(ports.filter((port) => !/^127\.0\.0\.1:(\d+):\1$/.test(port))).toEqual([]);
+    expect(ports.filter((port) => !/^127\.0\.0\.1:\d+:\d+$/.test(port))).toEqual([]);
   });
 
   it('mounts only what there is', () => {
@@ -69,18 +79,49 @@ describe('docker-compose.yml', () => {
     expect(named.map((text) => text.split(':')[0])).toEqual(Object.keys(compose.volumes));
   });
 
-  it.each(services.filter(([, { build }]) => build === '.'))(
+  it.each(services.filter(([name]) => name.startsWith('exporter')))(
     '%s: the exporter takes its flags and variables, and listens where the others look',
     (_, { command = [], environment = {}, ports = [] }) => {
-      const env = Object.fromEntries(
-        Object.entries(environment).map(([name, value]) => [name, value.replace(/^\$\{\w+:-(.*)\}$/, '$1')]),
-      );
+      const env = withDefaults(environment);
       expect(exporterFaults(command, env)).toEqual([]);
       const reading = readAsExporter(command, env);
       const { metricsListen, localListen } = reading.ok ? reading.config.settings : expect.fail();
       expect(metricsListen).toMatchObject({ host: '0.0.0.0', port: 9722 });
-      expect(ports).toEqual(['127.0.0.1:9722:9722']);
+      expect(ports).toEqual(['127.0.0.1:9722:9722', '127.0.0.1:9723:9724']);
       expect(localListen).toMatchObject({ host: '127.0.0.1', port: 9723 });
+    },
+  );
+
+  it('finds the locks of the own Redis, and shows their keys only on request', () => {
+    const { environment = {} } = compose.services['exporter-own-redis'] ?? {};
+    const reading = readAsExporter([], withDefaults(environment));
+    expect(reading).toMatchObject({
+      config: { settings: { discover: true, watchConnections: true, revealKeys: false } },
+    });
+  });
+
+  it.each(['demo', 'own-redis'])(
+    'web-ui-%s passes requests on to the loopback of its exporter',
+    async (profile) => {
+      const { entrypoint = [], network_mode } = compose.services[`web-ui-${profile}`] ?? {};
+      expect(network_mode).toBe(`service:exporter-${profile}`);
+      const ui = createServer((request, response) => response.end(request.headers.host)).listen(
+        0,
+        '127.0.0.1',
+      );
+      onTestFinished(() => void ui.close());
+      await once(ui, 'listening');
+      const args = entrypoint
+        .slice(1)
+        .map((text) =>
+          text
+            .replace('9723', String((ui.address() as AddressInfo).port))
+            .replace('9724', "0, '127.0.0.1', function () { console.log(this.address().port); }"),
+        );
+      const relay = await spawnChild(process.execPath, { args });
+      onTestFinished(async () => void (await relay.stop()));
+      const host = `127.0.0.1:${await relay.stdout.next(/\d+/, { what: 'its port' })}`;
+      expect(await (await fetch(`http://${host}/`, { headers: { connection: 'close' } })).text()).toBe(host);
     },
   );
 

@@ -23,6 +23,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   findings: ['zod'],
   text: ['string-width'],
   sources: ['node-cron', 'zod'],
+  discovery: ['yaml'],
   metrics: ['prom-client'],
   store: [],
   http: ['bcryptjs', 'express'],
@@ -55,6 +56,7 @@ const RULES: readonly Rule[] = [
     pure: true,
   },
   { path: 'exporter/cli/bin.ts', ours: ['exporter/program.ts'] },
+  { path: 'exporter/cli/rules.ts', ours: ['alerts/source/', 'exporter/config/', 'exporter/cli/'] },
   ...LAYER_RULES,
   { path: 'exporter/', ours: ['contract/'] },
   {

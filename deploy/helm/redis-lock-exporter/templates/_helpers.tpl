@@ -34,11 +34,16 @@ redis-lock-exporter-namespace: {{ .Release.Namespace | quote }}
 {{ if (.Values.web).tls }}https{{ else }}http{{ end }}
 {{- end }}
 
-{{/* A rule file with the job and the links of these values. */}}
+{{/* A rule file with the job and the links of these values. Each link is one line, which goes if it has no address. */}}
 {{- define "rle.rules" -}}
-{{- .text
-  | replace "job=\"redis-lock\"" (printf "job=%q" .Values.job)
-  | replace "https://runbooks.example.com/redis-lock" (trimSuffix "/" .Values.links.runbooks)
-  | replace "https://exporter.example.com" (trimSuffix "/" (.Values.links.exporter | default "https://exporter.example.com"))
-  | replace "https://grafana.example.com" (trimSuffix "/" .Values.links.grafana) -}}
+{{- $text := .text | replace "job=\"redis-lock\"" (printf "job=%q" .Values.job) -}}
+{{- $examples := dict "runbooks" "https://runbooks.example.com/redis-lock" "exporter" "https://exporter.example.com" "grafana" "https://grafana.example.com" -}}
+{{- range $name, $example := $examples -}}
+{{- with get ($.Values.links | default dict) $name -}}
+{{- $text = replace $example (trimSuffix "/" .) $text -}}
+{{- else -}}
+{{- $text = regexReplaceAll (printf "(?m)^ +\\w+_url: %s.*\n" (regexQuoteMeta $example)) $text "" -}}
+{{- end -}}
+{{- end -}}
+{{- $text -}}
 {{- end }}

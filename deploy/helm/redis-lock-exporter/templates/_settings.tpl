@@ -48,6 +48,9 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- $settings := deepCopy .Values.settings -}}
 {{- $_ := set $settings "shutdown-grace" (printf "%vs" .Values.shutdownGraceSeconds) -}}
 {{- $_ = set $settings "final-scrape-wait" (printf "%vs" .Values.finalScrapeWaitSeconds) -}}
+{{- if .Values.revealKeys }}{{ $_ = set $settings "reveal-keys" true }}{{ end -}}
+{{- if and .Values.discover (eq $role "exporter") }}{{ $_ = set $settings "discover" true }}{{ end -}}
+{{- if and .Values.watchConnections (eq $role "exporter") }}{{ $_ = set $settings "watch-connections" true }}{{ end -}}
 {{- if not (.Values.redis.urlSecret).name }}{{ $_ = set $settings "redis-url" .Values.redis.url }}{{ end -}}
 {{- with .Values.redis.user }}{{ $_ = set $settings "redis-user" . }}{{ end -}}
 {{- if .Values.redis.passwordSecret.name }}{{ $_ = set $settings "redis-password-file" "/etc/redis-lock/redis-password" }}{{ end -}}
@@ -72,9 +75,9 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- range $key := list "sample-mode" "trace" -}}
 {{- if eq (get $level $key | toString) "false" }}{{ $_ = set $level $key "off" }}{{ end -}}
 {{- end -}}
-{{- /* Shards and sidecars read only the keys that their clients hold, and trace nothing. */ -}}
+{{- /* Shards and sidecars read only the keys that their clients hold, and neither trace nor discover. */ -}}
 {{- if ne $role "exporter" -}}
-{{- $_ = unset $level "trace" -}}
+{{- $_ = unset (unset $level "trace") "discover" -}}
 {{- $staysOff := and (eq $role "shard") (eq (get $level "sample-mode") "off") -}}
 {{- if and (hasKey $level "sample-mode") (not $staysOff) }}{{ $_ = set $level "sample-mode" "held" }}{{ end -}}
 {{- end -}}

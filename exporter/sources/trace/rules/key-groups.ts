@@ -5,7 +5,7 @@ import { dataWordOf, resourceNameOf, saysLock, shapeOf } from '../../../librarie
 import type { Library } from '../../../libraries/library.js';
 import { describeHolder } from '../../../libraries/lock-reader.js';
 import { LibraryNames } from '../../../libraries/names.js';
-import { LockRecognizer } from '../../../libraries/recognizer.js';
+import { type KeyRecognizer, LockRecognizer } from '../../../libraries/recognizer.js';
 import { createLockClassifier } from '../../../libraries/selection.js';
 import type { TraceEvent, TracerOptions } from '../events.js';
 import { copyOf, type Identity, type InferredHold, type KeyGroup, type Lock } from './state.js';
@@ -33,7 +33,7 @@ const UNDER_DEFAULT_PREFIX = createLockClassifier({
 /** Decides which keys are locks, names them, and passes on their events. */
 export class KeyGroups {
   readonly #options: TracerOptions;
-  readonly #recognizer: LockRecognizer;
+  readonly #recognizer: KeyRecognizer;
   readonly #proven = new Map<string, KeyGroup>();
   readonly #candidates = new Map<string, KeyGroup>();
   readonly #shapes = new WeakMap<KeyGroup, string>();
@@ -41,7 +41,7 @@ export class KeyGroups {
 
   constructor(options: TracerOptions) {
     this.#options = options;
-    this.#recognizer = new LockRecognizer(options.selection?.locksOf);
+    this.#recognizer = options.selection?.recognizer ?? new LockRecognizer(options.selection?.locksOf);
   }
 
   get hasSelection(): boolean {

@@ -2,8 +2,7 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { systemClock } from '../../../../contract/clock.js';
-import { discoverSettings } from '../../../../exporter/cli/discover/command.js';
-import type { Progress } from '../../../../exporter/cli/discover/discovery.js';
+import { discoverSettings, type Progress } from '../../../../exporter/cli/discover.js';
 import { loadConfig } from '../../../../exporter/config/load.js';
 import { storesOf } from '../../../../exporter/config/settings.js';
 import { readPattern, toRegExp } from '../../../../exporter/libraries/patterns.js';
@@ -199,4 +198,17 @@ it('writes nothing', async () => {
   expect(
     used.filter((name) => !reads.includes(name ?? '') && !/^(client|config|hello|select)/.test(name ?? '')),
   ).toEqual([]);
+});
+
+it('the file is the whole setup: it has the address without its password, and the switches', async () => {
+  await redis.call('ACL', 'SETUSER', 'app', ...'reset on >hidden-word ~* &* +@all'.split(' '));
+  const text = await discover(`redis://app:hidden-word@127.0.0.1:${server.port}/2`);
+  expect(text).not.toContain('hidden-word');
+  expect(text).toContain('REDIS_LOCK_REDIS_PASSWORD');
+  expect(settingsOf(['--config=c'], text)).toMatchObject({
+    redisUrl: { address: { port: server.port }, db: 2, user: 'app', password: undefined },
+    discover: true,
+    watchConnections: true,
+    revealKeys: true,
+  });
 });

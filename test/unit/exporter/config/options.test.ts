@@ -38,7 +38,7 @@ it('--help has each option once: the common ones first, and the list of librarie
   const [, , , common = '', ...others] = helpText([{ name: 'locks', purpose: 'lists locks' }]).split('\n\n');
   const headsOf = (text: string) => text.match(/(?<=^ {2})(--[\w.-]+|\(variable only\))/gm) ?? [];
   expect(common).toMatch(/^Common options:\n {2}--redis-url /);
-  expect(headsOf(common)).toHaveLength(6);
+  expect(headsOf(common)).toHaveLength(7);
   expect(headsOf([common, ...others].join('\n'))).toHaveLength(rows.length + Object.keys(ACTIONS).length);
   expect(others.at(-1)?.replace(/\s+/g, ' ')).toContain(OPTIONS.locksOf.type.range);
 });

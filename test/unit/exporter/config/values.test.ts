@@ -176,16 +176,7 @@ describe('Redis URLs', () => {
   ])('%s is refused', (text) => expect(() => target(text)).toThrow(InvalidValue));
 
   it.each([
-    ...[
-      '',
-      'h:6379',
-      'http://h',
-      'redis://',
-      'redis://h/x',
-      'redis://h/1/2',
-      'redis://h/-1',
-      'redis://h:99999',
-    ],
+    ...['', 'h', 'http://h', 'redis://', 'redis://h/x', 'redis://h/1/2', 'redis://h/-1', 'redis://h:99999'],
     ...[
       'redis://h/1?db=2',
       'redis://h?db=',

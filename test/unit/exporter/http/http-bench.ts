@@ -61,6 +61,7 @@ export function serveLocal(
     resources: () => ({ resources: [] }),
     timelineOfKey: (key) => ({ key: key.toString('latin1') }),
     hot: (limit) => ({ limit }),
+    discoveries: () => new Map(),
     freedByPerson: (owner) => owner.startsWith('a'),
     ...change,
   };

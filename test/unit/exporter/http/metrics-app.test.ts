@@ -144,7 +144,6 @@ describe('health', () => {
 
 describe('nothing else is served', () => {
   it.each([
-    ['GET', '/', 404],
     ['GET', '/metric', 404],
     ['GET', '/metrics/', 404],
     ['POST', '/v1/events', 404],
@@ -163,8 +162,12 @@ describe('nothing else is served', () => {
   it('a wrong path is told the right ones', async () => {
     const answer = await httpGet(`${(await serveMetrics()).url}/metric`);
     expect(refusalSchema.parse(JSON.parse(answer.body)).error.message).toBe(
-      'There is nothing at this path; this listener has /metrics, /-/healthy, /-/ready',
+      'There is nothing at this path; this listener has /metrics, /-/healthy, /-/ready, /',
     );
+  });
+
+  it('/ links to the metrics', async () => {
+    expect((await httpGet(`${(await serveMetrics()).url}/`)).body).toContain('<a href="/metrics">');
   });
 });
 

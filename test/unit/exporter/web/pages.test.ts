@@ -74,6 +74,7 @@ function pageOf({ stores = [STORE], resources = [WATCHED], findings = [], locks 
       status: () => status,
       findings: () => ({ ...common, findings, sinceAtMs: 0, total: findings.length, saving: 'off' }),
       finding: () => undefined,
+      discoveries: () => new Map(),
       resources: () => ({ resources }),
       verdict: (resource) =>
         mergeVerdicts(

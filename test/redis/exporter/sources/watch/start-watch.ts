@@ -48,6 +48,8 @@ export interface TestWatchOptions
   extends Partial<Pick<LiveWatchOptions, 'limit' | 'areNotificationsOn' | 'mayWatchAllKeys'>> {
   prefixes?: readonly string[];
   patterns?: readonly string[];
+  /** Keys that count as locks once the watch is given their patterns. */
+  later?: readonly string[];
   until?: WatchReason;
 }
 
@@ -64,7 +66,7 @@ export interface TestWatch {
 /** Watches the keys that begin with `lock:`, and returns when the watch is as expected. */
 export async function startWatch(
   deployment: Deployment,
-  { until = 'ok', prefixes = ['lock:'], patterns: texts = [], ...options }: TestWatchOptions = {},
+  { until = 'ok', prefixes = ['lock:'], patterns: texts = [], later = [], ...options }: TestWatchOptions = {},
 ): Promise<TestWatch> {
   const seen = new Seen();
   const patterns = [...prefixes.map(prefixPattern), ...texts.map(readPattern)];
@@ -72,7 +74,7 @@ export async function startWatch(
   const watch = new LiveWatch({
     deployment,
     view,
-    lockKeys: lockKeys(patterns),
+    lockKeys: lockKeys([...patterns, ...later.map(readPattern)]),
     patterns,
     limit: options.limit,
     areNotificationsOn: options.areNotificationsOn ?? false,

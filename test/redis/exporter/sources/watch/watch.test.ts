@@ -1,5 +1,6 @@
 import type { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { readPattern } from '../../../../../exporter/libraries/patterns.js';
 import { singleServer } from '../../../../../exporter/redis/deployment.js';
 import type { WatchReason } from '../../../../../exporter/sources/watch/node-watch.js';
 import { type RedisServer, startRedis } from '../../../../support/redis-server.js';
@@ -134,4 +135,25 @@ it('a user without the rights is refused once for each connection, not again and
   const before = await refusals();
   await sleep(1500);
   expect([seen.reason, await refusals()]).toEqual(['refused', before]);
+});
+
+it.each([
+  ['a new prefix', ['job:*']],
+  ['a prefix that covers a watched one', ['job:daily*', 'job:*', 'j*']],
+])('takes %s without a gap for the locks that it follows', async (_, later) => {
+  const { watch, seen, stop } = await startWatch(singleServer(connectNode(server.port)), { later });
+  ended.push(stop);
+  await redis.set('lock:a', 'one', 'PX', LONG_MS, 'NX');
+  await waitFor(() => seen.grants.length === 1, { what: 'the grant' });
+  for (const [at, pattern] of later.entries()) {
+    const { sweeps } = seen;
+    watch.setFound([pattern, ...later.slice(0, at)].map(readPattern));
+    await waitFor(() => seen.sweeps > sweeps, { what: `the watch of ${pattern}` });
+    await redis.set(pattern.replace('*', '1'), 'two', 'PX', LONG_MS, 'NX');
+    await waitFor(() => seen.grants.length === at + 2, { what: 'the grant of the new lock' });
+  }
+  await redis.del('lock:a');
+  await waitFor(() => seen.ends.length === 1, { what: 'the release' });
+  expect(seen.ends[0]).toMatchObject({ kind: 'release', key: 'lock:a', holdMs: expect.any(Number) });
+  expect(seen.reasons.filter((reason) => reason !== 'starting')).toEqual(['ok']);
 });

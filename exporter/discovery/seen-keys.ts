@@ -1,10 +1,10 @@
-import type { KeyContent } from '../../../lua/exporter/key-content.js';
-import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts.js';
-import { LIBRARIES } from '../../libraries/all.js';
-import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../../libraries/key-shape.js';
-import type { Library } from '../../libraries/library.js';
-import { LibraryNames } from '../../libraries/names.js';
-import { LockRecognizer, type RecognisedLock } from '../../libraries/recognizer.js';
+import type { KeyContent } from '../../lua/exporter/key-content.js';
+import type { KeyReading, LiveKey } from '../../lua/exporter/sampling-scripts.js';
+import { LIBRARIES } from '../libraries/all.js';
+import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../libraries/key-shape.js';
+import type { Library } from '../libraries/library.js';
+import { LibraryNames } from '../libraries/names.js';
+import { LockRecognizer, type RecognisedLock } from '../libraries/recognizer.js';
 
 /** Expiry times of two readings differ by about this much without a renewal. */
 const TOLERANCE_MS = 100;

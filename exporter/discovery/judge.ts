@@ -1,6 +1,6 @@
-import { LIBRARIES } from '../../libraries/all.js';
-import { clearlySaysLock, dataWordOf, hasRandomId, saysLock } from '../../libraries/key-shape.js';
-import type { Library } from '../../libraries/library.js';
+import { LIBRARIES } from '../libraries/all.js';
+import { clearlySaysLock, dataWordOf, hasRandomId, saysLock } from '../libraries/key-shape.js';
+import type { Library } from '../libraries/library.js';
 import { type KeyFamily, type KeyHistory, total } from './seen-keys.js';
 
 /**
@@ -19,6 +19,9 @@ const VERY_SHORT_LEASE_MS = 30_000;
 /** From this number of keys on, it tells something that most of them exist at the same time. */
 const MANY_KEYS = 8;
 
+/** This many releases outweigh a word in the name, such as "ticket". */
+const CLEAN_RELEASES = 20;
+
 const DATA: Judgement = { is: 'data', reason: '' };
 
 /** Decides by name, value and behaviour whether the keys of a family are locks. */
@@ -28,7 +31,7 @@ export function judge(family: KeyFamily): Judgement {
   if (look === 'brief') return judgeBrief(family);
   if (saysLock(shape)) return judgeNamedLock(family);
   if (look === 'data') return DATA;
-  const word = dataWordOf(shape);
+  const word = isCleanlyReleased(keys) ? undefined : dataWordOf(shape);
   const isUsed = total(keys, 'released', 'renewed', 'regranted', 'replaced') > 0;
   // Counters and markers expire, and nobody deletes them.
   if (look === 'flag' && total(keys, 'released') === 0) return DATA;
@@ -41,6 +44,15 @@ export function judge(family: KeyFamily): Judgement {
   return isProven(family)
     ? { is: 'lock', reason: behaviour }
     : { is: 'likely', reason: `${behaviour}, as tokens and cache entries are too` };
+}
+
+function isCleanlyReleased(keys: readonly KeyHistory[]): boolean {
+  const releases = total(keys, 'released');
+  return (
+    releases >= CLEAN_RELEASES &&
+    total(keys, 'expired') <= releases / 10 &&
+    total(keys, 'replaced') <= releases
+  );
 }
 
 function judgeBrief({ shape, keys }: KeyFamily): Judgement {
@@ -150,4 +162,16 @@ export function libraryOf(family: KeyFamily): Library | undefined {
       tokens.every((value) => read({ type: 'string', value })?.length),
   );
   return fitting.length === 1 ? fitting[0] : undefined;
+}
+
+/**
+ * Whether the name or the value of these locks is that of a known library, so that they may page although no person has
+ * seen them. One-time tokens may have the same values, and are used up too. But they live long, or their name says so.
+ */
+export function isOfKnownLibrary(family: KeyFamily): boolean {
+  const { look, shape, keys } = family;
+  if (look === 'library') return true;
+  const isReused = total(keys, 'regranted', 'returned') > 0;
+  const isLikeToken = leaseOf(keys) > SHORT_LEASE_MS || dataWordOf(shape) !== undefined;
+  return libraryOf(family) !== undefined && (isReused || saysLock(shape) || !isLikeToken);
 }

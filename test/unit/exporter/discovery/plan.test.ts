@@ -1,63 +1,6 @@
-import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { planSettings } from '../../../../../exporter/cli/discover/plan.js';
-import { SeenKeys } from '../../../../../exporter/cli/discover/seen-keys.js';
-import { settingsText } from '../../../../../exporter/cli/discover/settings-text.js';
-import { loadConfig } from '../../../../../exporter/config/load.js';
-import { shapeOf } from '../../../../../exporter/libraries/key-shape.js';
-import { createLockClassifier } from '../../../../../exporter/libraries/selection.js';
-
-const UUID = '285475da-9152-4c83-822a-67ee2f116a79';
-const range = (length: number) => Array.from({ length }, (_, at) => at);
-const bytes = (text: string) => Buffer.from(text).toString('latin1');
-
-/** Feeds readings to the discovery, one after the other. */
-class Story {
-  readonly seen = new SeenKeys();
-  #nowMs = 0;
-  #draws = 0;
-
-  token(encoding: 'hex' | 'base64url' = 'hex'): string {
-    this.#draws += 1;
-    return createHash('md5').update(String(this.#draws)).digest(encoding);
-  }
-
-  set(key: string, value: string, leftMs: number | null, source: 'scan' | 'change' = 'change'): void {
-    this.#nowMs += 200;
-    const reply = Buffer.from(value);
-    this.seen.add(
-      bytes(key),
-      { state: 'there', type: 'string', owner: null, reply, leftMs },
-      this.#nowMs,
-      source,
-    );
-  }
-
-  gone(key: string, afterMs = 100): void {
-    this.#nowMs += afterMs;
-    this.seen.add(bytes(key), { state: 'gone' }, this.#nowMs, 'change');
-  }
-
-  /** Takes and releases each key three times. */
-  use(keys: readonly string[], value = () => this.token(), leftMs: number | null = 30_000): void {
-    for (const key of range(3).flatMap(() => keys)) {
-      this.set(key, value(), leftMs);
-      this.gone(key);
-    }
-  }
-
-  /** The printed file, and the settings that the exporter reads from it. */
-  file() {
-    const databases = [{ db: 0, plan: planSettings(this.seen.families()) }];
-    const discovery = { databases, keys: 0, total: 0, tookMs: 0, gaps: [], unread: [] };
-    const text = settingsText(discovery, { address: 'redis', store: 'default', isCluster: false });
-    const reading = loadConfig({ argv: ['--config=c'], env: {}, readFile: () => text });
-    if (!reading.ok) throw new Error(reading.problems.join());
-    const { settings } = reading.config;
-    const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
-    return { ...settings, text, resourceOf: (key: string) => classify(Buffer.from(key)) };
-  }
-}
+import { shapeOf } from '../../../../exporter/libraries/key-shape.js';
+import { bytes, range, Story, settingsOf, UUID } from './story.js';
 
 it.each([
   ['order:17', 'order:*'],
@@ -114,10 +57,7 @@ describe('keys that are no locks', () => {
     const story = new Story();
     story.use(['upload:1']);
     story.set('invite:1', story.token(), 60_000);
-    const readFile = () => story.file().text.replace('# - ', '- ');
-    expect(loadConfig({ argv: ['--config=c'], env: {}, readFile })).toMatchObject({
-      config: { settings: { keyPatterns: ['upload:*', 'invite:*'] } },
-    });
+    expect(settingsOf(story.file().text.replace('# - ', '- ')).keyPatterns).toEqual(['upload:*', 'invite:*']);
   });
 
   it('a key without expiry whose name says mutex is mentioned among any number of guesses', () => {
@@ -195,10 +135,10 @@ describe('patterns and resources', () => {
       const story = new Story();
       story.use([key]);
       story.set(`guess${key}.old`, story.token(), 60_000);
-      const { keyPatterns, revealKeys, policies, resourceOf } = story.file();
+      const { keyPatterns, watchAllKeys, policies, resourceOf } = story.file();
       expect(keyPatterns).toEqual([shapeOf(bytes(key))]);
       expect([...policies.keys()]).toEqual([resourceOf(key)]);
-      expect(revealKeys).toBe(false);
+      expect(watchAllKeys).toBe(false);
     },
   );
 
@@ -262,3 +202,18 @@ it.each([
   }
   expect([...story.file().policies.values()]).toMatchObject([policy]);
 });
+
+it.each([
+  [6, []],
+  [7, ['ticket:*']],
+])(
+  'a word in the name yields to twenty clean releases: %i keys, each released three times',
+  (keys, patterns) => {
+    const story = new Story();
+    story.use(
+      range(keys).map((at) => `ticket:${at}`),
+      () => UUID,
+    );
+    expect(story.file().keyPatterns).toEqual(patterns);
+  },
+);

@@ -1,9 +1,10 @@
-import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
-import { saysLock, shapeOf } from '../../libraries/key-shape.js';
-import type { Library } from '../../libraries/library.js';
-import { LibraryNames } from '../../libraries/names.js';
-import { readPattern, toRegExp } from '../../libraries/patterns.js';
-import { type KeySelection, selectedPatterns } from '../../libraries/selection.js';
+import { DEFAULT_KEY_PREFIX } from '../../contract/resource.js';
+import type { ResourcePolicy } from '../config/policy.js';
+import { saysLock, shapeOf } from '../libraries/key-shape.js';
+import type { Library } from '../libraries/library.js';
+import { LibraryNames } from '../libraries/names.js';
+import { matcherOf, toRegExp } from '../libraries/patterns.js';
+import { type KeySelection, selectedPatterns } from '../libraries/selection.js';
 import { judge, kindOf, libraryOf } from './judge.js';
 import { mergeFamilies } from './merge-families.js';
 import { type Naming, nameResources } from './resources.js';
@@ -17,12 +18,23 @@ export interface Found {
   readonly reason: string;
 }
 
-/** Settings for the locks of one database. */
-export interface Plan extends Naming {
+export interface SelectedLock extends Found {
+  /** The patterns that were added for it. */
+  readonly patterns: readonly string[];
+}
+
+interface Choice {
   readonly selection: KeySelection;
-  /** The selected locks, each with the patterns that were added for it. */
-  readonly locks: readonly (Found & { readonly patterns: readonly string[] })[];
+  readonly locks: readonly SelectedLock[];
   readonly guesses: readonly Found[];
+  /** Sampled keys that are no locks. */
+  readonly others: readonly { readonly name: string; readonly shape: string }[];
+}
+
+/** Settings for the locks of one database. */
+export interface Plan extends Naming, Omit<Choice, 'others'> {
+  /** The user's own policies, which replace those for `resources`. */
+  readonly policies?: ReadonlyMap<string, ResourcePolicy>;
 }
 
 /** More patterns are rare, and the user can then widen one of them. */
@@ -30,12 +42,29 @@ const MAX_PATTERNS = 100;
 /** Number of shapes that differ in one segment, from which on their keys are judged together. */
 const LEAST_TO_JUDGE_TOGETHER = 5;
 
-/** Chooses settings for the families of one database. A setting that would select a key that is no lock is left out. */
+const DEFAULT_SELECTION: KeySelection = { keyPrefixes: [DEFAULT_KEY_PREFIX], keyPatterns: [], locksOf: [] };
+
+/** Chooses the settings for the families of one database, and names their resources. */
 export function planSettings(seen: readonly KeyFamily[]): Plan {
+  const choice = chooseLocks(seen, DEFAULT_SELECTION);
+  return { ...choice, ...nameResources(choice.locks, choice.selection) };
+}
+
+/** The families without the keys that the user has ruled out. */
+export function withoutIgnored(seen: readonly KeyFamily[], ignore: readonly string[]): readonly KeyFamily[] {
+  if (ignore.length === 0) return seen;
+  const isIgnored = matcherOf(ignore);
+  return seen
+    .map((family) => ({ ...family, keys: family.keys.filter(({ name }) => !isIgnored(name)) }))
+    .filter(({ keys }) => keys.length > 0);
+}
+
+/** Adds to a selection until it has all locks. A setting that would select a key that is no lock is left out. */
+export function chooseLocks(seen: readonly KeyFamily[], given: KeySelection): Choice {
   const { certain, uncertain } = sortOut(seen);
   const others = new OtherKeys(uncertain, certain);
-  const selector = new Selector(others);
-  const locks: Plan['locks'][number][] = [];
+  const selector = new Selector(others, given);
+  const locks: SelectedLock[] = [];
   const refused: Found[] = [];
   for (const family of widen(certain, others)) {
     const found = { family, library: libraryOf(family), reason: judge(family).reason };
@@ -44,12 +73,12 @@ export function planSettings(seen: readonly KeyFamily[]): Plan {
     else locks.push({ ...found, patterns: choice.patterns });
   }
   const selection = selector.selection();
-  const isSelected = matcherOf(selection);
+  const isSelected = selects(selection);
   const guesses = uncertain
     .map((family) => ({ family, library: undefined, ...judge(family) }))
     .filter(({ is, family }) => is !== 'data' && (isStuck(family) || !isSelected(family)))
     .sort((a, b) => Number(b.is === 'likely') - Number(a.is === 'likely'));
-  return { selection, locks, guesses: [...refused, ...guesses], ...nameResources(locks, selection) };
+  return { selection, locks, guesses: [...refused, ...guesses], others: others.keys };
 }
 
 /** Whether the keys are named like locks and never end by themselves. */
@@ -96,7 +125,7 @@ function widen(locks: readonly KeyFamily[], others: OtherKeys): readonly KeyFami
   );
 }
 
-function matcherOf(selection: KeySelection): (family: KeyFamily) => boolean {
+function selects(selection: KeySelection): (family: KeyFamily) => boolean {
   const patterns = selectedPatterns(selection).map(toRegExp);
   return ({ keys }) => keys.every(({ name }) => patterns.some((pattern) => pattern.test(name)));
 }
@@ -113,13 +142,13 @@ function libraryPatterns({ library, keys, shape }: KeyFamily): readonly string[]
 
 /** The sampled keys that no setting may select. */
 class OtherKeys {
-  readonly #keys: readonly { readonly name: string; readonly shape: string }[];
+  readonly keys: Choice['others'];
 
   constructor(uncertain: readonly KeyFamily[], locks: readonly KeyFamily[]) {
     // A lock may look like data for a moment. The default prefix is selected whatever is written here.
     const lockNames = new Set(locks.flatMap(({ keys }) => keys.map(({ name }) => name)));
     const lockShapes = new Set(locks.map(({ shape }) => shape));
-    this.#keys = uncertain
+    this.keys = uncertain
       .filter((family) => family.look !== 'brief' && judge(family).is !== 'likely')
       .filter(({ look, shape }) => look !== 'token' || !lockShapes.has(shape))
       .flatMap(({ keys, shape }) => keys.map(({ name }) => ({ name, shape })))
@@ -128,24 +157,28 @@ class OtherKeys {
 
   /** The shape of a key that one of the patterns matches. */
   matchedBy(patterns: readonly string[]): string | undefined {
-    const expressions = patterns.map(readPattern).map(toRegExp);
-    return this.#keys.find(({ name }) => expressions.some((expression) => expression.test(name)))?.shape;
+    const matches = matcherOf(patterns);
+    return this.keys.find(({ name }) => matches(name))?.shape;
   }
 }
 
 /** Collects libraries and patterns, and checks each against the keys that were seen. */
 class Selector {
   readonly #others: OtherKeys;
-  readonly #keyPatterns: string[] = [];
-  readonly #isLibrarySafe = new Map<string, boolean>();
+  readonly #keyPrefixes: readonly string[];
+  readonly #keyPatterns: string[];
+  readonly #isLibrarySafe: Map<string, boolean>;
 
-  constructor(others: OtherKeys) {
+  constructor(others: OtherKeys, { keyPrefixes, keyPatterns, locksOf }: KeySelection) {
     this.#others = others;
+    this.#keyPrefixes = keyPrefixes;
+    this.#keyPatterns = [...keyPatterns];
+    this.#isLibrarySafe = new Map(locksOf.map((id) => [id, true]));
   }
 
   selection(): KeySelection {
     const locksOf = [...this.#isLibrarySafe].filter(([, isSafe]) => isSafe).map(([id]) => id);
-    return { keyPrefixes: [DEFAULT_KEY_PREFIX], keyPatterns: this.#keyPatterns, locksOf };
+    return { keyPrefixes: this.#keyPrefixes, keyPatterns: this.#keyPatterns, locksOf };
   }
 
   select(
@@ -154,7 +187,7 @@ class Selector {
   ): { patterns: readonly string[] } | { obstacle: string } {
     const isNew = library !== undefined && !this.#isLibrarySafe.has(library.id);
     if (isNew) this.#isLibrarySafe.set(library.id, this.#others.matchedBy(library.keys) === undefined);
-    const choice = matcherOf(this.selection())(family) ? { patterns: [] } : this.#choosePatterns(family);
+    const choice = selects(this.selection())(family) ? { patterns: [] } : this.#choosePatterns(family);
     if ('patterns' in choice) this.#keyPatterns.push(...choice.patterns);
     else if (isNew) this.#isLibrarySafe.delete(library.id);
     return choice;
@@ -169,7 +202,7 @@ class Selector {
     const byDigit = [...'0123456789'].map((digit) => shape.replace('*', `${digit}*`));
     const patterns = [...libraryPatterns(family).map((pattern) => [pattern]), [shape], byDigit].find(
       (keyPatterns) =>
-        matcherOf({ keyPrefixes: [], keyPatterns, locksOf: [] })(family) &&
+        selects({ keyPrefixes: [], keyPatterns, locksOf: [] })(family) &&
         this.#others.matchedBy(keyPatterns) === undefined,
     );
     if (patterns) return { patterns };

@@ -1,18 +1,22 @@
-import type { Clock } from '../../../contract/clock.js';
-import { saysLock } from '../../libraries/key-shape.js';
-import { ALL_KEYS } from '../../libraries/patterns.js';
-import type { SampledNode } from '../../redis/deployment.js';
-import { COMMAND_DUTY_SHARE, DutyBudget } from '../../redis/duty-budget.js';
-import { ignoreFailure } from '../../redis/errors.js';
-import { KEYS_PER_QUERY } from '../../redis/queries.js';
-import { Scan } from '../../redis/scan.js';
-import { channelsOf, type Subscription, subscribe } from '../../redis/subscription.js';
-import { sleep } from '../locks/read-all-keys.js';
+import type { Clock } from '../../contract/clock.js';
+import { saysLock } from '../libraries/key-shape.js';
+import { ALL_KEYS } from '../libraries/patterns.js';
+import { sleep } from '../model/sleep.js';
+import type { SampledNode } from '../redis/deployment.js';
+import { COMMAND_DUTY_SHARE, DutyBudget } from '../redis/duty-budget.js';
+import { ignoreFailure } from '../redis/errors.js';
+import { KEYS_PER_QUERY } from '../redis/queries.js';
+import { Scan } from '../redis/scan.js';
+import { channelsOf, type Subscription, subscribe, unsubscribe } from '../redis/subscription.js';
+import type { Allowance } from './allowance.js';
 import type { SeenKeys } from './seen-keys.js';
 
-/** Pause between two passes through the keys, with and without reports of changes. */
-const PAUSE_MS = { tracked: 1000, untracked: 100 } as const;
+/** Pause between two passes through the keys, with and without reports of changes, and between two bursts. */
+const PAUSE_MS = { tracked: 1000, untracked: 100, resting: 2000 } as const;
 const IDLE_MS = 50;
+/** Redis's time for naming one changed key, and for receiving one request. Neither can be measured from outside. */
+const MESSAGE_US = 5;
+const REQUEST_US = 100;
 /** Beyond this rate, reporting every key would cost the server too much. */
 const MAX_CHANGES_PER_SECOND = 20_000;
 /** A change that waits longer is of little use, so further ones are dropped, and left to the passes. */
@@ -25,26 +29,31 @@ const MAX_UNREAD_CHANGES = 500;
 export class ServerWatch {
   /** The first is the database of the URL. Others may be added at any time. */
   readonly readers: DatabaseReader[];
-  /** Whether the server reports changed keys, or why not. */
+  /** Whether the server has reported changed keys in the last burst, or why not. */
   tracking: 'on' | 'refused' | 'too_busy' | 'lost' = 'refused';
   hasFailed = false;
   readonly #home: DatabaseReader;
   readonly #clock: Clock;
   readonly #duty = new DutyBudget(COMMAND_DUTY_SHARE);
+  readonly #allowance: Allowance | undefined;
   readonly #changed = new Set<string>();
   #subscription: Subscription | undefined;
+  #isResting = false;
   #second = { startMs: 0, changes: 0 };
   #wake = () => {};
 
-  constructor(home: DatabaseReader, clock: Clock) {
+  /** @param allowance undefined for the command, whose user is waiting */
+  constructor(home: DatabaseReader, clock: Clock, allowance?: Allowance) {
     this.readers = [home];
     this.#home = home;
     this.#clock = clock;
+    this.#allowance = allowance;
   }
 
-  /** @throws StepFailure when the server cannot be read */
-  async start(): Promise<void> {
+  /** Has the server report every changed key, until {@link rest}. @throws StepFailure when the server cannot be read */
+  async track(): Promise<void> {
     const { node } = this.#home;
+    this.#isResting = false;
     await this.#home.advance(this.#clock.monoMs(), 0);
     const options = { prefixes: [''], channels: channelsOf(node.db, ['']), areNotificationsOn: false };
     this.#subscription = await subscribe(node, options, {
@@ -52,33 +61,45 @@ export class ServerWatch {
       onEvent: (name) => this.#onChanged([name]),
       onLost: (listener) => listener === this.#subscription?.listener && this.#stopTracking('lost'),
     }).catch(() => undefined);
-    if (this.#subscription) this.tracking = 'on';
+    this.tracking = this.#subscription ? 'on' : 'refused';
   }
 
   /** Reads until `isOver`. A failed request is tried again. */
   async run(isOver: () => boolean): Promise<void> {
     while (!isOver()) {
+      if (this.#allowance?.isSpent) {
+        await sleep(this.#clock, IDLE_MS);
+        continue;
+      }
       const startMs = this.#clock.monoMs();
       const costUs = await this.#round(startMs).catch(ignoreFailure);
       this.hasFailed ||= costUs === undefined;
       this.#duty.spend(startMs, costUs ?? IDLE_MS * 1000);
+      if (costUs) this.#allowance?.spend(costUs + REQUEST_US);
       const waitMs = this.#duty.waitMs(this.#clock.monoMs());
       if (waitMs > 0) await sleep(this.#clock, waitMs);
       const nowMs = this.#clock.monoMs();
-      if (this.#changed.size === 0 && !this.readers.some((reader) => reader.isDue(nowMs))) await this.#idle();
+      const isDue = this.#mayPass() && this.readers.some((reader) => reader.isDue(nowMs));
+      if (this.#changed.size === 0 && !isDue) await this.#idle();
     }
   }
 
-  close(): void {
-    const subscription = this.#subscription;
-    this.#subscription = undefined;
-    subscription?.listener.close();
+  /** Ends the reports of changes. Safe to repeat. */
+  rest(): void {
+    this.#isResting = true;
+    this.#changed.clear();
+    this.#unsubscribe();
+  }
+
+  #mayPass(): boolean {
+    return this.#allowance?.hasSpare ?? true;
   }
 
   async #round(nowMs: number): Promise<number> {
     let costUs = await this.#readChanged();
-    const pauseMs = PAUSE_MS[this.tracking === 'on' ? 'tracked' : 'untracked'];
-    for (const reader of this.readers) costUs += await reader.advance(nowMs, pauseMs);
+    const tracked = this.tracking === 'on' ? 'tracked' : 'untracked';
+    const pauseMs = PAUSE_MS[this.#isResting ? 'resting' : tracked];
+    for (const reader of this.#mayPass() ? this.readers : []) costUs += await reader.advance(nowMs, pauseMs);
     return costUs;
   }
 
@@ -115,6 +136,7 @@ export class ServerWatch {
     const nowMs = this.#clock.monoMs();
     if (nowMs - this.#second.startMs >= 1000) this.#second = { startMs: nowMs, changes: 0 };
     this.#second.changes += names.length;
+    this.#allowance?.spend(names.length * MESSAGE_US);
     if (this.#second.changes > MAX_CHANGES_PER_SECOND) this.#stopTracking('too_busy');
     for (const name of names) {
       const { size } = this.#changed;
@@ -126,11 +148,14 @@ export class ServerWatch {
 
   #stopTracking(reason: 'too_busy' | 'lost'): void {
     if (this.#subscription === undefined) return;
-    // Redirected tracking belongs to the reading connection, and would outlive the listener.
-    if (this.#subscription.method === 'redirect')
-      void this.#home.node.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(ignoreFailure);
     this.tracking = reason;
-    this.close();
+    this.#unsubscribe();
+  }
+
+  #unsubscribe(): void {
+    const subscription = this.#subscription;
+    this.#subscription = undefined;
+    if (subscription) unsubscribe(subscription, this.#home.node);
   }
 }
 

@@ -1,27 +1,48 @@
 import { stringify } from 'yaml';
-import { CAUSES } from '../../findings/causes.js';
-import { selectedPatterns } from '../../libraries/selection.js';
-import { aclLine, type Purpose } from '../../redis/rights.js';
-import { choosePrefixes, MAX_PREFIXES } from '../../sources/watch/watched-prefixes.js';
-import type { Discovery, Gap } from './discovery.js';
+import { DEFAULT_KEY_PREFIX } from '../../contract/resource.js';
+import { DEFAULT_STORE } from '../../contract/wire/batch.js';
+import { OPTIONS } from '../config/options.js';
+import { writePolicy } from '../config/policy.js';
+import { writeRedisAddress, writeRedisTarget } from '../config/redis-url.js';
+import type { Settings } from '../config/settings.js';
+import { CAUSES } from '../findings/causes.js';
+import { selectedPatterns } from '../libraries/selection.js';
+import { aclLine, DISCOVER_RIGHTS, type Purpose } from '../redis/rights.js';
+import type { KeysRead } from '../redis/scan.js';
+import { choosePrefixes, MAX_PREFIXES } from '../sources/watch/watched-prefixes.js';
 import { type Found, isStuck, type Plan } from './plan.js';
 import type { Resource } from './resources.js';
+import type { Gap } from './survey.js';
 
-/** The Redis that was searched. */
-interface Target {
-  /** Without a password. */
-  readonly address: string;
-  /** Name for the database of the URL. */
-  readonly store: string;
-  readonly isCluster: boolean;
+/** Result of a search for locks. */
+export interface Discovery {
+  /** The database of the URL comes first. */
+  readonly databases: readonly { readonly db: number; readonly plan: Plan }[];
+  /** Databases that have keys, and could not be read. */
+  readonly unread: readonly number[];
+  readonly gaps: readonly Gap[];
+  /** Undefined for the search of a running exporter. */
+  readonly search?: KeysRead & { readonly tookMs: number };
+  /** The `maxmemory-policy` of a server that may evict locks. */
+  readonly evictionPolicy?: string | undefined;
 }
+
+/** Settings that the login needs, and that are no secrets. */
+const LOGIN_OPTIONS = [
+  'redisUser',
+  'redisPasswordFile',
+  'redisSentinelPasswordFile',
+  'redisCa',
+  'redisCert',
+  'redisKey',
+] as const;
 
 /** Further guesses are only counted, except keys that may be stuck. */
 const MAX_GUESSES = 20;
 const MAX_STUCK = 200;
 
 const SHORT_LOCKS = 'so short locks may have been missed.';
-const GAPS: Readonly<Record<Gap, string>> = {
+export const GAPS: Readonly<Record<Gap, string>> = {
   cut: 'The time was up before all keys were read; give it more with --for.',
   refused: `Redis refuses CLIENT TRACKING, ${SHORT_LOCKS}`,
   too_busy: `Too many keys changed to follow each, ${SHORT_LOCKS}`,
@@ -48,54 +69,75 @@ const MUTEX_REMARKS: Readonly<Record<Resource['overruns'], string>> = {
   hidden: 'a late holder looks like a dead one: only repeated expiries open a ticket',
 };
 
-const CONNECTIONS = [
-  '# Tells a late holder from a dead one by the connections of Redis.',
-  '# Remove it behind a proxy that shares its connections among applications: a deploy could page there.',
-  'watch-connections: true',
-];
-
-const REVEAL_OFFER = [
-  'The web UI, the API and findings show digests of keys and holders. With the next line they show them in full,',
-  'to everybody who can reach the local listener (--local-listen). Metrics and logs never show them.',
-  'reveal-keys: true',
+const SWITCHES = [
+  [
+    '# Keeps looking for locks that were not in use so far. For that, the user of Redis must be able to read all keys.',
+    'discover: true',
+  ],
+  [
+    '# Tells a late holder from a dead one by the connections of Redis.',
+    '# Remove it behind a proxy that shares its connections among applications: a deploy could page there.',
+    'watch-connections: true',
+  ],
+  [
+    '# The web UI, the API and findings show keys and holders in full, to everybody who can reach the local listener',
+    '# (--local-listen). Without this line they show digests. Metrics and logs never show a key or a holder.',
+    'reveal-keys: true',
+  ],
 ];
 
 /** Formats the result as a file for `--config`. Key names appear only as shapes, which have no control characters. */
-export function settingsText(discovery: Discovery, target: Target): string {
+export function settingsText(discovery: Discovery, settings: Settings): string {
   const stores = discovery.databases.filter(({ plan }, at) => at === 0 || plan.locks.length > 0);
   const unused = discovery.databases.filter((database) => !stores.includes(database));
+  const name = settings.store === DEFAULT_STORE ? [] : [`store: ${scalar(settings.store)}`];
   const sections = [
-    summaryOf(discovery, target).map(comment),
+    summaryOf(discovery, settings).map(comment),
     evictionLines(discovery).map(comment),
-    REVEAL_OFFER.map(comment),
-    CONNECTIONS,
-    stores.length > 1 ? storeLines(stores, target) : stores.flatMap(({ plan }) => planLines(plan)),
+    addressLines(settings),
+    ...SWITCHES,
+    listLines('ignore', settings.ignore),
+    stores.length > 1
+      ? storeLines(stores, settings)
+      : [...name, ...stores.flatMap(({ plan }) => planLines(plan))],
     ...unused.map(unusedLines),
-    rightsLines(stores, target),
+    rightsLines(stores, settings),
   ];
   const texts = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
 }
 
-function summaryOf(
-  { keys, total, gaps, tookMs, databases, unread }: Discovery,
-  { address }: Target,
-): string[] {
-  const part = gaps.includes('cut') ? `${keys}${total > 0 ? ` of about ${total}` : ''}` : `all ${keys}`;
-  const numbers = databases.map(({ db }) => db);
+function summaryOf({ search, gaps, databases, unread }: Discovery, { redisUrl }: Settings): string[] {
+  const where = `${writeRedisAddress(redisUrl)}, ${databasesText(databases.map(({ db }) => db))}`;
   const hasLocks = databases.some(({ plan }) => plan.locks.length > 0);
+  const read = ({ keys, total }: KeysRead) =>
+    gaps.includes('cut') ? `${keys}${total > 0 ? ` of about ${total}` : ''}` : `all ${keys}`;
   return [
     'Settings for redis-lock-exporter --config FILE.',
-    `Read ${part} keys of ${address}, ${databasesText(numbers)}, and watched for ${Math.round(tookMs / 1000)} s.`,
+    search
+      ? `Read ${read(search)} keys of ${where}, and watched for ${Math.round(search.tookMs / 1000)} s.`
+      : `The locks that a running exporter knows in ${where}. Its other settings, such as listeners, are not here.`,
     ...gaps.map((gap) => GAPS[gap]),
     ...(unread.length > 0
       ? [`Not read, but with keys: ${databasesText(unread)}. That needs +select, or the number in the URL.`]
       : []),
-    ...(hasLocks
-      ? []
-      : [
-          'No lock was found, so only keys that begin with lock: are watched. Run this while the application is busy.',
-        ]),
+    hasLocks
+      ? 'Every resource that is listed here can page. Move keys that are no locks to a list named ignore.'
+      : 'No lock was found so far. With these settings the exporter finds them when the application uses them.',
+  ];
+}
+
+function addressLines(settings: Settings): string[] {
+  const { redisUrl, redisPassword, redisPasswordFile } = settings;
+  const hasSecret = redisPasswordFile === undefined && (redisPassword ?? redisUrl.password) !== undefined;
+  const hint = `# The password is not written here. Set ${OPTIONS.redisPassword.env[0]}, or add redis-password-file.`;
+  return [
+    ...(hasSecret ? [hint] : []),
+    `redis-url: ${scalar(writeRedisTarget({ ...redisUrl, password: undefined }))}`,
+    ...LOGIN_OPTIONS.flatMap((option) => {
+      const value = settings[option];
+      return value === undefined ? [] : [`${OPTIONS[option].flag?.slice(2)}: ${scalar(value)}`];
+    }),
   ];
 }
 
@@ -111,7 +153,7 @@ function databasesText(numbers: readonly number[]): string {
   return `${numbers.length === 1 ? 'database' : 'databases'} ${numbers.toSorted((a, b) => a - b).join(', ')}`;
 }
 
-function storeLines(stores: Discovery['databases'], { store }: Target): string[] {
+function storeLines(stores: Discovery['databases'], { store }: Settings): string[] {
   return [
     'stores:',
     ...stores.flatMap(({ db, plan }, at) => [
@@ -131,28 +173,34 @@ function unusedLines({ db, plan }: Discovery['databases'][number]): string[] {
 }
 
 function planLines(plan: Plan): string[] {
-  const { locks, selection, rules, resources } = plan;
+  const { locks, selection, rules, resources, policies = new Map() } = plan;
   const libraries = selection.locksOf.map((id) => {
     const found = locks.filter(({ library }) => library?.id === id);
     const isGuess = found.every(({ family }) => family.library === undefined);
     const title = `${found[0]?.library?.title}${isGuess ? ', guessed from the tokens' : ''}`;
-    return item(id, `${title}: ${keysText(found)}`);
+    return item(id, found.length > 0 ? `${title}: ${keysText(found)}` : '');
   });
-  const patterns = locks.flatMap((lock) =>
-    lock.patterns.map((pattern, at) => item(pattern, at === 0 ? `${keysText([lock])}: ${lock.reason}` : '')),
-  );
+  const patterns = selection.keyPatterns.map((pattern) => {
+    const lock = locks.find(({ patterns: [first] }) => first === pattern);
+    return item(pattern, lock ? `${keysText([lock])}: ${lock.reason}` : '');
+  });
   const guesses = guessLines(plan.guesses);
+  const { keyPrefixes } = selection;
   return [
+    ...listLines('key-prefix', keyPrefixes.join() === DEFAULT_KEY_PREFIX ? [] : keyPrefixes),
     ...section('locks-of', libraries),
     ...section('key-pattern', patterns),
     ...(guesses.length > 0 && patterns.length === 0 ? [comment('key-pattern:')] : []),
     ...(guesses.length > 0 ? ['  # Guesses. Remove the first # of those that are locks:', ...guesses] : []),
     ...unwatchedLines(plan),
-    ...section(
+    ...listLines(
       'resource-rule',
-      rules.map(({ pattern, name }) => item(`${pattern}=${name}`, '')),
+      rules.map(({ pattern, name }) => `${pattern}=${name}`),
     ),
-    ...section('resources', resources.map(policyLine)),
+    ...section('resources', [
+      ...[...policies].map(([name, policy]) => `  ${scalar(name)}: ${writePolicy(policy)}`),
+      ...resources.filter(({ name }) => !policies.has(name)).map(policyLine),
+    ]),
   ];
 }
 
@@ -183,12 +231,23 @@ function policyLine({ name, kind, overruns, isOfLibrary }: Resource): string {
   return `  ${scalar(name)}: { kind: ${kind}${paging} } # ${kind === 'mutex' ? MUTEX_REMARKS[overruns] : KIND_REMARKS[kind]}`;
 }
 
-function rightsLines(stores: Discovery['databases'], { isCluster }: Target): string[] {
+function rightsLines(stores: Discovery['databases'], { redisUrl }: Settings): string[] {
   const patterns = stores.flatMap(({ plan }) => selectedPatterns(plan.selection));
   const purposes: Purpose[] = ['scan', 'script', 'watch', 'connections'];
-  if (isCluster) purposes.push('cluster');
+  if (redisUrl.address.kind === 'cluster') purposes.push('cluster');
   if (stores.some(({ db }) => db > 0)) purposes.push('database');
-  return ['The least rights in Redis for these settings:', aclLine(purposes, patterns)].map(comment);
+  return [
+    'The least rights in Redis for the locks above:',
+    aclLine(purposes, patterns),
+    `To let it find further locks, add: ${DISCOVER_RIGHTS}`,
+  ].map(comment);
+}
+
+function listLines(name: string, values: readonly string[]): string[] {
+  return section(
+    name,
+    values.map((value) => item(value, '')),
+  );
 }
 
 function section(name: string, lines: readonly string[]): string[] {
@@ -209,7 +268,7 @@ function scalar(text: string): string {
   return plain === text && /^[\w:./*-]+$/.test(text) ? text : JSON.stringify(text);
 }
 
-function keysText(found: readonly Found[]): string {
+export function keysText(found: readonly Found[]): string {
   const keys = found.reduce((sum, { family }) => sum + family.keys.length, 0);
   if (found.some(({ family }) => family.hasMore)) return `over ${keys} keys`;
   return `${keys} ${keys === 1 ? 'key' : 'keys'}`;

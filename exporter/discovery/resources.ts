@@ -4,11 +4,12 @@ import {
   DEFAULT_RESOURCE,
   DEFAULT_RESOURCE_CAP,
   type ResourceRule,
-} from '../../../contract/resource.js';
-import { resourceNameOf, shapeOf } from '../../libraries/key-shape.js';
-import type { Library } from '../../libraries/library.js';
-import { createLockClassifier, type KeySelection } from '../../libraries/selection.js';
-import { groupBy } from '../../model/basics.js';
+} from '../../contract/resource.js';
+import { resourceNameOf, shapeOf, steadyName } from '../libraries/key-shape.js';
+import type { Library } from '../libraries/library.js';
+import { LibraryNames } from '../libraries/names.js';
+import { createLockClassifier, type KeySelection } from '../libraries/selection.js';
+import { groupBy } from '../model/basics.js';
 import { type Kind, kindOf } from './judge.js';
 import type { KeyFamily } from './seen-keys.js';
 
@@ -58,7 +59,7 @@ function resourcesReader(selection: KeySelection, resourceRules: readonly Resour
   return ({ keys }: KeyFamily) => [...new Set(keys.map(({ name }) => classify(Buffer.from(name, 'latin1'))))];
 }
 
-function overrunsOf(locks: readonly Lock[]): Resource['overruns'] {
+export function overrunsOf(locks: readonly Lock[]): Resource['overruns'] {
   if (locks.every(isOwn)) return 'reported';
   if (locks.some(({ library }) => library?.hasRunId)) return 'seen';
   if (!locks.some(({ library }) => library?.hasNoOwnConnection)) return 'inferred';
@@ -74,7 +75,25 @@ function ruleFor(lock: Lock, names: readonly string[]): ResourceRule | undefined
   // Our client names the resources in its events itself, and a rule here would disagree with it.
   const name = isOwn(lock) ? '' : betterName(lock, names);
   if (name === '' || (names.length === 1 && names[0] === name)) return undefined;
-  const parts = lock.family.shape.split('*');
+  return ruleOf(lock.family.shape, name);
+}
+
+/**
+ * The rule for locks that no person has looked at. Its name depends on nothing but the keys, so that it is the same
+ * after a restart, whatever else has been found by then. Undefined where the library's own scheme names them.
+ */
+export function steadyRuleFor({ family, library }: Lock): ResourceRule | undefined {
+  const scheme = family.library && new LibraryNames(family.library);
+  if (family.keys.every(({ name }) => scheme?.resourceOf(name) !== undefined)) return undefined;
+  const [name, ...others] = new Set(family.keys.map((key) => steadyName(shapeOf(key.name))));
+  return ruleOf(
+    family.shape,
+    (others.length === 0 ? name : steadyName(family.shape)) || (library?.id ?? 'locks'),
+  );
+}
+
+function ruleOf(shape: string, name: string): ResourceRule {
+  const parts = shape.split('*');
   // A rule has at most two wildcards.
   const pattern = (parts.length > 3 ? [parts[0], parts.at(-2), parts.at(-1)] : parts).join('*');
   return { pattern, name: cleanResourceName(name) };

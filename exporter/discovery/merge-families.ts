@@ -1,5 +1,5 @@
-import { SEGMENT_SEPARATOR, tidy, WORD_SEPARATOR } from '../../libraries/key-shape.js';
-import { groupBy } from '../../model/basics.js';
+import { SEGMENT_SEPARATOR, tidy, WORD_SEPARATOR } from '../libraries/key-shape.js';
+import { groupBy } from '../model/basics.js';
 import type { KeyFamily } from './seen-keys.js';
 
 /** A word before an id usually names a resource, as in `shop:order:*`, unless there are this many such words. */

@@ -1,0 +1,68 @@
+import { ADDRESS } from '../config/flags.js';
+import type { Config } from '../config/load.js';
+import { OPTION_ROWS } from '../config/options.js';
+import { writeRedisAddress } from '../config/redis-url.js';
+import { libraryById } from '../libraries/all.js';
+import { type Log, type LogFields, MESSAGES } from '../model/log.js';
+import { capital, plainText } from '../text/plain.js';
+import type { CommandTools } from './command.js';
+
+/** The switches that are on because an address stood alone on the command line. */
+export function impliedFlags({ origins }: Config): string[] {
+  return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
+}
+
+/** What a loss of a found resource would cause, by the shipped rules. */
+function pagingText({ kind, page, overruns }: LogFields): string {
+  if (kind === 'cron') return 'It is meant to expire, so it never pages.';
+  if (!page) return 'A loss opens a ticket; it pages once a settings file lists it.';
+  if (kind === 'unknown') return 'No release was seen yet, so a loss opens only a ticket.';
+  const isSeen = kind === 'mutex' && overruns !== 'traced' && overruns !== 'hidden';
+  return isSeen ? 'A loss would page.' : 'The web UI says what it needs to page.';
+}
+
+/** A log for a person at a terminal: a few sentences about the start, the finds, the findings and every warning. */
+export function createTerminalLog(
+  config: Config,
+  { writeOut, clock }: Pick<CommandTools, 'writeOut' | 'clock'>,
+): Log {
+  const redis = writeRedisAddress(config.settings.redisUrl);
+  let web = '';
+  const sentences: Readonly<Record<string, (fields: LogFields) => string>> = {
+    [MESSAGES.listening]: ({ local, metrics }) => {
+      web = String(local);
+      return [
+        `Open ${web}/ to see your locks. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
+        `The address stands for ${impliedFlags(config).join(' ')}.`,
+        ...(config.settings.revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
+      ].join('\n');
+    },
+    [MESSAGES.sampling]: () => `Connected to ${redis}. Use your application, and its locks appear here.`,
+    [MESSAGES.notSampling]: ({ error, reason, hint }) =>
+      `Cannot read ${redis}: ${[error ?? reason, hint].filter(Boolean).join('; ')}. Trying again.`,
+    [MESSAGES.found]: (fields) => {
+      const library = libraryById(String(fields.library))?.title ?? 'no known library';
+      return `Found ${plainText(String(fields.resource))} (${library}). ${pagingText(fields)}`;
+    },
+  };
+  const writer =
+    (level: keyof Log) =>
+    (msg: string, fields: LogFields = {}) => {
+      const { id, resource } = fields;
+      const time = new Date(clock.wallMs()).toISOString().slice(11, 19);
+      const sentence = sentences[msg];
+      if (sentence) writeOut(`${sentence(fields)}\n`);
+      else if (id !== undefined)
+        writeOut(`${time} UTC ${plainText(String(resource))}: ${msg}. ${web}/finding/${id}\n`);
+      else if (level !== 'info') writeOut(`${warningText(msg, fields)}\n`);
+    };
+  return { debug: () => {}, info: writer('info'), warn: writer('warn'), error: writer('error') };
+}
+
+function warningText(msg: string, { hint, store: _, ...facts }: LogFields): string {
+  const details = Object.entries(facts).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}: ${value}`,
+  );
+  const advice = hint === undefined ? '' : ` ${capital(String(hint)).replace(/\.?$/, '.')}`;
+  return plainText(`Warning: ${msg}${details.length > 0 ? ` (${details.join(', ')})` : ''}.${advice}`);
+}

@@ -1,0 +1,198 @@
+import type { Settings } from '../config/settings.js';
+import { sleep } from '../model/sleep.js';
+import { type ConnectionContext, connectRedis } from '../redis/connect.js';
+import { type DataSet, wasFlushed } from '../redis/data-set.js';
+import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
+import { ignoreFailure } from '../redis/errors.js';
+import { Allowance } from './allowance.js';
+import type { KeyFamily } from './seen-keys.js';
+import { databaseOpener, type Gap, Survey } from './survey.js';
+
+/** The first burst is as long as the search of the command. */
+const BURST_MS = { first: 30_000, later: 10_000 };
+/** The connection of a shorter burst may be in no list of clients, and would count as one that went away. */
+const LEAST_BURST_MS = 2500;
+/** A rest varies, so that the bursts do not keep missing a job that runs at fixed times. */
+const REST_MS = { least: 30_000, most: 45_000 };
+/** Each key that the user may not read fills the server's ACL LOG, so such a user searches seldom. */
+const REFUSED_REST_MS = 900_000;
+const RETRY_MS = 2000;
+const REPORT_MS = 2000;
+/** Judging a large sample takes the exporter's time, which it gets at most this share of. */
+const JUDGING_SHARE = 0.02;
+/** A sample is reported when all keys were read, or after this time. */
+const EVIDENCE_MS = 10_000;
+/** A sample is bounded, so it is replaced: after a pass through all keys, or at the latest in a huge Redis. */
+const SAMPLE_MS = { least: 1_800_000, most: 21_600_000 };
+const STOP_CHECK_MS = 100;
+
+/** The state of a search. */
+export interface SearchReport {
+  readonly databases: readonly (readonly [db: number, families: readonly KeyFamily[]])[];
+  readonly gaps: readonly Gap[];
+  /** Databases that have keys, and could not be read. */
+  readonly unread: readonly number[];
+}
+
+export interface SearchContext extends ConnectionContext {
+  readonly onInternalError: (error: unknown) => void;
+}
+
+/**
+ * Looks for locks in all databases of one Redis, for as long as the exporter runs. It has connections of its own, and
+ * alternates between two states:
+ *
+ * - **Burst**: Redis names every changed key, which shows short locks and how keys behave.
+ * - **Rest**: only passes through all keys go on.
+ *
+ * Both stay within an {@link Allowance}. A burst in a busy Redis uses that up and ends early, and its rest is longer.
+ */
+export class Search {
+  readonly #settings: Settings;
+  readonly #context: SearchContext;
+  readonly #onReport: (report: SearchReport) => void;
+  readonly #deployment: Deployment;
+  readonly #allowances = new Map<string, Allowance>();
+  readonly #running: Promise<void>;
+  #burstMs = BURST_MS.first;
+  #isStopped = false;
+
+  constructor(settings: Settings, context: SearchContext, onReport: (report: SearchReport) => void) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#onReport = onReport;
+    this.#deployment = connectRedis(settings, context).deployment;
+    this.#running = this.#run();
+  }
+
+  /** Never rejects. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#deployment.close();
+    await this.#running;
+  }
+
+  /** The sampler of the store reports a Redis that cannot be read. */
+  async #run(): Promise<void> {
+    while (!this.#isStopped) {
+      await this.#takeSample().catch(ignoreFailure).catch(this.#context.onInternalError);
+      await this.#wait(RETRY_MS);
+    }
+  }
+
+  /** Ends when the sample is old or misleading. @throws StepFailure */
+  async #takeSample(): Promise<void> {
+    const { clock, random } = this.#context;
+    const nodes = await this.#deployment.nodes();
+    const openDatabase = databaseOpener(this.#settings, this.#context);
+    const survey = new Survey({ nodes, clock, openDatabase, allowanceOf: (node) => this.#allowanceOf(node) });
+    const sample = new Sample(
+      survey,
+      nodes,
+      this.#context,
+      (report) => this.#isStopped || this.#onReport(report),
+    );
+    const allowances = nodes.sweep.map((node) => this.#allowanceOf(node));
+    const runUntil = (isOver: (tookMs: number) => boolean) => {
+      const startMs = clock.monoMs();
+      const hasEnded = () => this.#isStopped || sample.isSpoilt || isOver(clock.monoMs() - startMs);
+      return survey.run(hasEnded, () => sample.reportIfDue());
+    };
+    try {
+      while (!this.#isStopped && !sample.isSpoilt && !sample.isOld && (await this.#hasNodes(nodes))) {
+        await survey.track();
+        await runUntil(
+          (ms) => ms >= (allowances.some((one) => one.isSpent) ? LEAST_BURST_MS : this.#burstMs),
+        );
+        survey.rest();
+        if (!sample.isSpoilt) this.#burstMs = BURST_MS.later;
+        const restMs = REST_MS.least + random() * (REST_MS.most - REST_MS.least);
+        if (survey.gaps().includes('unreadable')) {
+          await sample.report({ isFinal: true });
+          await this.#wait(REFUSED_REST_MS);
+          return;
+        }
+        await runUntil((ms) => ms >= restMs && allowances.every((one) => one.isRested));
+      }
+    } finally {
+      survey.close();
+    }
+  }
+
+  async #hasNodes({ sweep }: NodeSet): Promise<boolean> {
+    const now = (await this.#deployment.nodes()).sweep;
+    return now.length === sweep.length && now.every((node) => sweep.includes(node));
+  }
+
+  #allowanceOf({ name }: SampledNode): Allowance {
+    const allowance = this.#allowances.get(name) ?? new Allowance(() => this.#context.clock.monoMs());
+    this.#allowances.set(name, allowance);
+    return allowance;
+  }
+
+  async #wait(ms: number): Promise<void> {
+    const { clock } = this.#context;
+    const endMs = clock.monoMs() + ms;
+    while (!this.#isStopped && clock.monoMs() < endMs) await sleep(clock, STOP_CHECK_MS);
+  }
+}
+
+/** Decides when the evidence of a survey is good enough to be reported. */
+class Sample {
+  /** After a flush, a restart or a failover, every token that was seen looks like a released lock. */
+  isSpoilt = false;
+  readonly #survey: Survey;
+  readonly #nodes: NodeSet;
+  readonly #clock: SearchContext['clock'];
+  readonly #onReport: (report: SearchReport) => void;
+  readonly #startMs: number;
+  #dueMs = 0;
+  #data: readonly DataSet[] | undefined;
+
+  constructor(
+    survey: Survey,
+    nodes: NodeSet,
+    { clock }: SearchContext,
+    onReport: (report: SearchReport) => void,
+  ) {
+    this.#survey = survey;
+    this.#nodes = nodes;
+    this.#clock = clock;
+    this.#onReport = onReport;
+    this.#startMs = clock.monoMs();
+  }
+
+  get isOld(): boolean {
+    return this.#ageMs() >= SAMPLE_MS[this.#survey.gaps().includes('cut') ? 'most' : 'least'];
+  }
+
+  async reportIfDue(): Promise<void> {
+    if (this.#clock.monoMs() >= this.#dueMs) await this.report({ isFinal: false });
+  }
+
+  async report({ isFinal }: { readonly isFinal: boolean }): Promise<void> {
+    const [survey, clock] = [this.#survey, this.#clock];
+    await survey.findDatabases();
+    const gaps = survey.gaps();
+    if (await this.#nodes.missing()) gaps.push('other_nodes');
+    await this.#checkData();
+    const startMs = clock.monoMs();
+    // A pattern is checked against the other keys, so they must have been seen.
+    const isReady = isFinal || !gaps.includes('cut') || this.#ageMs() >= EVIDENCE_MS;
+    const databases = survey.families();
+    if (isReady && !this.isSpoilt) this.#onReport({ databases, gaps, unread: survey.unread });
+    this.#dueMs = startMs + Math.max(REPORT_MS, (clock.monoMs() - startMs) / JUDGING_SHARE);
+  }
+
+  #ageMs(): number {
+    return this.#clock.monoMs() - this.#startMs;
+  }
+
+  async #checkData(): Promise<void> {
+    const data = await Promise.all(this.#nodes.sweep.map((node) => node.readDataSet())).catch(ignoreFailure);
+    this.#data ??= data;
+    const isSame = (now: DataSet, before?: DataSet) =>
+      before?.name === now.name && before.connection === now.connection && !wasFlushed(before, now);
+    this.isSpoilt ||= !data?.every((now, at) => isSame(now, this.#data?.[at]));
+  }
+}

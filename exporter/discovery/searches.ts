@@ -1,0 +1,51 @@
+import { serverKey } from '../config/redis-url.js';
+import { discovers, type Settings } from '../config/settings.js';
+import { groupBy } from '../model/basics.js';
+import { createLog } from '../model/log.js';
+import { accessKey } from '../sources/shared-servers.js';
+import { Search, type SearchContext } from './search.js';
+import type { StoreDiscovery } from './store-discovery.js';
+
+interface Member {
+  readonly settings: Settings;
+  readonly discovery: StoreDiscovery;
+}
+
+/** Runs one search for each Redis of the stores with `--discover`. Its databases share it, because it sees all of them. */
+export class Searches {
+  readonly #context: SearchContext;
+  readonly #running = new Map<string, Search>();
+  #members: readonly Member[] = [];
+
+  constructor(context: SearchContext) {
+    // The store's own connection logs the same.
+    this.#context = { ...context, log: createLog('error', () => {}, context.clock) };
+  }
+
+  /** Starts and stops searches until they match the stores. Never rejects. */
+  async apply(members: readonly Member[]): Promise<void> {
+    this.#members = members;
+    const wanted = this.#searchers();
+    const ended = [...this.#running].filter(([key]) => !wanted.has(key));
+    for (const [key] of ended) this.#running.delete(key);
+    for (const [key, [{ settings }]] of wanted)
+      if (!this.#running.has(key)) this.#running.set(key, this.#start(key, settings));
+    await Promise.all(ended.map(([, search]) => search.stop()));
+  }
+
+  #searchers() {
+    const searchers = this.#members.filter(({ settings }) => discovers(settings));
+    return groupBy(searchers, ({ settings }) => `${serverKey(settings.redisUrl)} ${accessKey(settings)}`);
+  }
+
+  /** The first store of a server also reports the locks in databases that no store has. */
+  #start(key: string, settings: Settings): Search {
+    const server = serverKey(settings.redisUrl);
+    return new Search(settings, this.#context, (report) => {
+      const urls = this.#members.map((member) => member.settings.redisUrl);
+      const hasStore = (db: number) => urls.some((url) => url.db === db && serverKey(url) === server);
+      for (const [at, { discovery }] of (this.#searchers().get(key) ?? []).entries())
+        discovery.apply(report, (db) => at === 0 && !hasStore(db));
+    });
+  }
+}

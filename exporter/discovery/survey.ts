@@ -1,0 +1,202 @@
+import type { Clock } from '../../contract/clock.js';
+import type { Settings } from '../config/settings.js';
+import { sum, sumBy } from '../model/basics.js';
+import { sleep } from '../model/sleep.js';
+import { type ConnectionContext, connectRedis } from '../redis/connect.js';
+import { READY_MS } from '../redis/connection.js';
+import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
+import { ignoreFailure } from '../redis/errors.js';
+import { Info } from '../redis/info.js';
+import { countKeys, type KeysRead } from '../redis/scan.js';
+import type { Allowance } from './allowance.js';
+import { type KeyFamily, SeenKeys } from './seen-keys.js';
+import { DatabaseReader, ServerWatch } from './server-watch.js';
+
+/** A reason why locks may have been missed. */
+export type Gap =
+  | Exclude<ServerWatch['tracking'], 'on'>
+  | 'cut'
+  | 'failed'
+  | 'unreadable'
+  | 'too_many_shapes'
+  | 'other_nodes'
+  | 'no_info';
+
+type OpenDatabase = (db: number) => Pick<Deployment, 'nodes' | 'close'>;
+
+interface SurveyOptions {
+  readonly nodes: NodeSet;
+  /** Connects to another database of the same server. Undefined for a cluster. */
+  readonly openDatabase: OpenDatabase | undefined;
+  readonly clock: Clock;
+  /** The time that each server may give. Default: as much as a command may take. */
+  readonly allowanceOf?: (node: SampledNode) => Allowance;
+}
+
+/** A database that has only short locks is empty most of the time, so the command looks for such often. */
+const TICK_MS = 100;
+
+/** Opens the other databases of the Redis in these settings. Undefined for a cluster, which has only one. */
+export function databaseOpener(settings: Settings, context: ConnectionContext): OpenDatabase | undefined {
+  const { redisUrl } = settings;
+  if (redisUrl.address.kind === 'cluster') return undefined;
+  return (db) => connectRedis({ ...settings, redisUrl: { ...redisUrl, db } }, context).deployment;
+}
+
+/** Collects evidence about the keys in all databases of a Redis. Writes nothing. */
+export class Survey {
+  readonly #options: SurveyOptions;
+  readonly #watches: readonly ServerWatch[];
+  readonly #others: OtherDatabases | undefined;
+  #homeKeys = 0;
+
+  constructor(options: SurveyOptions) {
+    const { nodes, clock, openDatabase, allowanceOf } = options;
+    const seen = new SeenKeys();
+    this.#options = options;
+    this.#watches = nodes.sweep.map(
+      (node) => new ServerWatch(new DatabaseReader(node, seen), clock, allowanceOf?.(node)),
+    );
+    const [first] = this.#watches;
+    this.#others = openDatabase && first && new OtherDatabases(first.readers, openDatabase);
+  }
+
+  get read(): KeysRead {
+    return {
+      keys: sumBy(this.#readers(), ({ keys }) => keys),
+      total: this.#homeKeys + (this.#others?.keys ?? 0),
+    };
+  }
+
+  /** Number of keys that are certainly locks. */
+  get locks(): number {
+    return sumBy([...this.#databases().values()], ({ locks }) => locks);
+  }
+
+  /** Databases that have keys, and could not be read. */
+  get unread(): readonly number[] {
+    return this.#others?.unread ?? [];
+  }
+
+  /** The families of each database. The database of the URL comes first. */
+  families(): readonly (readonly [db: number, families: readonly KeyFamily[]])[] {
+    const all = [...this.#databases()].map(([db, seen]) => [db, seen.families()] as const);
+    return [...all.slice(0, 1), ...all.slice(1).sort(([a], [b]) => a - b)];
+  }
+
+  gaps(): Gap[] {
+    const readers = this.#readers();
+    const watches = this.#watches;
+    const gaps = new Set<Gap>(watches.flatMap(({ tracking }) => (tracking === 'on' ? [] : [tracking])));
+    if (readers.some(({ passes }) => passes === 0)) gaps.add('cut');
+    if (watches.some(({ hasFailed }) => hasFailed)) gaps.add('failed');
+    if (readers.some(({ seen }) => seen.hasUnreadable)) gaps.add('unreadable');
+    if (readers.some(({ seen }) => seen.isFull)) gaps.add('too_many_shapes');
+    if (this.#others?.isBlind) gaps.add('no_info');
+    return [...gaps];
+  }
+
+  /** Has the servers report every changed key, until {@link rest}. @throws StepFailure when one does not answer, or refuses */
+  async track(): Promise<void> {
+    this.#homeKeys = sum(await Promise.all(this.#options.nodes.sweep.map(countKeys)));
+    for (const watch of this.#watches) await watch.track();
+    await this.findDatabases();
+  }
+
+  rest(): void {
+    for (const watch of this.#watches) watch.rest();
+  }
+
+  /** Reads keys until `isOver`, and calls `onTick` meanwhile. */
+  async run(isOver: () => boolean, onTick: () => void | Promise<void>): Promise<void> {
+    const supervise = async () => {
+      while (!isOver()) {
+        await onTick();
+        await sleep(this.#options.clock, TICK_MS);
+      }
+    };
+    await Promise.all([supervise(), ...this.#watches.map((watch) => watch.run(isOver))]);
+  }
+
+  /** Looks for further databases that have keys. */
+  async findDatabases(): Promise<void> {
+    await this.#others?.update().catch(ignoreFailure);
+  }
+
+  /** Also closes the connections to other databases. */
+  close(): void {
+    this.rest();
+    this.#others?.close();
+  }
+
+  #readers(): readonly DatabaseReader[] {
+    return this.#watches.flatMap((watch) => watch.readers);
+  }
+
+  #databases(): ReadonlyMap<number, SeenKeys> {
+    return new Map(this.#readers().map(({ node, seen }) => [node.db, seen]));
+  }
+}
+
+/** Number of databases that Redis has by default. */
+const USUAL_DATABASES = 16;
+/** Each takes a connection and a sample of keys. */
+const MAX_DATABASES = 32;
+
+/** Finds the databases of a server that have keys, and adds a reader for each. */
+class OtherDatabases {
+  /** Keys in the added databases, when they were found. */
+  keys = 0;
+  /** Databases with keys that cannot be read. */
+  readonly unread: number[] = [];
+  /** INFO is refused, so the usual databases were tried. */
+  isBlind = false;
+  readonly #readers: DatabaseReader[];
+  readonly #open: OpenDatabase;
+  readonly #tried: Set<number>;
+  readonly #opened: Pick<Deployment, 'close'>[] = [];
+
+  /** @param readers has the reader of the URL's database, and receives the others */
+  constructor(readers: DatabaseReader[], open: OpenDatabase) {
+    this.#readers = readers;
+    this.#open = open;
+    this.#tried = new Set(readers.map(({ node }) => node.db));
+  }
+
+  /** @throws StepFailure */
+  async update(): Promise<void> {
+    for (const [db, keys] of await this.#list()) {
+      if (this.#tried.has(db)) continue;
+      this.#tried.add(db);
+      if (this.#readers.length < MAX_DATABASES && (await this.#add(db))) this.keys += keys;
+      else if (!this.isBlind) this.unread.push(db);
+    }
+  }
+
+  close(): void {
+    for (const deployment of this.#opened) deployment.close();
+  }
+
+  /** Numbers of databases, each with its number of keys. */
+  async #list(): Promise<readonly (readonly [number, number])[]> {
+    if (this.isBlind) return [];
+    const [reply] = (await this.#readers[0]?.node.ask([['INFO', 'keyspace']]))?.replies ?? [];
+    const info = Info.of(reply);
+    if (info) return [...info.keysByDatabase()];
+    this.isBlind = reply instanceof Error && /^(?:NOPERM|ERR)/.test(reply.message);
+    return this.isBlind ? Array.from({ length: USUAL_DATABASES }, (_, db) => [db, 0]) : [];
+  }
+
+  async #add(db: number): Promise<boolean> {
+    const deployment = this.#open(db);
+    this.#opened.push(deployment);
+    const [node] = (await deployment.nodes()).sweep;
+    await node?.redis.untilReady(READY_MS);
+    // After a refused SELECT the connection stays on database 0.
+    const answer = await node?.ask([['SELECT', db]]).catch(ignoreFailure);
+    const isSelected = node !== undefined && answer !== undefined && !(answer.replies[0] instanceof Error);
+    if (isSelected) this.#readers.push(new DatabaseReader(node, new SeenKeys()));
+    else deployment.close();
+    return isSelected;
+  }
+}

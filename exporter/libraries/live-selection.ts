@@ -1,0 +1,142 @@
+import {
+  cleanResourceName,
+  createResourceClassifier,
+  DEFAULT_KEY_PREFIX,
+  DEFAULT_RESOURCE,
+  ResourceCap,
+  type ResourceRule,
+} from '../../contract/resource.js';
+import { shapeOf, steadyName, withoutIds } from './key-shape.js';
+import { type KeyPattern, type LockKeys, lockKeys, lockMatcher } from './patterns.js';
+import { type KeyRecognizer, LockRecognizer } from './recognizer.js';
+import { createLockClassifier, type SelectionSettings, selectedPatterns } from './selection.js';
+
+/** Found resources that get series of their own. They come on top of the limit for all others. */
+export const MAX_FOUND_RESOURCES = 100;
+
+/** The user's settings. */
+export interface GivenSelection extends SelectionSettings {
+  readonly ignore: readonly string[];
+  readonly discover: boolean;
+}
+
+/** The settings that `--discover` adds. */
+export interface FoundSelection {
+  readonly keyPatterns: readonly string[];
+  readonly locksOf: readonly string[];
+  readonly resourceRules: readonly ResourceRule[];
+  /** Keys that a found pattern matches, and that turned out to be no locks. */
+  readonly ignore: readonly string[];
+}
+
+export const NOTHING_FOUND: FoundSelection = { keyPatterns: [], locksOf: [], resourceRules: [], ignore: [] };
+
+type Classify = (key: Buffer) => string;
+
+/**
+ * Decides which keys are locks, of which library and of which resource, while `--discover` adds to the user's settings.
+ * A key that the user selected is read and named as if nothing had been found.
+ */
+export class LiveSelection {
+  /** The user's patterns, highest priority first. */
+  readonly patterns: readonly KeyPattern[];
+  /** Both follow every change. */
+  readonly lockKeys: LockKeys;
+  readonly recognizer: KeyRecognizer;
+  /** Whether the user selected this key. The default prefix is selected without the user's doing. */
+  readonly isChosen: (name: string) => boolean;
+  readonly #givenKeys: LockKeys;
+  readonly #cap = new ResourceCap(MAX_FOUND_RESOURCES);
+  #given: GivenSelection;
+  #found = NOTHING_FOUND;
+  #now: { readonly keys: LockKeys; readonly recognizer: LockRecognizer; readonly classify: Classify };
+
+  constructor(given: GivenSelection, found = NOTHING_FOUND) {
+    const keyPrefixes = given.keyPrefixes.filter((prefix) => prefix !== DEFAULT_KEY_PREFIX);
+    this.patterns = selectedPatterns(given);
+    this.isChosen = lockMatcher(selectedPatterns({ ...given, keyPrefixes }));
+    this.#givenKeys = lockKeys(this.patterns, given.ignore);
+    this.#given = given;
+    this.#found = found;
+    this.#now = this.#build();
+    const recognizer = new LockRecognizer(given.locksOf);
+    this.lockKeys = given.discover ? followKeys(() => this.#now.keys) : this.#givenKeys;
+    this.recognizer = given.discover
+      ? chooseRecognizer((name) => (this.isChosen(name) ? recognizer : this.#now.recognizer))
+      : recognizer;
+  }
+
+  get foundPatterns(): readonly KeyPattern[] {
+    return selectedPatterns({ ...this.#found, keyPrefixes: [] });
+  }
+
+  /** Maps a key to its resource, by the settings as they are now. */
+  get classify(): Classify {
+    return this.#now.classify;
+  }
+
+  setFound(found: FoundSelection): void {
+    this.#found = found;
+    this.#now = this.#build();
+  }
+
+  /** @param resources those that the user has listed */
+  setResources(resources: readonly string[]): void {
+    this.#given = { ...this.#given, resources };
+    this.#now = this.#build();
+  }
+
+  #build() {
+    const [given, found, givenKeys] = [this.#given, this.#found, this.#givenKeys];
+    const isFound = lockMatcher(this.foundPatterns, [...given.ignore, ...found.ignore]);
+    const keys: LockKeys = {
+      ...lockKeys([...this.patterns, ...this.foundPatterns]),
+      matches: (name) => givenKeys.matches(name) || isFound(name),
+    };
+    const locksOf = [...given.locksOf, ...found.locksOf];
+    const classify = given.discover ? this.#classifierWith(locksOf) : createLockClassifier(given);
+    return { keys, recognizer: new LockRecognizer(locksOf), classify };
+  }
+
+  /** Nobody has checked the names that come from a library's keys or from the default prefix, so their ids are removed. */
+  #classifierWith(locksOf: readonly string[]): Classify {
+    const given = this.#given;
+    const byRule = createResourceClassifier(given.resourceRules, []);
+    const byGiven = createLockClassifier(given);
+    const byFound = createLockClassifier({ ...given, ...this.#found, locksOf });
+    const safe = (resource: string) => (given.resources.includes(resource) ? resource : withoutIds(resource));
+    return (key) => {
+      const name = key.toString('latin1');
+      if (this.isChosen(name) || byRule(key) !== DEFAULT_RESOURCE) return byGiven(key);
+      if (this.#givenKeys.matches(name)) return safe(byGiven(key));
+      const found = safe(byFound(key));
+      // A queue may be named "default", or by an id alone.
+      return this.#cap.admit(
+        found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found,
+      );
+    };
+  }
+}
+
+function followKeys(current: () => LockKeys): LockKeys {
+  return {
+    get pattern() {
+      return current().pattern;
+    },
+    get luaPatterns() {
+      return current().luaPatterns;
+    },
+    get prefixes() {
+      return current().prefixes;
+    },
+    matches: (name) => current().matches(name),
+  };
+}
+
+function chooseRecognizer(choose: (name: string) => KeyRecognizer): KeyRecognizer {
+  return {
+    recognise: (name, live) => choose(name).recognise(name, live),
+    isHelper: (name, content) => choose(name).isHelper(name, content),
+    mainKeyOf: (name) => choose(name).mainKeyOf(name),
+  };
+}

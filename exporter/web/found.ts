@@ -1,0 +1,92 @@
+import type { FoundResource } from '../discovery/finds.js';
+import type { Found } from '../discovery/plan.js';
+import { keysText } from '../discovery/settings-text.js';
+import type { DiscoveryView } from '../discovery/store-discovery.js';
+import type { Answers } from '../http/answers.js';
+import { RequestRefused } from '../http/refusals.js';
+import { plainText } from '../text/plain.js';
+import { type Html, html, type Part } from './html.js';
+import { amount, placeLink, table, type View } from './parts.js';
+
+export const SETTINGS_PATH = '/locks.yml';
+
+const MAX_PATTERNS = 3;
+const MAX_GUESSES = 20;
+
+/** The locks that `--discover` has found, its guesses, and the link to them as a settings file. */
+export function foundSection(answers: Pick<Answers, 'discoveries'>, view: View): Part {
+  const all = answers.discoveries();
+  return [...all].map(([store, discovery]) => {
+    const found = discovery.view();
+    if (!found?.hasLooked || view.resource !== undefined) return undefined;
+    const link = `${SETTINGS_PATH}?${new URLSearchParams({ store })}`;
+    const count = `${amount(found.resources.length, 'resource')}${all.size > 1 ? ` in store ${store}` : ''}`;
+    const body = html`${found.resources.length > 0 && resourcesTable(found, store)}
+${found.otherDatabases.map(otherDatabase)}
+${found.guesses.length > 0 && guessesTable(found.guesses)}
+<p class="note">The exporter keeps looking, but forgets its finds at a restart. To keep or correct them, save <a href="${link}">the settings file</a> and start with <code>--config locks.yml</code>.</p>`;
+    return all.size > 1
+      ? html`<details><summary>Found in Redis <small>${count}</small></summary>${body}</details>`
+      : html`<section><h2>Found in Redis <small>${count}</small></h2>${body}</section>`;
+  });
+}
+
+/** @throws RequestRefused unless exactly one of the chosen stores has `--discover` */
+export function settingsFile(answers: Pick<Answers, 'discoveries'>): string {
+  const [only, ...others] = [...answers.discoveries().values()].filter((one) => one.view());
+  if (only === undefined)
+    throw new RequestRefused('not_found', 'Only a store with --discover offers a settings file');
+  if (others.length > 0) throw new RequestRefused('bad_query', 'Name one store with the parameter store');
+  return only.settingsText();
+}
+
+function resourcesTable({ resources }: DiscoveryView, store: string): Html {
+  return table(resources, [
+    { title: 'Resource', kind: 'wide', cell: ({ name }) => placeLink({ store, resource: name }, 'one') },
+    { title: 'Keys', cell: patterns },
+    { title: 'Library', cell: libraryText },
+    { title: 'Taken for', cell: ({ policy }) => KINDS[policy.kind] },
+    {
+      title: 'Alerts',
+      cell: ({ policy }) => (policy.page ? 'may page' : 'tickets only, until a file lists it'),
+    },
+  ]);
+}
+
+const KINDS = {
+  mutex: 'a lock that its holder releases',
+  try: 'a lock that is tried once',
+  cron: 'a lock that is meant to expire',
+  leader: 'the lock of a leader',
+  unknown: 'not known: no release seen yet',
+} as const;
+
+function otherDatabase({ db, resources }: DiscoveryView['otherDatabases'][number]): Html {
+  return html`<p><span class="warn">Database ${db} is not watched</span>, and has these locks: ${patterns({ locks: resources.flatMap(({ locks }) => locks) })}.
+The settings file adds it as a store.</p>`;
+}
+
+function guessesTable(guesses: readonly Found[]): Html {
+  const rows = table(guesses.slice(0, MAX_GUESSES), [
+    { title: 'Pattern', kind: 'wide', cell: (guess) => patterns({ locks: [guess] }) },
+    { title: 'Seen', cell: (guess) => keysText([guess]) },
+    { title: 'Doubt', cell: ({ reason }) => plainText(reason) },
+  ]);
+  return html`<details><summary>Guesses <small>${amount(guesses.length, 'pattern')} that may be locks, and ${guesses.length === 1 ? 'is' : 'are'} not watched</small></summary>
+${rows}
+<p class="note">If one is a lock, select it with <code>--key-pattern</code>. <code>--ignore</code> hides one that is not.</p></details>`;
+}
+
+function patterns({ locks }: Pick<FoundResource, 'locks'>): Html {
+  const shapes = [...new Set(locks.map(({ family }) => family.shape))];
+  const shown = shapes
+    .slice(0, MAX_PATTERNS)
+    .map((shape, at) => html`${at > 0 && ', '}<code>${plainText(shape)}</code>`);
+  return html`${shown}${shapes.length > MAX_PATTERNS && ` and ${shapes.length - MAX_PATTERNS} more`}`;
+}
+
+function libraryText({ locks, isOfLibrary }: FoundResource): Part {
+  const titles = [...new Set(locks.map(({ library }) => library?.title ?? 'not known'))];
+  const isGuess = !isOfLibrary && locks.every(({ library }) => library !== undefined);
+  return html`${titles.join(', ')}${isGuess && html`<small>guessed from its values</small>`}`;
+}

@@ -1,0 +1,84 @@
+import { randomBytes, randomUUID } from 'node:crypto';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { waitFor } from '../support/wait-for.js';
+
+const HOLDER = `${randomUUID()}:52`;
+const LONG_MS = 600_000;
+
+let server: RedisServer;
+let redis: ReturnType<RedisServer['client']>;
+let exporter: ExporterProcess;
+beforeAll(async () => {
+  server = await startRedis();
+  redis = server.client();
+  for (let at = 0; at < 50; at += 1) {
+    await redis.set(`session:${randomBytes(12).toString('hex')}`, '{"user":1}', 'PX', LONG_MS);
+    await redis.set(`reset:${at}`, randomUUID(), 'PX', LONG_MS);
+  }
+  await take('order:1');
+  await server.client({ db: 3 }).hset('seat:1', HOLDER, 1);
+  exporter = await startExporterProcess([server.url, '--first-increment-hold=0s', '--ignore=tmp:*']);
+});
+afterAll(async () => {
+  await exporter.process.stop();
+  await server.stop();
+});
+
+function take(key: string) {
+  return redis.multi().hset(key, HOLDER, 1).pexpire(key, LONG_MS).exec();
+}
+
+const page = async (path = '/') => (await fetch(exporter.localUrl + path)).text();
+const isWatched = (resource: string) =>
+  waitFor(() => exporter.value('redis_lock_resource_source_info', { resource, source: 'watch' }), {
+    what: `the watch of ${resource}`,
+  });
+
+it('with nothing but the address it finds a lock, lists it, and shows its key', async () => {
+  await isWatched('order');
+  expect(await exporter.value('redis_lock_resource_overruns_only', { resource: 'order' })).toBe(1);
+  expect(await exporter.value('redis_lock_resource_info', { resource: 'order', page: 'true' })).toBe(1);
+  expect(await page()).toContain('order:1');
+});
+
+it('a later lock is added while every hold of the others is counted', async () => {
+  const total = async (name: string) =>
+    (await exporter.value(`redis_lock_observed_${name}_total`, { resource: 'order' })) ?? 0;
+  // A stalled exporter cannot say how a hold ended, but it still counts it.
+  const accounted = async () => (await total('released')) + (await total('unknown_ends'));
+  let holds = 0;
+  let isAdded = false;
+  const working = (async () => {
+    while (!isAdded) {
+      holds += 1;
+      await take(`order:${holds + 1}`);
+      await waitFor(async () => (await page('/api/v1/locks')).includes(`"order:${holds + 1}"`), {
+        what: 'the grant',
+      });
+      await redis.del(`order:${holds + 1}`);
+      await waitFor(async () => (await accounted()) >= holds, { what: 'the end of the hold' });
+    }
+  })();
+  await take('tmp:1');
+  await take('settle:1');
+  await isWatched('settle');
+  isAdded = true;
+  await working;
+  expect(await accounted()).toBe(holds);
+  expect(exporter.process.stdout.text().match(/every change of a lock is seen/g)).toHaveLength(1);
+  expect(await exporter.metrics()).not.toMatch(/resource="(?:tmp|session|reset)/);
+});
+
+it('names the locks of another database and the guesses, and offers all as a settings file', async () => {
+  await waitFor(async () => (await page()).includes('Database 3 is not watched'), { what: 'database 3' });
+  expect(await page()).toContain('<code>reset:*</code>');
+  const { stores, ignore, discover } = parse(await page('/locks.yml'));
+  expect({ ignore, discover }).toEqual({ ignore: ['tmp:*'], discover: true });
+  expect(stores).toMatchObject([
+    { database: 0, 'key-pattern': ['order:*', 'settle:*'] },
+    { database: 3, 'key-pattern': ['seat:*'] },
+  ]);
+});

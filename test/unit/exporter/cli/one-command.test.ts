@@ -1,0 +1,151 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { CliTools } from '../../../../exporter/cli/run.js';
+import { loadConfig } from '../../../../exporter/config/load.js';
+import { writeRedisTarget } from '../../../../exporter/config/redis-url.js';
+import { type Log, MESSAGES } from '../../../../exporter/model/log.js';
+import { runCli } from './run-cli.js';
+
+function settingsOf(argv: string[], { env = {}, file = 'token' } = {}) {
+  const reading = loadConfig({ argv, env, readFile: () => file });
+  if (!reading.ok) throw new Error(reading.problems.join());
+  return reading.config.settings;
+}
+
+describe('an address alone', () => {
+  it.each([
+    ['redis://cache:6380/2', 'redis://cache:6380/2'],
+    ['cache:6380', 'redis://cache:6380/0'],
+    ['[::1]:6380/3', 'redis://[::1]:6380/3'],
+    ['localhost', 'redis://localhost:6379/0'],
+    ['valkey://cache', 'redis://cache:6379/0'],
+    ['valkeys://cache', 'rediss://cache:6379/0'],
+    ['valkey+cluster://a:1,b:2', 'redis+cluster://a:1,b:2'],
+    ['unix:/run/redis.sock', 'unix:/run/redis.sock?db=0'],
+  ])('%s finds locks, watches connections and shows keys', (address, url) => {
+    const settings = settingsOf([address], { env: { REDIS_URL: 'redis://other' } });
+    expect(writeRedisTarget(settings.redisUrl)).toBe(url);
+    expect(settings).toMatchObject({ discover: true, watchConnections: true, revealKeys: true });
+  });
+
+  it('--redis-url keeps the defaults', () => {
+    const settings = settingsOf(['--redis-url', 'redis://cache']);
+    expect(settings).toMatchObject({ discover: false, watchConnections: false, revealKeys: false });
+  });
+
+  it.each([
+    [['--local-listen=0.0.0.0:9723', '--token-file=t'], {}],
+    [['--reveal-keys=false'], {}],
+    [['--token-file=t'], { env: { REDIS_LOCK_LOCAL_LISTEN: '10.0.0.1:9723' } }],
+    [['--config=c'], { file: 'reveal-keys: false' }],
+  ])('shows no keys with %j %j', (flags, around) => {
+    expect(settingsOf(['cache:6379', ...flags], around)).toMatchObject({ discover: true, revealKeys: false });
+  });
+
+  it.each([
+    [['redis://a', 'redis://b'], 'Redis is named twice'],
+    [['redis://a', '--redis-url=redis://b'], 'Redis is named twice'],
+    [['http://user:hidden-word@cache'], 'the address must be redis://'],
+    [['--redis.addr=cache:6379'], 'did you mean --redis-url?'],
+  ])('%j is refused with its cause', async (argv, cause) => {
+    const { status, error } = await runCli(argv);
+    expect({ status, error }).toEqual({ status: 2, error: expect.stringContaining(cause) });
+    expect(error).not.toContain('hidden-word');
+  });
+});
+
+describe('the output of the start', () => {
+  const start: CliTools['start'] = async (_, log: Log) => {
+    log.info(MESSAGES.listening, { metrics: 'http://0.0.0.0:9722', local: 'http://127.0.0.1:9723' });
+    log.warn(MESSAGES.notSampling, { reason: 'connection', error: 'connect ECONNREFUSED' });
+    log.info('every change of a lock is seen');
+    log.info(MESSAGES.found, {
+      resource: 'order',
+      library: 'redisson',
+      kind: 'mutex',
+      page: true,
+      overruns: 'seen',
+    });
+    log.info(MESSAGES.found, { resource: 'upload', kind: 'mutex', page: false, overruns: 'inferred' });
+    return { reload: async () => {}, stop: async () => {} };
+  };
+
+  it('is a few sentences on a terminal', async () => {
+    const { out } = await runCli(['cache:6379'], { start, width: 80 });
+    expect(out.split('\n')).toEqual([
+      'Open http://127.0.0.1:9723/ to see your locks. Prometheus scrapes port 9722.',
+      'The address stands for --redis-url --discover --watch-connections --reveal-keys.',
+      'Cannot read cache:6379: connect ECONNREFUSED. Trying again.',
+      'Found order (Redisson). A loss would page.',
+      'Found upload (no known library). A loss opens a ticket; it pages once a settings file lists it.',
+      '',
+    ]);
+  });
+
+  it.each([
+    [['cache:6379'], undefined, /--reveal-keys/],
+    [['--redis-url=cache:6379'], 80, /listening/],
+  ])('is JSON otherwise: %j, width %s', async (argv, width, first) => {
+    const lines = (await runCli(argv, { start, width })).out.trimEnd().split('\n');
+    expect(lines[0]).toMatch(first);
+    for (const line of lines) expect(JSON.parse(line)).toHaveProperty('msg');
+  });
+});
+
+it('-h fits a small terminal, and --help has every option', async () => {
+  const lines = (await runCli(['-h'])).out.trimEnd().split('\n');
+  expect(lines.length).toBeLessThan(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect((await runCli(['--help'])).out).toContain('--trace-budget');
+});
+
+it('findings --reveal-keys says where that setting belongs', async () => {
+  expect((await runCli(['findings', '--reveal-keys'])).error).toContain('Give it to the running exporter');
+});
+
+describe('rules', () => {
+  const shipped = (name: string) =>
+    parse(readFileSync(new URL(`../../../../alerts/${name}.yml`, import.meta.url), 'utf8')).groups;
+  const links = [
+    '--runbooks=https://runbooks.example.com/redis-lock/',
+    '--grafana=https://grafana.example.com',
+    '--exporter=https://exporter.example.com',
+  ];
+
+  it('prints the shipped rules when it is given their links', async () => {
+    expect(parse((await runCli(['rules', ...links])).out).groups).toEqual(shipped('starter-rules'));
+    expect(parse((await runCli(['rules', '--all', ...links])).out).groups).toEqual(
+      ['alert-rules', 'recording-rules', 'recording-rules-daily'].flatMap(shipped),
+    );
+  });
+
+  it('leaves out each link that was not given, and names the job', async () => {
+    const { out } = await runCli([
+      'rules',
+      '--all',
+      '--job',
+      'shop/locks',
+      '--exporter',
+      'http://locks:9723',
+      '--grafana=',
+    ]);
+    expect(out).toContain('findings_url: http://locks:9723/?store=');
+    expect(out).toContain('job="shop/locks"');
+    expect(out).not.toMatch(/example\.com|runbook_url|dashboard_url|undefined|job="redis-lock"/);
+  });
+
+  it.each([
+    '--job=a"b',
+    '--job=',
+    '--grafana=grafana.local',
+    '--exporter=https://x/{{.}}',
+    '--runbooks=https://x/?a=b',
+  ])('refuses %s', async (flag) => {
+    expect(await runCli(['rules', flag])).toMatchObject({
+      status: 2,
+      out: '',
+      error: expect.stringContaining('must be'),
+    });
+  });
+});

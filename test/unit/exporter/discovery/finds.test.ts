@@ -1,0 +1,195 @@
+import { describe, expect, it } from 'vitest';
+import { selectionOf } from '../../../../exporter/config/settings.js';
+import { Allowance } from '../../../../exporter/discovery/allowance.js';
+import { StoreDiscovery } from '../../../../exporter/discovery/store-discovery.js';
+import type { Gap } from '../../../../exporter/discovery/survey.js';
+import { LiveSelection } from '../../../../exporter/libraries/live-selection.js';
+import { prefixPattern } from '../../../../exporter/libraries/patterns.js';
+import { createLog } from '../../../../exporter/model/log.js';
+import { WatchedPrefixes } from '../../../../exporter/sources/watch/watched-prefixes.js';
+import { bytes, range, Story, settingsOf, UUID } from './story.js';
+
+/** A store with `--discover`, which is given one sample after the other. */
+function start(yaml = '') {
+  const settings = settingsOf(yaml, '--discover');
+  const selection = new LiveSelection(selectionOf(settings));
+  const state = { nowMs: 0, hasExpired: false, lines: [] as string[] };
+  const discovery = new StoreDiscovery(settings, {
+    clock: { monoMs: () => state.nowMs },
+    log: createLog('info', (line) => state.lines.push(line), { wallMs: () => 0 }),
+    watched: { hasClient: () => false, hasExpired: () => state.hasExpired, isNormallyReleased: () => false },
+    onSelection: (found) => selection.setFound(found),
+    onPolicies: () => {},
+  });
+  const see = (write: (story: Story) => void, { db = 0, gaps = [] as Gap[] } = {}) => {
+    const story = new Story();
+    write(story);
+    discovery.apply({ databases: [[db, story.seen.families()]], gaps, unread: [] }, () => true);
+  };
+  const resourceOf = (key: string) =>
+    selection.lockKeys.matches(bytes(key)) ? selection.classify(Buffer.from(key)) : undefined;
+  return { discovery, state, see, resourceOf, policyOf: (name: string) => discovery.policies.get(name) };
+}
+
+const using =
+  (...keys: string[]) =>
+  (story: Story) =>
+    story.use(keys);
+const handWritten = (story: Story) => () => `worker-7/${story.token().slice(0, 9)}`;
+
+describe('names', () => {
+  it.each([
+    [['order:17'], 'order'],
+    [['shop:order:17'], 'shop:order'],
+    [['report:daily', 'report:weekly'], 'report'],
+    [['user:ann:lock', 'user:bob:lock', 'user:eve:lock'], 'user'],
+    [['tenant:acme:order:1'], 'tenant:order'],
+    [['login:ann@example.com'], 'login'],
+    [[`import-${UUID}`], 'import'],
+    [['scheduler'], 'scheduler'],
+    [['lock:ann@example.com:cart'], 'default'],
+    [['lock:4711:cart'], 'default'],
+    [['lock:user17:cart'], 'user'],
+  ])('%j is the resource %s, in whatever order its keys are found', (keys, name) => {
+    const atOnce = start();
+    atOnce.see(using(...keys));
+    const singly = start();
+    for (const key of keys.toReversed()) singly.see(using(key));
+    for (const { resourceOf, discovery } of [atOnce, singly]) {
+      expect(keys.map(resourceOf)).toEqual(keys.map(() => name));
+      expect([...discovery.policies.keys()]).toEqual([name]);
+    }
+  });
+
+  it('the id in the name of a queue is no label, also before that queue is found', () => {
+    const { see, resourceOf } = start();
+    see((story) => story.use(['bull:mail:1:lock'], () => `${UUID}:7`));
+    const keys = ['mail', 'tenant-4711', '4711', 'default'].map((queue) => `bull:${queue}:2:lock`);
+    expect(keys.map(resourceOf)).toEqual(['mail', 'tenant', 'bull', 'bull:default']);
+  });
+});
+
+describe('policies', () => {
+  it('the locks of a known library may page, and hand-written ones open tickets', () => {
+    const { see, policyOf } = start();
+    see((story) => {
+      story.use(['order:1']);
+      story.use(['upload:1'], handWritten(story));
+    });
+    expect(policyOf('order')).toMatchObject({ kind: 'mutex', page: true, pageOn: 'overruns' });
+    expect(policyOf('upload')).toMatchObject({ kind: 'mutex', page: false, pageOn: 'overruns' });
+  });
+
+  it('long-lived tokens that were all used up do not page, although a library writes such values', () => {
+    const { see, policyOf } = start();
+    see((story) => {
+      for (const at of range(10)) {
+        story.set(`invite:${at}`, story.token(), 900_000);
+        story.gone(`invite:${at}`);
+      }
+    });
+    expect(policyOf('invite')?.page).toBe(false);
+  });
+
+  it('a lock without a release is a mutex only after a while, and only until it expires', () => {
+    const { see, state, policyOf } = start();
+    const kindAfter = (write: (story: Story) => void) => {
+      see(write);
+      return policyOf('settle')?.kind;
+    };
+    expect(kindAfter((story) => story.set('settle:1:lock', story.token(), 600_000))).toBe('unknown');
+    state.nowMs += 30_000;
+    expect(kindAfter(() => {})).toBe('mutex');
+    state.hasExpired = true;
+    expect(kindAfter(() => {})).toBe('unknown');
+    expect(kindAfter(using('settle:2:lock'))).toBe('mutex');
+    expect(kindAfter((story) => story.set('settle:3:lock', story.token(), 600_000))).toBe('mutex');
+  });
+});
+
+describe('settings by hand', () => {
+  it('keep their names and policies', () => {
+    const yaml =
+      'key-pattern: ["shop:*"]\nresource-rule: ["seat:*=seats"]\nresources: { order: { page: false } }';
+    const { see, resourceOf, discovery } = start(yaml);
+    see(using('shop:cart:1', 'seat:1', 'order:1'));
+    expect(['shop:cart:1', 'seat:1', 'order:1'].map(resourceOf)).toEqual(['shop', 'seats', 'order']);
+    expect([...discovery.policies.keys()].sort()).toEqual(['seats', 'shop']);
+  });
+
+  it('the policy for all resources also holds for finds', () => {
+    const { see, policyOf } = start('resources: { "*": { page: false } }');
+    see(using('order:1'));
+    expect(policyOf('order')?.page).toBe(false);
+  });
+
+  it('ignored keys are never locks, whatever selects them', () => {
+    const { see, resourceOf, discovery } = start('ignore: ["order:*", "lock:tmp:*", "seat:9*"]');
+    see(using('order:1', 'lock:tmp:1', 'seat:1'));
+    expect(['order:1', 'lock:tmp:1', 'seat:9', 'seat:2'].map(resourceOf)).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      'seat',
+    ]);
+    expect([...discovery.policies.keys()]).toEqual(['seat']);
+  });
+
+  it('found prefixes get only the room that is left', () => {
+    const prefixes = new WatchedPrefixes(['lock:', 'mine:'].map(prefixPattern), false);
+    prefixes.setFound(range(40).map((at) => prefixPattern(`found${at}:`)));
+    expect(prefixes.watched.slice(0, 2)).toEqual(['lock:', 'mine:']);
+    expect(['mine:1', 'found1:1'].map((key) => prefixes.isFound(key))).toEqual([false, true]);
+  });
+});
+
+it('a find stays when later samples lack it', () => {
+  const { see, resourceOf } = start();
+  see(using('order:1'));
+  see(using('seat:1'));
+  expect(['order:2', 'seat:2'].map(resourceOf)).toEqual(['order', 'seat']);
+});
+
+it('data that appears under a found pattern is left out, until it proves to be a lock', () => {
+  const { see, resourceOf } = start();
+  see(using('order:1'));
+  see((story) => story.set('order:1:pay', story.token(), 900_000));
+  see(() => {});
+  expect(['order:2', 'order:2:pay'].map(resourceOf)).toEqual(['order', undefined]);
+  see(using('order:1:pay'));
+  expect(resourceOf('order:2:pay')).toBe('order');
+});
+
+it('the offered file has the settings by hand, the finds with their names, and a store for another database', () => {
+  const { see, discovery, state } = start('key-pattern: ["mine:*"]\nresources: { mine: { kind: cron } }');
+  see((story) => story.use(['report:daily'], handWritten(story)));
+  see(using('seat:1'), { db: 3 });
+  const [home, other] = settingsOf(discovery.settingsText()).stores;
+  expect(home).toMatchObject({ keyPatterns: ['mine:*', 'report:daily'], discover: true });
+  expect(home?.resourceRules).toEqual([{ pattern: 'report:daily', name: 'report' }]);
+  expect(Object.fromEntries(home?.policies ?? [])).toMatchObject({
+    mine: { kind: 'cron' },
+    report: { page: true },
+  });
+  expect(other).toMatchObject({ store: 'db3', keyPatterns: ['seat:*'], redisUrl: { db: 3 } });
+  expect(state.lines.filter((line) => line.includes('"database":3'))).toHaveLength(1);
+  expect(state.lines.join()).not.toContain('report:daily');
+});
+
+it('a user that may not read other keys gets one line', () => {
+  const { see, state, discovery } = start();
+  for (const _ of range(3)) see(() => {}, { gaps: ['unreadable', 'refused'] });
+  expect(state.lines).toEqual([expect.stringContaining('may not read all keys')]);
+  expect(discovery.view()?.problems).not.toEqual([]);
+});
+
+it('the allowance is paid back by waiting, and is not saved up without limit', () => {
+  let nowMs = 0;
+  const allowance = new Allowance(() => nowMs);
+  nowMs += 3_600_000;
+  allowance.spend(1_000_000);
+  nowMs += 60_000;
+  expect(allowance.isSpent).toBe(true);
+  nowMs += 60_000;
+  expect(allowance).toMatchObject({ isSpent: false, isRested: true });
+});
