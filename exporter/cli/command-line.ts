@@ -11,6 +11,8 @@ import { CommandError, UsageError } from './command.js';
 export interface CommandFlag<T = unknown, C extends Count = Count> extends FlagSpec<T, C> {
   /** The flag as help shows it: `--for TIME`. */
   readonly head: string;
+  /** A value of a repeated flag is not split at commas, as a path must not be. Default false. */
+  readonly keepsCommas?: boolean;
 }
 
 type CommandFlags = Readonly<Record<string, CommandFlag>>;
@@ -32,7 +34,7 @@ export interface CommandLine<Flags extends CommandFlags = Record<never, never>> 
 export function valueFlag<T, C extends Count = 'optional'>(
   head: `--${string} ${string}`,
   type: ValueType<T>,
-  row: Pick<FlagSpec, 'default' | 'description'> & { readonly count?: C },
+  row: Pick<FlagSpec, 'default' | 'description'> & Pick<CommandFlag, 'keepsCommas'> & { readonly count?: C },
 ): CommandFlag<T, C> {
   return { head, flag: head.split(' ')[0] as `--${string}`, type, count: 'optional' as C, ...row };
 }
@@ -81,6 +83,7 @@ function readFlag(row: CommandFlag, given: readonly string[] | undefined, proble
   const texts = given ?? (row.default === undefined ? [] : [row.default]);
   const read = (text: string) => orProblem(problems, `${row.flag}`, () => row.type.read(text, () => {}));
   if (row.count !== 'many') return texts.map(read)[0];
+  if (row.keepsCommas) return texts.map(read);
   return texts.flatMap((text) => text.split(',')).map((part) => read(part.trim()));
 }
 

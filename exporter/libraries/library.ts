@@ -70,8 +70,19 @@ export interface Library {
   readonly checked:
     | { readonly run: string; readonly read?: string }
     | { readonly run?: never; readonly read: string };
+  /** For the docs. Undefined: nobody has compared the trace with this library. */
+  readonly traced?: Traced;
   /** Remark for the docs. */
   readonly note?: string;
+}
+
+/** What the trace knows of a library besides grants, renewals and hold times. */
+interface Traced {
+  /** `run` with the real library, or only compared with the commands that were `read` in its source. */
+  readonly checked: 'run' | 'read';
+  /** `likely`: its holders come back without a token. */
+  readonly losses: 'yes' | 'likely' | 'no';
+  readonly failedCalls: 'yes' | 'no' | 'unless it retries' | 'none: a job has one worker';
 }
 
 /** Advice in a library's own words. Its settings and methods are in backticks. */
@@ -141,6 +152,10 @@ interface TraceHints {
   readonly hasTokenPerAttempt?: boolean;
   /** A second script sets the lease right after the grant, and is no renewal. Default false. */
   readonly setsLeaseAfterGrant?: boolean;
+  /** Its renewal sets a missing key again. Default: learnt from the stream. */
+  readonly retakesOnRenewal?: boolean;
+  /** Its refusals cannot be told from its other scripts, so failed calls and waits are unknown. Default false. */
+  readonly hidesCalls?: boolean;
 }
 
 /** Locks with names of one shape, as `discover` saw them. */

@@ -59,8 +59,8 @@ export type UnreleasedEvent =
   | LateCommand
   | (AfterEnd & { readonly kind: 'wait_ended'; readonly holder: 'not_seen' | 'unfollowed' });
 
-/** The way in which a resource is locked hides its calls or its losses from the trace. */
-type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls' | 'losses' };
+/** The way in which a resource is locked hides its calls, its losses or its whole holds from the trace. */
+type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls' | 'losses' | 'holds' };
 
 /** An event of the trace. It describes holds as the watch does, and calls and losses as clients do. */
 export type TracedEvent = { readonly streamMode: StreamMode } & (

@@ -75,12 +75,13 @@ export class ObservedHolds {
       if (coverage.knowsCalls(resource)) metrics.tracedCalls.record(event);
     } else if (event.kind === 'blind_spot') {
       if (event.hides === 'calls') coverage.callsUnknown(resource);
+      else if (event.hides === 'holds') coverage.misread(resource);
       else coverage.tokenless(resource);
     } else if (event.kind === 'acquire') {
       coverage.granted(resource);
       findings.holderSeen(event);
-      this.#count(event);
-    } else if (event.kind !== 'unwatched') this.#count(event);
+      if (!coverage.isMisread(resource)) this.#count(event);
+    } else if (event.kind !== 'unwatched' && !coverage.isMisread(resource)) this.#count(event);
   }
 
   /** A key that is meant to expire, or a lock that is handed on, ends while all connections are open too. */

@@ -7,8 +7,8 @@ import { MAX_RESOURCES } from './resource-sources.js';
 const MAX_MISSED_GRANTS = 5;
 /** A trace that is busy reports a grant later than the watch, by less than this. */
 const MAX_LAG_MS = 3000;
-/** A person may delete a key by hand, so a release without a token counts against its resource only for this long. */
-const TOKENLESS_MS = 3_600_000;
+/** A person may delete a key by hand, so a release without a token, or an unknown write, counts only for this long. */
+const BLIND_MS = 3_600_000;
 
 interface Coverage {
   missedGrants: number;
@@ -17,6 +17,7 @@ interface Coverage {
   hasLoss: boolean;
   areCallsUnknown: boolean;
   tokenlessUntilMs: number;
+  misreadUntilMs: number;
   unfollowedMs: number;
 }
 
@@ -74,7 +75,16 @@ export class TraceCoverage {
 
   /** A lock of it was used without a token that names its holder. */
   tokenless(resource: string): void {
-    this.#of(resource).tokenlessUntilMs = this.#context.monoMs() + TOKENLESS_MS;
+    this.#of(resource).tokenlessUntilMs = this.#context.monoMs() + BLIND_MS;
+  }
+
+  /** The rules did not understand a write to a lock of it, so the watch counts its holds. */
+  misread(resource: string): void {
+    this.#of(resource).misreadUntilMs = this.#context.monoMs() + BLIND_MS;
+  }
+
+  isMisread(resource: string): boolean {
+    return this.#context.monoMs() < this.#of(resource).misreadUntilMs;
   }
 
   /** The holder of an expired lock of it was not waited for. */
@@ -88,7 +98,8 @@ export class TraceCoverage {
   }
 
   knowsCalls(resource: string): boolean {
-    return !this.#of(resource).areCallsUnknown;
+    const coverage = this.#of(resource);
+    return !coverage.areCallsUnknown && !this.#isMissed(coverage);
   }
 
   callsUnknown(resource: string): void {
@@ -96,21 +107,29 @@ export class TraceCoverage {
     if (!this.#context.hasClient(resource)) this.#context.metrics.tracedCalls.withdraw(resource);
   }
 
-  /** The sources of a resource by the trace. Also creates or withdraws its series of losses, so call it regularly. */
+  /** The sources of a resource by the trace. Also creates or withdraws its series, so call it regularly. */
   sourcesOf(resource: string, mode: TraceMode, { isWatched }: { readonly isWatched: boolean }): Source[] {
     const { metrics, monoMs, hasClient, needsNoWindow } = this.#context;
     const coverage = this.#resources.get(resource);
     if (mode === 'off' || coverage === undefined) return [];
+    // Without the grants, the calls that are left are all failures.
+    if (this.#isMissed(coverage) && !hasClient(resource)) metrics.tracedCalls.withdraw(resource);
     const isAlways = mode === 'always' && coverage.hasGrant && !this.#isMissed(coverage);
-    const isLookedFor = mode === 'always' ? !this.#isMissed(coverage) : isWatched && !needsNoWindow(resource);
+    const isLookedFor =
+      mode === 'always'
+        ? !this.#isMissed(coverage)
+        : isWatched && !needsNoWindow(resource) && !this.isMisread(resource);
     const seesLosses = isLookedFor && (coverage.hasLoss || monoMs() >= coverage.tokenlessUntilMs);
     if (seesLosses) metrics.tracedLosses.admit(resource);
     else if (!coverage.hasLoss && !hasClient(resource)) metrics.tracedLosses.withdraw(resource);
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
   }
 
-  #isMissed({ missedGrants, missedSinceMs }: Coverage): boolean {
-    return missedGrants >= MAX_MISSED_GRANTS && this.#context.monoMs() - missedSinceMs > MAX_LAG_MS;
+  #isMissed({ missedGrants, missedSinceMs, misreadUntilMs }: Coverage): boolean {
+    const nowMs = this.#context.monoMs();
+    return (
+      nowMs < misreadUntilMs || (missedGrants >= MAX_MISSED_GRANTS && nowMs - missedSinceMs > MAX_LAG_MS)
+    );
   }
 
   #of(resource: string): Coverage {
@@ -123,6 +142,7 @@ export class TraceCoverage {
       hasLoss: false,
       areCallsUnknown: false,
       tokenlessUntilMs: Number.NEGATIVE_INFINITY,
+      misreadUntilMs: Number.NEGATIVE_INFINITY,
       unfollowedMs: Number.NEGATIVE_INFINITY,
     };
     if (this.#resources.size < MAX_RESOURCES) this.#resources.set(resource, coverage);

@@ -1,13 +1,16 @@
 import type { Clock } from '../../../contract/clock.js';
+import { US_PER_MS } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import type { TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
+import type { ClientCommand, TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
 import type { Stopped } from '../../sources/trace/guards.js';
 import { openMonitor } from '../../sources/trace/monitor.js';
 import { createTracer } from '../../sources/trace/rules/tracer.js';
+import type { Omission } from './omissions.js';
 
 /** The receiver of one audit. */
 export interface AuditListener {
   readonly emit: (event: TraceEvent) => void;
+  readonly onCommand: (command: ClientCommand) => void;
   /** `share` of the input, from 0 to 1; undefined when its length is not known. */
   readonly onProgress: (share: number | undefined, commands: number) => void;
   /** Resolves when the user ends the audit early. */
@@ -30,6 +33,7 @@ export interface TrafficRead {
   gaps: number;
   /** Keys, holds and calls that were dropped because a table was full. */
   evicted: number;
+  readonly omissions: Set<Omission>;
   /** Why the input was not read to its end. */
   stopped: { readonly reason: string; readonly message: string } | undefined;
 }
@@ -45,12 +49,14 @@ export const INTERRUPTED = { reason: 'interrupted', message: 'it was interrupted
 
 export function nothingRead(): TrafficRead {
   const counts = { tracedMs: 0, commands: 0, unreadableLines: 0, gaps: 0, evicted: 0 };
-  return { sinceUs: undefined, stopped: undefined, ...counts };
+  return { sinceUs: undefined, stopped: undefined, omissions: new Set(), ...counts };
 }
 
 export interface AuditRequest extends AuditListener {
   /** The settings choose the keys. Otherwise locks are found by how they are used. */
   readonly hasSelection: boolean;
+  /** The only key that is traced, with one character for each byte. It needs no proof that it is a lock. */
+  readonly key: string | undefined;
 }
 
 /** The sources of an audit, for one store. */
@@ -136,6 +142,7 @@ async function openStream(
     needsServerLimit: false,
     onCommand: (command) => {
       coverage.commands += 1;
+      options.onCommand(command);
       tracer.apply(command);
     },
     onProgress: (untilUs) => {
@@ -150,4 +157,21 @@ async function openStream(
     tracer.interrupt();
   };
   return { ended: monitor.ended, close };
+}
+
+/** Adds up the files of several servers. Time that they have in common counts once. */
+export function sumOf(parts: readonly TrafficRead[]): TrafficRead {
+  const sum = nothingRead();
+  let untilMs = 0;
+  for (const part of parts.toSorted((a, b) => (a.sinceUs ?? 0) - (b.sinceUs ?? 0))) {
+    const sinceMs = (part.sinceUs ?? 0) / US_PER_MS;
+    sum.tracedMs += Math.max(0, part.tracedMs - Math.max(0, untilMs - sinceMs));
+    untilMs = Math.max(untilMs, sinceMs + part.tracedMs);
+    sum.sinceUs ??= part.sinceUs;
+    sum.stopped ??= part.stopped;
+    for (const count of ['commands', 'unreadableLines', 'gaps', 'evicted'] as const)
+      sum[count] += part[count];
+    for (const omission of part.omissions) sum.omissions.add(omission);
+  }
+  return sum;
 }

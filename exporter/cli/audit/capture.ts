@@ -1,8 +1,8 @@
 import { open } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { CommandReader } from '../../sources/trace/parser.js';
 import { type AuditOptions, type AuditResult, auditTracer, INTERRUPTED, nothingRead } from './audit.js';
+import { SavedLines } from './saved-lines.js';
 
 /** Bytes of a saved `redis-cli monitor`. */
 export interface Capture {
@@ -70,8 +70,9 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
     lastUs = undefined;
     tickedUs = 0;
   };
-  const reader = new CommandReader({
+  const reader = new SavedLines({
     onStart: endPart,
+    onOmission: (omission) => coverage.omissions.add(omission),
     onCommand: (command) => {
       const { atUs } = command;
       if (lastUs !== undefined && atUs < lastUs - MAX_STEP_BACK_US) endPart();
@@ -84,6 +85,7 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
         tracer.tick(atUs);
         tickedUs = atUs;
       }
+      options.onCommand(command);
       tracer.apply(command);
     },
   });
@@ -113,12 +115,13 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
     const cause = code.startsWith('Z_')
       ? 'is a gzip file that is cut or damaged'
       : `cannot be read (${code})`;
+    reader.end();
     if (coverage.commands === 0 && coverage.stopped === undefined) return { problem: cause };
     coverage.stopped ??= { reason: 'unreadable', message: `the input ${cause}` };
   }
-  reader.flush();
+  reader.end();
   endPart();
-  coverage.unreadableLines = reader.counts.unreadable;
+  coverage.unreadableLines = reader.unreadable;
   if (coverage.commands > 0 || coverage.stopped !== undefined || /^\+?OK\s*$/.test(head)) return coverage;
   const cause = OTHER_FILES.find(([start]) => start.test(head))?.[1];
   return { problem: cause ?? `has no complete line of MONITOR’s output; ${HOW}` };

@@ -1,7 +1,11 @@
-import { isUtf8 } from 'node:buffer';
-import type { Mistake, TracedHold, TracedKey } from '../../sources/trace/events.js';
-import { holderText, showHolder } from '../locks/rows.js';
+import { libraryAdvice } from '../../libraries/advice.js';
+import type { Mistake } from '../../sources/trace/events.js';
 import type { TrafficRead } from './audit.js';
+import { holderOf, keyOf, knownTime, timeOf } from './fields.js';
+import type { LikelyKey } from './likely-keys.js';
+import { OMISSIONS } from './omissions.js';
+import type { Stories } from './stories.js';
+import { keyStories } from './story-report.js';
 import type { Loss, ResourceTally, Tally } from './tally.js';
 
 const ONE_SCRIPT =
@@ -59,6 +63,9 @@ export interface AuditScope {
   readonly hasSelection: boolean;
   /** The most lost locks that are listed. */
   readonly limit: number;
+  /** Undefined: no hold is told by itself. */
+  readonly stories: Stories | undefined;
+  readonly likelyKeys: readonly LikelyKey[];
 }
 
 /** The result of an audit, as `--json` prints it. `null` is unknown. */
@@ -66,10 +73,17 @@ export type AuditReport = ReturnType<typeof auditReport>;
 export type ResourceRow = AuditReport['resources'][number];
 export type LostLock = AuditReport['lostLocks'][number];
 
-export function auditReport(tally: Tally, coverage: TrafficRead, { limit, ...scope }: AuditScope) {
-  const { sinceUs, tracedMs, stopped, ...counts } = coverage;
+export function auditReport(
+  tally: Tally,
+  coverage: TrafficRead,
+  { limit, stories, likelyKeys, ...scope }: AuditScope,
+) {
+  const { sinceUs, tracedMs, stopped: ended, omissions, ...counts } = coverage;
+  const isWhole = omissions.size === 0;
+  const message = [...omissions].map((omission) => OMISSIONS[omission]).join('. Also, ');
+  const stopped = ended ?? (isWhole ? undefined : { reason: 'filtered', message });
   const resources = [...tally.resources]
-    .map(([name, resource]) => resourceRow(name, resource))
+    .map(([name, resource]) => resourceRow(name, resource, { isWhole }))
     .sort((a, b) => b.lost - a.lost || b.grants - a.grants || a.resource.localeCompare(b.resource));
   // One busy resource must not hide the others, nor a likely loss a certain one.
   const isLikely = ({ first }: Loss) => Number(first.proof === 'connection');
@@ -79,7 +93,8 @@ export function auditReport(tally: Tally, coverage: TrafficRead, { limit, ...sco
     .sort((a, b) => a.first.lapse.atUs - b.first.lapse.atUs);
   const mistakes = (Object.keys(MISTAKES) as Mistake[]).flatMap((mistake) => {
     const seen = tally.mistakes.get(mistake);
-    if (seen === undefined) return [];
+    // Most mistakes are a command that is absent.
+    if (seen === undefined || !isWhole) return [];
     const { client, atUs, detail = null } = seen.example;
     const example = { ...keyOf(seen.example), client, at: timeOf(atUs), detail };
     return [
@@ -93,31 +108,40 @@ export function auditReport(tally: Tally, coverage: TrafficRead, { limit, ...sco
     ...counts,
     complete: stopped === undefined,
     stopped: stopped ?? null,
+    omissions: [...omissions],
     resources,
+    likelyKeys: resources.length === 0 ? likelyKeys : [],
+    stories: keyStories(stories?.holds ?? []),
+    moreHolds: stories?.isCut ?? false,
     lostLocks: listed.map(lostLock),
     moreLostLocks: resources.reduce((sum, { lost }) => sum + lost, 0) - listed.length,
     mistakes,
   };
 }
 
-function resourceRow(resource: string, tally: ResourceTally) {
-  const { counts, calls } = tally;
-  const ifKnown = (value: number | null) => (calls.areKnown ? value : null);
+function resourceRow(resource: string, tally: ResourceTally, { isWhole }: { readonly isWhole: boolean }) {
+  const { counts, calls, blindSpots } = tally;
+  // Whether an attempt is refused follows from our copy of the lock, which an unknown command has made a guess.
+  const areCallsKnown = calls.areKnown && isWhole && !blindSpots.has('unknown_command');
+  const ifKnown = (value: number | null) => (areCallsKnown ? value : null);
+  const ifToldApart = (value: number | null) => (blindSpots.has('shared_address') ? null : value);
   const allCalls = calls.failed + counts.grants;
   return {
     resource,
     libraries: [...new Set([...tally.examples.values()].flatMap(({ library }) => library ?? []))],
     databases: [...tally.databases].sort((a, b) => a - b),
     ...counts,
+    lossesKnown: isWhole && blindSpots.size === 0,
+    blindSpots: [...blindSpots].map(([cause, command]) => ({ cause, command })),
     failedCalls: ifKnown(calls.failed),
     failedRatio: ifKnown(allCalls > 0 ? calls.failed / allCalls : null),
     refusedAttempts: ifKnown(calls.refusedAttempts),
     waitP50Ms: ifKnown(calls.waitsMs.at(0.5)),
     waitP99Ms: ifKnown(calls.waitsMs.at(0.99)),
-    holdP50Ms: tally.holdsMs.at(0.5),
-    holdP99Ms: tally.holdsMs.at(0.99),
+    holdP50Ms: ifToldApart(tally.holdsMs.at(0.5)),
+    holdP99Ms: ifToldApart(tally.holdsMs.at(0.99)),
     leaseMs: tally.leasesMs.at(0.5),
-    leaseUseP99: tally.leaseUses.at(0.99),
+    leaseUseP99: ifToldApart(tally.leaseUses.at(0.99)),
   };
 }
 
@@ -135,25 +159,6 @@ function lostLock({ first, last: { next }, releasedUs }: Loss) {
     cameBackAt: timeOf(first.atUs),
     releasedAt: knownTime(releasedUs),
     grantedToAnother: next === undefined ? null : holderOf(next),
+    advice: lapse.by === 'expired' ? (libraryAdvice(hold.library, hold) ?? null) : null,
   };
-}
-
-function keyOf({ key, resource, db }: TracedKey) {
-  const bytes = Buffer.from(key, 'latin1');
-  const name = isUtf8(bytes) ? { key: bytes.toString() } : { keyBase64: bytes.toString('base64') };
-  return { ...name, resource, database: db };
-}
-
-/** The holder has its short name, because all details together can be the token. */
-function holderOf({ owner, ownerInfo, client, grantedUs }: TracedHold) {
-  const holder = holderText({ holder: showHolder(ownerInfo, undefined), owner, holders: 1 });
-  return { holder, owner, client: client ?? null, grantedAt: knownTime(grantedUs) };
-}
-
-function timeOf(us: number): string {
-  return new Date(Math.floor(us / 1000)).toJSON() ?? '';
-}
-
-function knownTime(us: number | undefined): string | null {
-  return us === undefined ? null : timeOf(us);
 }

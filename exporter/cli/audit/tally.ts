@@ -1,8 +1,16 @@
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
-import type { Comeback, Mistake, TracedHold, TracedKey, TraceEvent } from '../../sources/trace/events.js';
+import type {
+  BlindSpot,
+  Comeback,
+  Mistake,
+  TracedHold,
+  TracedKey,
+  TraceEvent,
+} from '../../sources/trace/events.js';
 
 /** Further resources are counted together. */
 const MAX_RESOURCES = 1000;
+const MAX_COMMAND_NAME = 32;
 const OTHER_RESOURCES = '(others)';
 /** Keys of a resource from which flags are suggested. */
 const MAX_EXAMPLE_KEYS = 10;
@@ -23,11 +31,14 @@ export class ResourceTally {
     expiredUnseen: 0,
     stillHeld: 0,
     stuck: 0,
+    unknownEnds: 0,
   };
   readonly calls = { areKnown: true, failed: 0, refusedAttempts: 0, waitsMs: new Quantiles() };
   readonly holdsMs = new Quantiles();
   readonly leasesMs = new Quantiles();
   readonly leaseUses = new Quantiles();
+  /** Each with the name of the first command that caused it. */
+  readonly blindSpots = new Map<BlindSpot, string>();
   readonly databases = new Set<number>();
   readonly examples = new Map<string, TracedKey>();
 }
@@ -96,6 +107,10 @@ export class Tally {
       case 'calls_unknown':
         calls.areKnown = false;
         return;
+      case 'blind_spot':
+        if (!resource.blindSpots.has(event.cause))
+          resource.blindSpots.set(event.cause, event.command.slice(0, MAX_COMMAND_NAME));
+        return;
       case 'mistake': {
         const seen = this.mistakes.get(event.mistake) ?? { count: 0, example: event, resources: new Set() };
         seen.count += 1;
@@ -142,6 +157,7 @@ export class Tally {
       return;
     }
     if (event.kind === 'late_release') counts.lateReleases += 1;
+    else if (loss === undefined && 'hiddenBy' in event) counts.unknownEnds += 1;
     else if (loss === undefined) counts[lapse === undefined ? 'stillHeld' : 'expiredUnseen'] += 1;
     if (lapse === undefined && isStuck(hold, event.atUs)) counts.stuck += 1;
     if (loss === undefined) return;

@@ -1,10 +1,12 @@
 import { worksWithoutExpiry } from '../../libraries/all.js';
 import { TROUBLE_LIMITS, TROUBLES, type Wording } from '../../model/verdict.js';
-import { countText, measuredTime, percentText, plainText } from '../../text/plain.js';
+import type { BlindSpot } from '../../sources/trace/events.js';
+import { countText, measuredTime, percentText, plainText, shellWord } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
-import { listText, placeText, sectionsText, whoText } from './lines.js';
+import { lossSections, storySections } from './hold-text.js';
+import { type Line, listText, placeText, sectionsText } from './lines.js';
 import { type NextStep, nextLines } from './next-step.js';
-import type { AuditReport, LostLock, ResourceRow } from './report.js';
+import type { AuditReport, ResourceRow } from './report.js';
 
 export interface AuditPage {
   /** Terminal width in columns; undefined for a file or a pipe. */
@@ -31,28 +33,34 @@ const COLUMNS: readonly Column<ResourceRow>[] = [
   right('LEASE', (row) => (hasNoLease(row) ? 'none' : time(row.leaseMs))),
   right('USED', (row) => (hasNoLease(row) ? '-' : percentText(row.leaseUseP99) || UNKNOWN)),
   right('RENEWALS', ({ renewals }) => String(renewals)),
-  right('UNLOCK=0', ({ lateReleases }) => String(lateReleases)),
-  right('LOST', ({ lost, lostByConnection }) => `${lostByConnection > 0 ? '~' : ''}${lost}`),
+  right('UNLOCK=0', (row) => atLeast(row.lateReleases, row)),
+  right('LOST', (row) => `${row.lostByConnection > 0 ? '~' : ''}${atLeast(row.lost, row)}`),
 ];
 
-const LAPSES: Readonly<Record<LostLock['endedBy'], string>> = {
-  expired: 'the lease expired',
-  replaced: 'overwritten by another grant',
-  deleted: 'deleted by another client',
-  vanished: 'the key was gone before its lease ended',
+const BLIND_SPOTS: Readonly<Record<BlindSpot, (command: string) => string>> = {
+  unknown_command: (command) =>
+    `The trace does not understand a ${command.toUpperCase()} on these locks, so failed calls and losses are unknown, and grants may be wrong`,
+  partial_script: () => 'Lines of a holder’s script are missing, so its result is unknown',
+  shared_address: () =>
+    'Clients of a unix socket cannot be told apart, so hold times are unknown, and so is whose lock a plain DEL removed',
 };
 
 /** The audit for people: numbers, lost locks, mistakes, and the next step. */
 export function auditText(report: AuditReport, { width, next }: AuditPage): string {
   const sections =
     report.resources.length === 0
-      ? [headLines(report), nothingLines(report)]
+      ? [
+          headLines(report),
+          ...(report.likelyKeys.length > 0 ? [likelyLines(report)] : []),
+          nothingLines(report),
+        ]
       : [
           headLines(report),
           tableLines(report.resources.slice(0, MAX_ROWS), COLUMNS, width ?? TEXT_WIDTH).map((text) => ({
             text,
           })),
-          noteLines(report.resources),
+          noteLines(report),
+          ...storySections(report),
           ...lossSections(report),
           ...mistakeSections(report),
           ...troubleSections(report),
@@ -61,8 +69,13 @@ export function auditText(report: AuditReport, { width, next }: AuditPage): stri
   return sectionsText(sections, Math.min(width ?? TEXT_WIDTH, TEXT_WIDTH));
 }
 
-function hasNoLease({ leaseMs, grants }: ResourceRow): boolean {
-  return leaseMs === null && grants > 0;
+function hasNoLease({ leaseMs, grants, lossesKnown }: ResourceRow): boolean {
+  return leaseMs === null && grants > 0 && lossesKnown;
+}
+
+function atLeast(count: number, { lossesKnown }: ResourceRow): string {
+  if (lossesKnown) return String(count);
+  return count > 0 ? `${count}+` : UNKNOWN;
 }
 
 function headLines(report: AuditReport): string[] {
@@ -82,30 +95,43 @@ function headLines(report: AuditReport): string[] {
   ].filter(Boolean);
 }
 
-function nothingLines({ hasSelection, database }: AuditReport): string[] {
+function likelyLines({ likelyKeys }: AuditReport): Line[] {
   return [
-    'No lock was used in this time. Try:',
+    'No lock is proven, because no grant was seen with its release or renewal. These keys may be locks:',
+    ...likelyKeys.map(({ pattern, example, commands }) => {
+      const flag = example === null ? `--key-pattern ${shellWord(pattern)}` : `--key ${shellWord(example)}`;
+      return { text: plainText(`  ${pattern} (${countText(commands, 'command')}): add ${flag}`) };
+    }),
+  ];
+}
+
+function nothingLines({ hasSelection, database, likelyKeys }: AuditReport): string[] {
+  return [
+    likelyKeys.length > 0 ? 'Or try:' : 'No lock was used in this time. Try:',
     '  - a longer trace (--for 5m), or a longer capture, while the application works',
     hasSelection
-      ? '  - no --key-prefix, --key-pattern or --locks-of, so that locks are found by how they are used'
+      ? '  - no --key, --key-prefix, --key-pattern or --locks-of, so that locks are found by how they are used'
       : "  - naming the keys (--key-pattern 'order:*'), because a lock is found only by a release or a renewal",
     ...(database === null ? [] : ['  - all databases: leave out --database, and the database of the URL']),
     '  - redis-lock-exporter locks, which lists the locks that are held now',
   ];
 }
 
-function noteLines(rows: readonly ResourceRow[]): string[] {
+function noteLines({ resources: rows, omissions }: AuditReport): string[] {
   const those = (text: string, applies: (row: ResourceRow) => boolean) => {
     const names = rows.filter(applies).map(({ resource }) => resource);
     return names.length > 0 ? `${text}: ${listText(names)}` : '';
   };
-  const counted = (text: string, field: 'expiredUnseen' | 'stillHeld') => {
+  const counted = (text: string, field: 'expiredUnseen' | 'stillHeld' | 'unknownEnds') => {
     const some = rows.filter((row) => row[field] > 0).sort((a, b) => b[field] - a[field]);
     const total = some.reduce((sum, row) => sum + row[field], 0);
     return total > 0
       ? `${text}: ${total}, in ${listText(some.map((row) => `${row.resource} (${row[field]})`))}`
       : '';
   };
+  const causes = [
+    ...new Map(rows.flatMap(({ blindSpots }) => blindSpots).map((one) => [one.cause, one])).values(),
+  ];
   return [
     rows.length > MAX_ROWS
       ? `… and ${countText(rows.length - MAX_ROWS, 'more resource')}: --json has all`
@@ -118,7 +144,11 @@ function noteLines(rows: readonly ResourceRow[]): string[] {
     ),
     those(
       'Failed calls and waits are unknown where retries look like new calls',
-      (row) => row.failedCalls === null,
+      (row) => row.failedCalls === null && row.lossesKnown,
+    ),
+    omissions.length > 0 ? 'Failed calls, waits and losses are unknown, because the file is not whole.' : '',
+    ...causes.map(({ cause, command }) =>
+      those(BLIND_SPOTS[cause](command), (row) => row.blindSpots.some((one) => one.cause === cause)),
     ),
     those(
       'Waits are unknown where no whole call was seen',
@@ -126,47 +156,16 @@ function noteLines(rows: readonly ResourceRow[]): string[] {
     ),
     those(
       'Hold times are unknown where no hold was seen from grant to release',
-      (row) => row.holdP99Ms === null,
+      (row) => row.holdP99Ms === null && row.blindSpots.length === 0,
     ),
     counted('Ended without a release, holder not seen again', 'expiredUnseen'),
+    counted('Not known how they ended', 'unknownEnds'),
     counted('Still held when the trace ended', 'stillHeld'),
   ].filter(Boolean);
 }
 
-function lossSections({ lostLocks, moreLostLocks }: AuditReport): string[][] {
-  if (lostLocks.length === 0) return [['No lost lock was seen.']];
-  return [
-    [`Lost locks: ${lostLocks.length + moreLostLocks}`],
-    ...lostLocks.map(lossLines),
-    ...(moreLostLocks > 0 ? [[`  … and ${moreLostLocks} more: --limit shows more`]] : []),
-  ];
-}
-
-function lossLines(lock: LostLock): string[] {
-  const { grantedAt, endedAt, cameBackAt, cameBackBy, releasedAt, grantedToAnother: next } = lock;
-  const late = (at: string) => `${measuredTime(Date.parse(at) - Date.parse(endedAt))} too late`;
-  const lease = lock.leaseMs === null ? '' : `, lease ${measuredTime(lock.leaseMs)}`;
-  const renewed = lock.renewals > 0 ? `, renewed ${countText(lock.renewals, 'time')}` : '';
-  const sign = cameBackBy === 'renew' ? 'tried to renew it' : 'asked for its lock';
-  const isLikely = lock.proof === 'connection';
-  const steps: (readonly [string | null | undefined, string])[] = [
-    [grantedAt, `granted${lease}${renewed}`],
-    [endedAt, LAPSES[lock.endedBy]],
-    [next?.grantedAt, `granted to another before the release: ${next && whoText(next)}`],
-    [cameBackBy === 'release' ? null : cameBackAt, `the holder ${sign}, ${late(cameBackAt)}`],
-    [releasedAt, `released ${releasedAt && late(releasedAt)}${isLikely ? '' : ': unlock returned 0'}`],
-  ];
-  return [
-    `  ${placeText(lock)}, held by ${whoText(lock)}`,
-    ...(isLikely ? ['    likely: the holder is known only by its connection'] : []),
-    ...steps
-      .flatMap(([at, text]) => (at ? [{ at, text }] : []))
-      .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
-      .map(({ at, text }) => `    ${at.slice(11, 23)}  ${text}`),
-  ];
-}
-
-function mistakeSections({ mistakes }: AuditReport): string[][] {
+function mistakeSections({ mistakes, omissions }: AuditReport): string[][] {
+  if (omissions.length > 0) return [['Mistakes are not judged, because the file is not whole.']];
   if (mistakes.length === 0) return [['No mistake was seen.']];
   return [
     [`Mistakes: ${mistakes.length}`],

@@ -27,6 +27,7 @@ interface Holds extends ResourceNumbers {
   readonly cutShort: number;
 }
 
+type LeaseUse = Pick<Holds, 'leaseMs' | 'longestMs' | 'usedAtLeast' | 'expired'>;
 type Advice = readonly [words: string, leaseMs?: number];
 
 /** Allows for a GC pause, a slow disk or a noisy neighbour. */
@@ -78,6 +79,12 @@ export function leaseAdvice(
   return { suggestedLeaseMs: leaseMs, leaseAdvice: `${words}. Based on ${basis}; ${length}` };
 }
 
+/** The same rule for a few holds that were seen one by one, which are never enough to shorten a lease. */
+export function adviceOnHolds(holds: LeaseUse & { readonly isRenewed: boolean }): LeaseAdvice {
+  const [words, leaseMs = null] = holds.isRenewed ? onRenewed(holds) : (longer(holds) ?? ['keep it']);
+  return { suggestedLeaseMs: leaseMs, leaseAdvice: words };
+}
+
 /** No hold is longer than all holds together, which is the closer bound for a rare lock. */
 function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
   return (Number.isFinite(upTo) && sumS > above ? Math.min(upTo, sumS) : upTo) * 1000;
@@ -87,11 +94,7 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
 function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined {
   const { usedAtLeast, longestMs, leaseMs } = holds;
   if (counted.sum('renewals_total') > 0 || counted.sum('hold_lease_ratio_sum', { renewed: 'true' }) > 0)
-    return usedAtLeast >= LATE_RENEWAL
-      ? [
-          'it is renewed, but a lease nearly or wholly ran out: unless its holder died, renew earlier or lengthen it',
-        ]
-      : ['keep it: it is renewed, so it need not cover the whole hold'];
+    return onRenewed(holds);
   const onExpiries = adviceOnExpiries(counted, holds);
   if (onExpiries) return onExpiries;
   if (!Number.isFinite(longestMs))
@@ -102,6 +105,14 @@ function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined
     return [`the holds have different leases: ${risk}. Give each kind of work its own resource`];
   }
   return undefined;
+}
+
+function onRenewed({ usedAtLeast }: LeaseUse): Advice {
+  return usedAtLeast >= LATE_RENEWAL
+    ? [
+        'it is renewed, but a lease nearly or wholly ran out: unless its holder died, renew earlier or lengthen it',
+      ]
+    : ['keep it: it is renewed, so it need not cover the whole hold'];
 }
 
 /** Where many locks expire, the holds that were measured do not show how long the work takes. */
@@ -132,7 +143,7 @@ function hasMixedLeases(counted: CountedSeries, leaseMs: number): boolean {
 }
 
 /** One hold without the margin is evidence enough. */
-function longer({ leaseMs, longestMs, usedAtLeast, expired }: Holds): Advice | undefined {
+function longer({ leaseMs, longestMs, usedAtLeast, expired }: LeaseUse): Advice | undefined {
   if (leaseMs === null || (usedAtLeast < 1 / MARGIN && !expired)) return undefined;
   const lease = commonLease(MARGIN * Math.max(longestMs, expired ? leaseMs : 0));
   if (lease === undefined) return ['a hold used over half of the lease: lengthen it, or renew it'];

@@ -11,6 +11,7 @@ export const JAVA: readonly Library[] = [
     title: 'ShedLock',
     language: 'Java',
     checked: { run: '6.10.0' },
+    traced: { checked: 'run', losses: 'likely', failedCalls: 'yes' },
     keys: ['job-lock:*'],
     name: /^job-lock:[^:]*:(?<resource>.+)$/s,
     read: valueLike(new RegExp(`^ADDED:(?<started>[-\\dT:.]+Z)@(?<host>.+?)(?::${UUID})?$`, 's')),
@@ -22,7 +23,7 @@ export const JAVA: readonly Library[] = [
     advice: {
       fix: 'Raise `lockAtMostFor` of the job far above its slowest run.',
     },
-    note: 'After the work the key stays until lockAtLeastFor is over. An expiry counts as an overrun only if the hold was watched from its grant and never written again.',
+    note: 'After the work the key stays until lockAtLeastFor is over. An expiry counts only if the hold was watched from its grant and never written again.',
     unlock: { ...PLAIN, does: 'Deletes the key, also before `lockAtLeastFor` is over.', ranWith: '6.10.0' },
   },
   {
@@ -30,6 +31,7 @@ export const JAVA: readonly Library[] = [
     title: 'Spring Integration RedisLockRegistry',
     language: 'Java',
     checked: { run: '6.5.2' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'unless it retries' },
     keys: [],
     read: valueLike(new RegExp(`^(?<process>${UUID})$`)),
     isTokenReused: true,
@@ -45,21 +47,23 @@ export const JAVA: readonly Library[] = [
     note: 'All locks of one registry have the same value.',
     discover: { fits: ({ isTokenReused }) => isTokenReused },
     unlock: {
-      does: 'Deletes the key, and announces that on the channel of the registry, for `PUB_SUB_LOCK`.',
+      does: 'Deletes the key, and announces that on the channel of the registry and on that of the key, for `PUB_SUB_LOCK` of older and newer versions.',
       writes: async ({ key, peek }) => {
         const channels = springChannels(key);
         const listeners = pairsOf(await peek('PUBSUB', 'NUMSUB', ...channels));
         // A login needs no right to a channel without listeners. But those on other nodes of a cluster are not counted.
         const announce = (channel: string) =>
           (Number(listeners.get(channel)) > 0 ? write : optionalWrite)('PUBLISH', channel, key);
-        return [...channels.map(announce), write('DEL', key)];
+        // Newer versions listen on a pattern, whose listeners Redis does not count for a channel.
+        const ofKey = channels.map((channel) => optionalWrite('PUBLISH', `${channel}:${key}`, key));
+        return [...channels.map(announce), ...ofKey, write('DEL', key)];
       },
       fitsUnknown: async ({ key, type, token, peek }) => {
         if (type !== 'string' || !new RegExp(`^${UUID}$`).test(token)) return false;
         const listeners = pairsOf(await peek('PUBSUB', 'NUMSUB', ...springChannels(key)));
         return [...listeners.values()].some((count) => count !== '0');
       },
-      ranWith: '6.5.2',
+      ranWith: '6.5.2 and 6.5.3',
     },
   },
   {
@@ -67,6 +71,7 @@ export const JAVA: readonly Library[] = [
     title: 'lock4j',
     language: 'Java',
     checked: { run: '2.2.7' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: ['lock4j:*'],
     hasUniqueNames: true,
     name: /^lock4j:(?<resource>[^#]+)/s,

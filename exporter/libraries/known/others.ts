@@ -9,6 +9,15 @@ const DISTRIBUTED_LOCK = new RegExp(`^(?<host>.+)_(?<process>\\d+)_${HEX_32}$`, 
 const MAX_RUEIDIS_KEYS = 15;
 const SYMFONY_WRITER = '__write__';
 
+/** A UUID, a hash or a ULID. */
+const LARAVEL_ID = `(?:${UUID}|[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|0[0-9A-Za-z]{25})(?![0-9a-f])`;
+/** A letter of a class name, or a digit as in `S3` and `Sync2fa`. */
+const LARAVEL_LETTER = String.raw`(?:[A-Za-z_]|(?<=[A-Z])\d(?!\d)|\d{1,2}(?=[A-Za-z]{2}))`;
+/** The class of a job. Laravel 8 appends the id without a colon, and a job with a `displayName` has only a hash. */
+const LARAVEL_JOB = new RegExp(
+  String.raw`(?:laravel_unique_job|laravel-queue-overlap):(?!${LARAVEL_ID})(?<resource>(?:\w+\\)*[A-Za-z_]${LARAVEL_LETTER}*?)(?=_?(?:${LARAVEL_ID}|(?!${LARAVEL_LETTER})))`,
+);
+
 /** Go, .NET, PHP, and language-independent libraries. */
 export const OTHERS: readonly Library[] = [
   {
@@ -16,6 +25,7 @@ export const OTHERS: readonly Library[] = [
     title: 'redsync',
     language: 'Go',
     checked: { read: 'commit 5560bd2' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: valueLike(/^[A-Za-z0-9+/]{22}==$/),
     expiry: '8 s, extended by hand',
@@ -30,6 +40,7 @@ export const OTHERS: readonly Library[] = [
     title: 'bsm/redislock',
     language: 'Go',
     checked: { run: '0.10.0' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: valueLike(/^[\w-]{22}(?<name>.*)$/s),
     // With metadata, nearly any value would fit.
@@ -48,6 +59,7 @@ export const OTHERS: readonly Library[] = [
     title: 'rueidislock',
     language: 'Go',
     checked: { run: '1.0.80' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: ['rueidislock:*'],
     hasUniqueNames: true,
     readsAnything: true,
@@ -90,9 +102,11 @@ export const OTHERS: readonly Library[] = [
     title: 'RedLock.net',
     language: '.NET',
     checked: { read: 'commit dcfe373' },
+    traced: { checked: 'read', losses: 'yes', failedCalls: 'yes' },
     keys: ['redlock:*'],
     name: /^redlock:(?<resource>[^:]+):/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
+    trace: { retakesOnRenewal: true },
     expiry: 'given by the caller, renewed at half of it',
     advice: {
       logs: 'Failed to extend lock',
@@ -105,6 +119,7 @@ export const OTHERS: readonly Library[] = [
     title: 'DistributedLock.Redis',
     language: '.NET',
     checked: { read: 'commit 3da3eaf' },
+    traced: { checked: 'read', losses: 'yes', failedCalls: 'unless it retries' },
     keys: [],
     read: either(
       valueLike(DISTRIBUTED_LOCK),
@@ -122,9 +137,10 @@ export const OTHERS: readonly Library[] = [
     title: 'Laravel',
     language: 'PHP',
     checked: { run: '8.83.26', read: 'commit bd71b45' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: ['*laravel_unique_job:*', '*laravel-queue-overlap:*', '*framework/schedule-*'],
     hasUniqueNames: true,
-    name: /(?:laravel_unique_job|laravel-queue-overlap):(?<resource>[A-Za-z_][\w\\]*)/,
+    name: LARAVEL_JOB,
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',
@@ -141,6 +157,7 @@ export const OTHERS: readonly Library[] = [
     title: 'Symfony Lock',
     language: 'PHP',
     checked: { run: '5.4.53' },
+    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: membersLike(/^[A-Za-z0-9+/]{43}=$/, 'endsAtMs'),
     isDistinct: true,

@@ -9,6 +9,7 @@ import { PLAIN, removeMembers, type Unlock } from '../unlock.js';
 const COMMON = {
   language: 'Node.js',
   checked: { run: 'this release' },
+  traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
   keys: [],
   isDistinct: true,
   isOwnClient: true,

@@ -36,7 +36,7 @@ const EXPIRY_MARGIN = { ms: 250, leaseShare: 0.1 };
 const EXPIRED_SHARE = 0.1;
 
 /** A release that keeps the expiry moves it by the writer's delay. A renewal moves it by a part of the lease. */
-const KEPT_EXPIRY_SHARE = 0.1;
+export const KEPT_EXPIRY_SHARE = 0.1;
 
 /** How a watched hold ended, whose key is gone or has another owner. Undefined if both ends are possible. */
 export function whyEnded(key: KnownKey, time: ChangeTime): 'released' | 'expired' | undefined {

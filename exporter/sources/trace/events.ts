@@ -18,7 +18,14 @@ export interface ClientCommand extends Command {
   /** Address of the connection. */
   readonly client: string;
   readonly inner: readonly Command[];
+  /** A saved file may lack lines of this script, so a missing write shows no failure. Default false. */
+  readonly isPartial?: boolean;
+  /** It is from a file without MONITOR's `OK`, which is probably cut out of the middle of other holds. Default false. */
+  readonly isExcerpt?: boolean;
 }
+
+/** The client of a script whose call is missing from a saved file. */
+export const NO_CLIENT = 'unknown';
 
 /** A lock's key on one server. */
 export interface TracedKey {
@@ -82,6 +89,14 @@ export type Mistake =
   | 'no_jitter';
 
 /**
+ * Why the stream does not show what happened to a lock:
+ * - `unknown_command`: the rules do not know a command that may have changed it.
+ * - `partial_script`: lines of its holder's script are missing.
+ * - `shared_address`: a command without a token came through a unix socket, whose clients all have one name.
+ */
+export type BlindSpot = 'unknown_command' | 'partial_script' | 'shared_address';
+
+/**
  * A conclusion from the stream, at `atUs` by Redis's clock. An event is final, so one that is in doubt comes a little
  * later. A hold begins with `granted`, unless it began before the stream, and has exactly one last event: `released`,
  * `late_release`, `silent` or `unfollowed`. Locks of our own client give no events unless the tracer is asked for them.
@@ -98,8 +113,15 @@ export type TraceEvent = { readonly atUs: number } & (
   | (Comeback & { readonly kind: 'late_release' })
   // A lapsed hold was not released within the time limit. It may have been `lost` before.
   | { readonly kind: 'silent'; readonly hold: TracedHold; readonly lapse: Lapse }
-  // The stream ended or had a gap, or the hold was evicted.
-  | { readonly kind: 'unfollowed'; readonly hold: TracedHold; readonly lapse: Lapse | undefined }
+  // The stream ended or had a gap, the hold was evicted, or a blind spot hides the rest of it.
+  | {
+      readonly kind: 'unfollowed';
+      readonly hold: TracedHold;
+      readonly lapse: Lapse | undefined;
+      readonly hiddenBy?: BlindSpot;
+    }
+  // `command`: the name of the command that caused it.
+  | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })
   | (TracedKey & { readonly kind: 'failed_call'; readonly call: Call })
   // Failed calls of this resource cannot be told from retries. Once for each resource; its earlier calls are void.
   | (TracedKey & { readonly kind: 'calls_unknown' })

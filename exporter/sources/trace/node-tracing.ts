@@ -197,7 +197,7 @@ export class NodeTracing {
     const sinceUs = this.#stream?.monitor.sinceUs ?? Infinity;
     if (this.#awaited.take(event, sinceUs)) return;
     if (this.#stream?.mode === 'always') this.#emit(event, 'always');
-    else if (event.kind === 'mistake') this.#emit(event, 'after-expiry');
+    else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event, 'after-expiry');
     else if ('hold' in event && !port.needsNoWindow(event.hold.resource))
       this.#awaited.suspect(event, sinceUs);
   };

@@ -69,6 +69,13 @@ export function emitTraced(
     case 'calls_unknown':
       emit({ kind: 'blind_spot', hides: 'calls', ...lockOf(event, atUs, origin) });
       break;
+    case 'blind_spot':
+      emit({
+        kind: 'blind_spot',
+        hides: event.cause === 'shared_address' ? 'losses' : 'holds',
+        ...lockOf(event, atUs, origin),
+      });
+      break;
     case 'mistake':
       if (TOKENLESS.has(event.mistake))
         emit({ kind: 'blind_spot', hides: 'losses', ...lockOf(event, atUs, origin) });

@@ -13,7 +13,7 @@ const AFTER_BACKSLASH = -1;
  * Splits the stream into lines, with one character for each byte. A long argument is shortened as it arrives, and the
  * arguments after it are kept, because `SET key VALUE NX` and `EVAL SCRIPT 1 key` have their meaning at the end.
  */
-class LineSplitter {
+export class LineSplitter {
   readonly #onLine: (line: string) => void;
   /** The line that is not complete yet. Allocated on first use. */
   #kept: Buffer | undefined;
@@ -100,7 +100,7 @@ const LETTERS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a
 const ESCAPES = new Map(Object.entries(LETTERS).map(([letter, character]) => [character, letter]));
 
 /** Undefined for a line that MONITOR did not print. */
-function readHeader(text: string): MonitorLine | undefined {
+export function readHeader(text: string): MonitorLine | undefined {
   const match = HEADER.exec(text);
   if (match === null) return undefined;
   const [header, seconds, fraction = '', db, client = ''] = match;
@@ -109,7 +109,7 @@ function readHeader(text: string): MonitorLine | undefined {
 }
 
 /** Undefined if the quoting is broken. */
-function readCommand({ text, commandAt }: MonitorLine): Command | undefined {
+export function readCommand({ text, commandAt }: MonitorLine): Command | undefined {
   const end = text.trimEnd().length;
   const words: string[] = [];
   for (let open = commandAt; ; ) {
@@ -149,8 +149,6 @@ function closingQuote(text: string, open: number): number {
 export interface CommandReaderOptions {
   /** A text of a command may be a slice that keeps its whole line in memory. */
   readonly onCommand: (unit: ClientCommand) => void;
-  /** A capture begins here, so there may be a gap. */
-  readonly onStart?: () => void;
   /**
    * Parts of keys, one character for each byte. A command without any of them is skipped, unless it affects locks
    * without naming one. Absent or empty: no filter.
@@ -168,11 +166,11 @@ const SCRIPT_CALL = /"(?:eval|evalsha|fcall)(?:_ro)?"/iy;
 const KEYLESS = /\] "(?:multi|exec|discard|flushall|flushdb|s?(?:un)?subscribe|blpop)"/i;
 /** Lines that cannot be skipped by their keys alone. */
 const SCRIPT_OR_KEYLESS = new RegExp(`lua\\] "|\\] "(?:eval|fcall)|${KEYLESS.source}`, 'i');
-/** The reply to MONITOR itself. A file may begin with a byte order mark. */
-const START = /^(?:\xef\xbb\xbf)?\+?OK\r?$/;
+/** The reply to MONITOR itself. */
+const START = /^\+?OK\r?$/;
 
 /**
- * Groups the lines of MONITOR, from a socket or from `redis-cli monitor`, into the commands of clients.
+ * Groups the lines of a live MONITOR into the commands of clients.
  *
  * Most servers print a script's call before its commands, and some old ones after them. The reader assumes `before`,
  * and learns the order from commands that have a call on one side only. Commands with no call at all (Redis 7.0.5 hides
@@ -184,7 +182,6 @@ export class CommandReader {
   /** Redis's clock in the last line. */
   lastUs: number | undefined;
   readonly #onCommand: (unit: ClientCommand) => void;
-  readonly #onStart: (() => void) | undefined;
   readonly #needles: readonly string[];
   readonly #splitter = new LineSplitter((text) => this.#onLine(text));
   #order: 'before' | 'after' | undefined;
@@ -194,13 +191,11 @@ export class CommandReader {
   #innerCharacters = 0;
   /** False while the stream may have begun in the middle of a script. */
   #hasBoundary = false;
-  #isDamaged = false;
   /** The last line, if it was skipped without reading its time. */
   #skipped: string | undefined;
 
-  constructor({ onCommand, onStart, mustContain = [] }: CommandReaderOptions) {
+  constructor({ onCommand, mustContain = [] }: CommandReaderOptions) {
     this.#onCommand = onCommand;
-    this.#onStart = onStart;
     this.#needles = mustContain.map(escaped);
   }
 
@@ -213,21 +208,6 @@ export class CommandReader {
   push(chunk: Buffer): void {
     this.#splitter.push(chunk);
     if (this.#skipped !== undefined) this.lastUs = readHeader(this.#skipped)?.atUs ?? this.lastUs;
-  }
-
-  /** Ends the stream. A last line that is cut off is dropped, and so is the script that it may belong to. */
-  flush(): void {
-    const rest = this.#splitter.takeRest();
-    const last = readHeader(rest);
-    if (last && readCommand(last)) this.#onLine(rest);
-    else if (rest.trim() !== '' && !START.test(rest)) {
-      this.counts.lines += 1;
-      this.counts.unreadable += 1;
-      this.#isDamaged ||= (last?.client ?? IN_SCRIPT) === IN_SCRIPT;
-    }
-    if (this.#order !== 'after') this.#endScript(this.#call);
-    this.#clearScript();
-    this.#hasBoundary = false;
   }
 
   #onLine(text: string): void {
@@ -263,7 +243,6 @@ export class CommandReader {
       if (this.#order !== 'after') this.#endScript(this.#call);
       this.#clearScript();
       this.#hasBoundary = true;
-      this.#onStart?.();
     } else if (text.trim() !== '') {
       this.counts.lines += 1;
       this.counts.unreadable += 1;
@@ -301,7 +280,7 @@ export class CommandReader {
 
   #endScript(call: MonitorLine | undefined): void {
     const inner = this.#inner;
-    const isWhole = !this.#isDamaged && (call !== undefined || this.#hasBoundary);
+    const isWhole = call !== undefined || this.#hasBoundary;
     this.#clearScript();
     if (isWhole) this.#deliver(call, inner);
   }
@@ -310,7 +289,6 @@ export class CommandReader {
     this.#call = undefined;
     this.#inner = [];
     this.#innerCharacters = 0;
-    this.#isDamaged = false;
   }
 
   /** Drops a command with a broken line, because a script that seems to write nothing counts as a failed one. */

@@ -4,7 +4,7 @@ import { US_PER_MS } from '../../../model/basics.js';
 import type { Call, TracerOptions } from '../events.js';
 import type { KeyGroups } from './key-groups.js';
 import { setBounded } from './operations.js';
-import { copyOf, keyOf, type Lock, type OpenCall, type Sighting } from './state.js';
+import { copyOf, type InferredHold, keyOf, type Lock, type OpenCall, type Sighting } from './state.js';
 import { isRandom } from './tokens.js';
 
 /** A call has failed after this much silence. Before its first retry, the caller's pace is not known. */
@@ -83,7 +83,8 @@ export class Calls {
   }
 
   /** The call of a grant; undefined where calls are not known. */
-  ofGrant(lock: Lock, call: OpenCall | undefined, grantedUs: number): Call | undefined {
+  ofGrant(lock: Lock, { call, library, token = '' }: InferredHold, grantedUs: number): Call | undefined {
+    if (library?.trace?.hidesCalls) this.#giveUp(lock, { library, token }, grantedUs);
     if (call) this.#judge(lock, call, call.refusedAttempts + 1);
     if (lock.group.areCallsUnknown) return undefined;
     const waitMs = call ? (grantedUs - call.firstUs) / US_PER_MS : 0;
@@ -249,10 +250,11 @@ export class Calls {
     if (group.hasChannel || call.library?.trace?.triesOnce) return;
     const mayBeManyCalls = attempts > 1 && (!call.isRandom || group.reusesTokens);
     const mayBeRetry = !group.hasRetries && call.forerunners + 1 >= SUSPECT_RUN.attempts;
-    if (mayBeManyCalls || mayBeRetry) this.#giveUp(lock, call, call.lastUs);
+    if (mayBeManyCalls || mayBeRetry || call.library?.trace?.hidesCalls)
+      this.#giveUp(lock, call, call.lastUs);
   }
 
-  #giveUp(lock: Lock, { library, token }: OpenCall, atUs: number): void {
+  #giveUp(lock: Lock, { library, token }: Pick<OpenCall, 'library' | 'token'>, atUs: number): void {
     const { group } = lock;
     if (group.areCallsUnknown || this.isMuted(token)) return;
     group.areCallsUnknown = true;

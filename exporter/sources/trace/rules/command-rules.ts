@@ -3,12 +3,23 @@ import type { Mistake } from '../events.js';
 import { SET_UP_US } from './holds.js';
 import type { Operation, OperationOf } from './operations.js';
 import { copyOf, EDGE_US, follows, type InferredHold, type Lock, type Sighting } from './state.js';
-import { attempt, comeBackUnseen, grant, named, renewOrLeave, type Step } from './step.js';
+import {
+  applyUnknown,
+  attempt,
+  comeBackUnseen,
+  grant,
+  loseSight,
+  named,
+  renewOrLeave,
+  type Step,
+} from './step.js';
 import { isRandom } from './tokens.js';
 
 /** Commands that are closer together were sent in one transaction, whose MULTI a filter may have removed. */
 const ATOMIC_US = 30;
 const REACTION_US = 5000;
+/** MONITOR gives all clients of a unix socket the same name. */
+const UNIX_SOCKET = 'unix:';
 const COUNT = /^\d{1,3}$/;
 
 /** A command outside a script. */
@@ -57,6 +68,9 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
       return;
     case 'count':
       lock.group.holdsData = true;
+      return;
+    case 'unknown':
+      applyUnknown(step, operation);
       return;
     default:
       operation satisfies never;
@@ -123,11 +137,11 @@ function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
   else if (hold) holds.release(lock, hold, step, 'token');
 }
 
-function addMember(step: Step, { token }: OperationOf<'member'>): void {
+function addMember(step: Step, { token, mustExist }: OperationOf<'member'>): void {
   const { lock, holds } = step;
   const own = named(lock.live, [token]);
   if (own) holds.renew(lock, own, own.leaseMs, step, 'connection');
-  else if (isRandom(token) && !lock.group.withheld)
+  else if (isRandom(token) && !mustExist && !lock.group.withheld)
     grant(step, { token, type: 'zset', isShared: true, isConditional: false });
 }
 
@@ -146,7 +160,8 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
   if (holder.leaseMs === undefined && holder.basis !== 'sampled' && holder.renewals === 0) {
     holds.setLease(holder, leaseMs, atUs);
     lock.group.setsExpiryApart = true;
-    const isSeparate = !step.isInTransaction && ageUs > ATOMIC_US && ageUs < SET_UP_US;
+    lock.group.setsExpiryAtOnce ||= !step.isInTransaction && ageUs <= ATOMIC_US;
+    const isSeparate = !step.isInTransaction && !lock.group.setsExpiryAtOnce && ageUs < SET_UP_US;
     if (isSeparate) holds.blame(lock, holder, 'separate_expire', step);
   } else if (follows(lock.refusal, step) && (holder.client !== client || isAfterRefusal(lock, step))) {
     holder.expiresUs = atUs + leaseMs * US_PER_MS;
@@ -186,10 +201,22 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   // On a shared connection, a refusal shortly before is usually that of another thread.
   const wasRefused = holder?.client === client ? isAfterRefusal(lock, step) : follows(lock.refusal, step);
   Object.assign(lock, { get: undefined, watch: undefined, isKnown: true, staysUntilUs: 0 });
+  if (holder && client.startsWith(UNIX_SOCKET) && (wasRefused || lateHolderOf(lock, client))) {
+    if (mistake) holds.blame(lock, holder, mistake, step);
+    step.groups.noteUse(lock, holder, 'connection', client);
+    loseSight(step, [...lock.lapsed, ...lock.live], 'shared_address', 'del');
+    return;
+  }
   if (holder && (isGuarded || (holder.client === client && !(wasRefused && holder.isRandom)))) {
     if (isGuarded) group.releasesBy = 'get';
     group.releasesBy ??= 'del';
     releaseByDelete(step, holder, mistake);
+    return;
+  }
+  // The holder may be a caller that our copy has refused, or one whose GET came before the excerpt.
+  const mayLackGet = step.isExcerpt && step.streamAgeUs < REACTION_US;
+  if (holder && (mayBeRefused(holder) || mayLackGet) && mayReleaseByDelete(lock, holder)) {
+    releaseByDelete(step, holder, mayLackGet || group.releasesBy === 'get' ? undefined : mistake);
     return;
   }
   const late = wasRefused ? undefined : lateHolderOf(lock, client);
@@ -202,6 +229,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
       continue;
     }
     holds.lapse(lock, hold, 'deleted', step.atUs);
+    hold.isDeletedByScript = source === 'script';
     if (mayBeRelease) hold.deletedBy = copyOf(client);
     else holds.blame(lock, hold, 'del_of_another', step);
   }
@@ -219,11 +247,20 @@ function mayReleaseByDelete({ group }: Lock, { type, library }: InferredHold): b
 /** With a pool of connections, a delete that finds no holder comes from the last one that lapsed. */
 function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
   const waiting = lock.lapsed.filter(
-    (hold) => hold.deletedBy === undefined && mayReleaseByDelete(lock, hold) && !mayHideSuccessor(hold),
+    (hold) =>
+      hold.deletedBy === undefined &&
+      mayReleaseByDelete(lock, hold) &&
+      !mayHideSuccessor(hold) &&
+      !mayBeRefused(hold),
   );
   return (
     waiting.find((hold) => hold.client === client) ?? (lock.live.length === 0 ? waiting.at(-1) : undefined)
   );
+}
+
+/** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
+function mayBeRefused({ basis, wasInDoubt = false, wasContended = false }: InferredHold): boolean {
+  return basis === 'guessed' && wasInDoubt && wasContended;
 }
 
 /** Another may have got the lock between the sample and the stream, and a delete may be that holder's release. */

@@ -1,6 +1,7 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import type {
+  BlindSpot,
   Comeback,
   KnownHold,
   Lapse,
@@ -109,7 +110,7 @@ export class InferredHolds {
     hold.announceUs = undefined;
     const traced = describe(lock, hold);
     for (const old of lock.lapsed) if (old !== hold && !(old.isShared && hold.isShared)) old.next ??= traced;
-    const call = this.#calls.ofGrant(lock, hold.call, grantedUs);
+    const call = this.#calls.ofGrant(lock, hold, grantedUs);
     this.#emit(lock, hold, { kind: 'granted', atUs: grantedUs, hold: traced, call });
     this.#groups.noteGrant(lock, hold);
     const { group } = lock;
@@ -223,11 +224,29 @@ export class InferredHolds {
   }
 
   /** Stops following a hold. */
-  drop(lock: Lock, hold: InferredHold, atUs: number): void {
+  drop(lock: Lock, hold: InferredHold, atUs: number, hiddenBy?: BlindSpot): void {
     if (this.#settleDeleted(lock, hold)) return;
     this.announce(lock, hold);
     if (hold.basis !== 'sampled') this.#reportLapse(lock, hold);
-    this.#end(lock, hold, { kind: 'unfollowed', atUs, hold: describe(lock, hold), lapse: hold.lapse });
+    this.#end(lock, hold, {
+      kind: 'unfollowed',
+      atUs,
+      hold: describe(lock, hold),
+      lapse: hold.lapse,
+      ...(hiddenBy && { hiddenBy }),
+    });
+  }
+
+  /** Stops following a hold, because the stream does not show what a command did to it. */
+  hide(lock: Lock, hold: InferredHold, cause: BlindSpot, command: string, atUs: number): void {
+    this.#emit(lock, hold, {
+      ...keyOf(lock, hold.library),
+      kind: 'blind_spot',
+      cause,
+      command: copyOf(command),
+      atUs,
+    });
+    this.drop(lock, hold, atUs, cause);
   }
 
   blame(lock: Lock, hold: InferredHold, mistake: Mistake, { client, atUs }: Sighting): void {
@@ -314,7 +333,7 @@ export class InferredHolds {
     const { deletedBy: client, lapse } = hold;
     if (client === undefined || lapse === undefined) return false;
     lock.group.releasesBy ??= 'del';
-    this.blame(lock, hold, 'plain_del', { client, atUs: lapse.atUs });
+    if (!hold.isDeletedByScript) this.blame(lock, hold, 'plain_del', { client, atUs: lapse.atUs });
     this.release(lock, hold, { client, atUs: lapse.atUs }, 'connection');
     return true;
   }

@@ -65,7 +65,8 @@ export class KeyGroups {
   /** Reads a holder as a sample would. Undefined if such content is not a lock. */
   identify(key: string, type: InferredHold['type'], token: string, value = '1'): Identity | undefined {
     const bytes = Buffer.from(token, 'latin1');
-    const reply = type === 'string' ? bytes : [bytes, Buffer.from(value, 'latin1')];
+    const members = type === 'set' ? [bytes] : [bytes, Buffer.from(value, 'latin1')];
+    const reply = type === 'string' ? bytes : members;
     const lock = this.#recognizer.recognise(key, { type, reply });
     return lock && { library: lock.library, ownerInfo: describeHolder(lock.holders[0]) };
   }
@@ -120,7 +121,7 @@ export class KeyGroups {
     const known = this.#proven.get(shape) ?? this.#candidates.get(shape);
     if (known) return known;
     const nameSays = saysLock(shape) ? 'lock' : dataWordOf(shape) === undefined ? undefined : 'data';
-    const group: KeyGroup = { ...newGroup(resourceOf(copyOf(key), shape)), nameSays, withheld: [] };
+    const group: KeyGroup = { ...newGroup(inferResource(copyOf(key), shape)), nameSays, withheld: [] };
     this.#shapes.set(group, shape);
     return this.#keep(this.#candidates, shape, group);
   }
@@ -152,7 +153,7 @@ function newGroup(resource: string): KeyGroup {
 }
 
 /** Names a resource as `discover` does: by the library's scheme, the default prefix, or the words of the shape. */
-function resourceOf(key: string, shape: string): string {
+export function inferResource(key: string, shape = shapeOf(key)): string {
   const names = NAMED.find((one) => one.isOwn(key));
   if (names) return cleanResourceName(withoutIds(names.resourceOf(key), names.library));
   const segment = UNDER_DEFAULT_PREFIX(Buffer.from(key, 'latin1'));

@@ -19,11 +19,11 @@ export type Operation = { readonly key: string; readonly name: string } & (
   | ValueWrite<'rewrite'>
   | ValueWrite<'renewIf'>
   | { readonly does: 'field'; readonly token: string; readonly value: string }
-  | { readonly does: 'member'; readonly token: string; readonly score: number }
+  | { readonly does: 'member'; readonly token: string; readonly score: number; readonly mustExist: boolean }
   | { readonly does: 'expire'; readonly leaseMs: number }
   | { readonly does: 'remove'; readonly token: string }
   | { readonly does: 'read'; readonly token?: string | undefined }
-  | { readonly does: 'delete' | 'watch' | 'count' }
+  | { readonly does: 'delete' | 'watch' | 'count' | 'unknown' }
 );
 
 export type OperationOf<Does extends Operation['does']> = Operation & { readonly does: Does };
@@ -49,6 +49,7 @@ const parseSet: Parse = ({ name, args }, nowMs) => {
     else if (flag === 'ifeq') expected = args[++at];
     else if (flag === 'nx') does = 'take';
     else if (flag === 'xx') does = 'rewrite';
+    else if (flag !== 'get' && flag !== 'keepttl') return [{ key, name, does: 'unknown' }];
   }
   // Redis refuses such an expiry, but MONITOR shows the command all the same.
   if (leaseMs !== undefined && !isLease(leaseMs)) return [];
@@ -83,11 +84,11 @@ function setPairs(does: 'take' | 'write'): Parse {
     pairsOf(args).map(([key, token]) => ({ key, name, does, token, leaseMs: undefined }));
 }
 
-function everyKey(does: 'delete' | 'watch' | 'read'): Parse {
+function everyKey(does: 'delete' | 'watch' | 'read' | 'unknown'): Parse {
   return ({ name, args }) => args.map((key) => ({ key, name, does }));
 }
 
-function firstKey(does: 'read' | 'count'): Parse {
+function firstKey(does: 'read' | 'count' | 'unknown'): Parse {
   return ({ name, args: [key = ''] }) => [{ key, name, does }];
 }
 
@@ -100,12 +101,21 @@ const remove: Parse = ({ name, args: [key = '', ...tokens] }) =>
 const readMember: Parse = ({ name, args: [key = '', token] }) => [{ key, name, does: 'read', token }];
 
 const addMember: Parse = ({ name, args }) => [
-  { key: args[0] ?? '', name, does: 'member', token: args.at(-1) ?? '', score: Number(args.at(-2)) },
+  {
+    key: args[0] ?? '',
+    name,
+    does: 'member',
+    token: args.at(-1) ?? '',
+    score: Number(args.at(-2)),
+    mustExist: name === 'zadd' && args.slice(1, -2).some((flag) => flag.toLowerCase() === 'xx'),
+  },
 ];
 
 const deleteIf: Parse = ({ name, args: [key = '', condition, token = ''] }) => {
   if (condition === undefined) return [{ key, name, does: 'delete' }];
-  return condition.toLowerCase() === 'ifeq' ? [{ key, name, does: 'remove', token }] : [];
+  return condition.toLowerCase() === 'ifeq'
+    ? [{ key, name, does: 'remove', token }]
+    : [{ key, name, does: 'unknown' }];
 };
 
 const COMMANDS: readonly (readonly [names: string, parse: Parse])[] = [
@@ -131,22 +141,30 @@ const COMMANDS: readonly (readonly [names: string, parse: Parse])[] = [
     firstKey('read'),
   ],
   ['incr incrby decr decrby', firstKey('count')],
+  ['rename renamenx copy smove', everyKey('unknown')],
 ];
 
 const PARSERS = new Map(COMMANDS.flatMap(([names, parse]) => names.split(' ').map((name) => [name, parse])));
 
-/** Empty for a command that no lock uses. */
+/** Reads that no lock depends on, and commands whose first argument is no key. */
+const HARMLESS =
+  /^(?:strlen|substr|dump|digest|touch|h?p?expiretime|hp?ttl|hkeys|hvals|hstrlen|[hsz]?scan|[hsz]rand\w+|smembers|smismember|zmscore|zlexcount|z(?:rev)?range(?:by\w+)?|zrevrank|keys|echo|ping|s?publish|p(?:un)?subscribe)$/;
+const UNKNOWN = firstKey('unknown');
+
+/** A command that is neither listed nor harmless may have changed its key in any way. */
 export function operationsOf(command: Command, nowMs: number): readonly Operation[] {
-  return PARSERS.get(command.name)?.(command, nowMs) ?? [];
+  const parse = PARSERS.get(command.name) ?? (HARMLESS.test(command.name) ? undefined : UNKNOWN);
+  return parse?.(command, nowMs) ?? [];
 }
 
 const MAX_SCRIPTS = 2000;
 const MAX_TEXTS = 200;
 const MAX_ID_LENGTH = 200;
-const RUNS_SCRIPT = /^(?:eval(?:sha)?|fcall)(?:_ro)?$/;
+export const RUNS_SCRIPT = /^(?:eval(?:sha)?|fcall)(?:_ro)?$/;
 /** One script may have several purposes, of which its first argument selects one. */
 const VERB = /^(?:acquire|renew|extend|release|check|lock|unlock)$/;
 const NUMBER = /^\d+(?:\.\d+)?$/;
+export const COUNTS_HOLDERS = /^(?:[zs]card|zcount|hlen)$/;
 const LIBRARY_ROLES = LIBRARIES.flatMap(({ trace }) => trace?.roleOf ?? []);
 
 /** One run of a script or function. */
@@ -257,7 +275,7 @@ export function roleOfShape(
 ): ScriptRole | undefined {
   const names = reads.map(({ name }) => name);
   const hasNumber = args.some((one) => NUMBER.test(one));
-  if (hasNumber && (names[0] === 'exists' || names.some((name) => /^[zs]card$|^zcount$/.test(name))))
+  if (hasNumber && (names[0] === 'exists' || names.some((name) => COUNTS_HOLDERS.test(name))))
     return 'acquire';
   // A refused caller asks how long it has to wait.
   if (hasNumber && names.length > 1 && names.at(-1) === 'pttl') return 'acquire';

@@ -1,9 +1,11 @@
 import { UUID } from '../../../libraries/holder-names.js';
 import type { ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
+import { NO_CLIENT } from '../events.js';
 import { deleteKey } from './command-rules.js';
 import { isUnproven, SET_UP_US, type Sign } from './holds.js';
 import {
+  COUNTS_HOLDERS,
   type Learnt,
   type Operation,
   type OperationOf,
@@ -14,10 +16,12 @@ import {
 } from './operations.js';
 import { EDGE_US, FOLLOW_UP_US, type InferredHold } from './state.js';
 import {
+  applyUnknown,
   attempt,
   comeBackUnseen,
   describeGrant,
   grant,
+  loseSight,
   named,
   refuse,
   renewOrLeave,
@@ -26,7 +30,6 @@ import {
 import { isRandom } from './tokens.js';
 
 const BARE_UUID = new RegExp(`^${UUID}$`);
-const COUNTS_MEMBERS = /^(?:[zs]card|zcount)$/;
 /** A score further ahead is the end of the hold, and not its start by a fast clock. */
 const MIN_SCORE_LEASE_MS = 50;
 
@@ -36,6 +39,11 @@ export interface ScriptStep extends Step {
   readonly scripts: Scripts;
   readonly learnt: Learnt;
   readonly operations: readonly Operation[];
+  /** Lines of it may be missing. */
+  readonly isPartial: boolean;
+  /** Tokens that this run has granted or refused so far, on any key. */
+  readonly granted: string[];
+  readonly refused: string[];
 }
 
 /** The result of a script that wrote. */
@@ -47,20 +55,37 @@ interface Outcome {
 
 /** Applies a script. Its writes show which way its conditions went, so they correct our copy of the lock. */
 export function applyScript(step: ScriptStep): void {
-  const { operations, learnt, script } = step;
-  if (operations.every(({ does }) => does === 'read')) {
-    applyFailure(step);
+  const { lock, operations, learnt, script } = step;
+  if (operations.some(({ name }) => name === 'zremrangebyscore'))
+    for (const hold of lock.lapsed) hold.isPurged = true;
+  if (operations.every(({ does }) => does === 'read' || does === 'unknown')) {
+    const unknown = find(step, 'unknown');
+    if (unknown) applyUnknown(step, unknown);
+    else if (step.client === NO_CLIENT) applyUnseenScript(step, namesOf(step), 'check');
+    else applyFailure(step);
     return;
   }
   const outcome = applyWrites(step);
   if (outcome === undefined) return;
   const { role, token, isTentative = false } = outcome;
+  if (role === 'acquire' && token !== undefined && named(lock.live, [token])) step.granted.push(token);
   // A script that acquires or releases may also prolong the lease, as for a reentry.
   const isCorrection = learnt.isTentative && operations.some(({ does }) => does === 'write');
   if (role === 'renew' && learnt.role !== undefined && !isCorrection) return;
   if (isTentative && learnt.role !== undefined) return;
   const tokenAt = token === undefined ? -1 : script.args.indexOf(token);
   Object.assign(learnt, { role, isTentative }, tokenAt >= 0 && { tokenAt });
+}
+
+/** A script whose commands or whose call a saved file lacks. Only a release within the lease has a certain result. */
+export function applyUnseenScript(step: Step, args: readonly string[], role: ScriptRole | undefined): void {
+  const { lock, holds, groups, client } = step;
+  const hold = named(lock.live, args) ?? named(lock.lapsed, args);
+  if (hold === undefined) return;
+  groups.noteUse(lock, hold, 'token', client);
+  const isRelease = role === 'release' || (role === undefined && args.length === 1);
+  if (isRelease && hold.lapse === undefined) holds.release(lock, hold, step, 'token');
+  else loseSight(step, [hold], 'partial_script', 'eval');
 }
 
 function applyWrites(step: ScriptStep): Outcome | undefined {
@@ -116,6 +141,12 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   const renews = (learnt.role ?? scripts.knownRoleOf(script)) === 'renew' && first === 'get';
   if (own && first !== 'exists' && (own.isRandom || isGuarded(step)))
     return applyRenewal(step, leaseMs, token);
+  if (
+    first === 'get' &&
+    write.does === 'write' &&
+    applyRetake(step, token, leaseMs, renews ? 'renew' : undefined)
+  )
+    return { role: 'renew', token };
   if (renews || write.does === 'rewrite') return applyRenewal(step, leaseMs, token);
   // Counters and flags beside a lock are written like this too.
   if (leaseMs === undefined && !isRandom(token)) return undefined;
@@ -127,20 +158,48 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   return grant(step, { token, leaseMs, isConditional }) && { role: 'acquire', token, isTentative };
 }
 
+/** Some renewals set a missing key again and report success, so their holder never learns that it lost the lock. */
+function applyRetake(
+  step: ScriptStep,
+  token: string,
+  leaseMs: number | undefined,
+  role: ScriptRole | undefined,
+): boolean {
+  const { lock, holds, atUs } = step;
+  const late = named(lock.lapsed, [token]);
+  if (!late?.isRandom || late.lapse?.by === 'vanished' || atUs - (late.lapse?.atUs ?? atUs) < EDGE_US)
+    return false;
+  // A hold that a plain command granted is not acquired again by a script.
+  const isRenewal = role === 'renew' || isUnproven(late) || late.library?.trace?.retakesOnRenewal;
+  if (!isRenewal || late.library?.isTokenReused || lock.group.reusesTokens) return false;
+  comeBackUnseen(step, late, 'renew');
+  if (!late.isLost) return false;
+  holds.drop(lock, late, atUs);
+  grant(step, { token, leaseMs });
+  return true;
+}
+
 function applyField(step: ScriptStep, field: OperationOf<'field'>): Outcome | undefined {
   const { lock, holds, operations, atUs } = step;
   const isNamedByValue = !isRandom(field.token);
   const token = isNamedByValue ? field.value : field.token;
   const leaseMs = leaseOf(step);
   const isLeaving = field.name === 'hincrby' && Number(field.value) < 0;
-  const isReentry = operations.some((one) => one.name === 'hexists' && 'token' in one && one.token === token);
+  // A script that counts the holders has not found its token among them.
+  const isReentry =
+    !countsHolders(step) &&
+    operations.some((one) => one.name === 'hexists' && 'token' in one && one.token === token);
   const own = named(lock.live, [token]) ?? (isLeaving || isReentry ? findWriter(step, token) : undefined);
   const isShared =
     operations[0]?.name !== 'exists' &&
     !operations.some((one) => one.does === 'field' && one.value === 'write');
   if (own) holds.confirm(lock, own, atUs);
   else if (!isLeaving) {
-    const isConditional = isGuarded(step) && (leaseMs !== undefined || lock.group.nameSays === 'lock');
+    const isConditional =
+      isGuarded(step) &&
+      (leaseMs !== undefined ||
+        lock.group.nameSays === 'lock' ||
+        isLibraryLock(step, 'hash', token, field.value));
     const value = isNamedByValue ? '1' : field.value;
     if (!grant(step, { token, value, leaseMs, type: 'hash', isShared, isConditional })) return undefined;
   }
@@ -148,30 +207,48 @@ function applyField(step: ScriptStep, field: OperationOf<'field'>): Outcome | un
   return { role: isLeaving ? 'release' : 'acquire', token };
 }
 
-function applyMember(step: ScriptStep, { token, score }: OperationOf<'member'>): Outcome | undefined {
-  const { lock, operations, groups, atUs } = step;
+function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome | undefined {
+  const { lock, holds, operations, atUs } = step;
+  const { token, score } = member;
   const nowMs = atUs / US_PER_MS;
   const aheadMs = Math.round((score < nowMs / 100 ? score * 1000 : score) - nowMs);
   const leaseMs = aheadMs > MIN_SCORE_LEASE_MS && aheadMs < nowMs ? aheadMs : leaseOf(step);
-  const counts = operations.some(({ name }) => COUNTS_MEMBERS.test(name));
+  const counts = countsHolders(step);
   const asksForOwn = operations.some(({ name }) => name === 'zscore' || name === 'sismember');
+  const wasKeyGone = atUs > (lock.keyExpiresUs ?? Infinity) + EDGE_US;
+  lock.keyExpiresUs = atUs + (leaseOf(step) ?? Infinity) * US_PER_MS;
+  if (member.mustExist && !named(lock.live, [token])) {
+    const late = named(lock.lapsed, [token]);
+    // An expired member is renewed as long as nobody has removed it.
+    if (late && !late.isPurged && !wasKeyGone) holds.confirm(lock, late, atUs);
+    else {
+      if (late) comeBackUnseen(step, late, 'renew');
+      return { role: 'renew', token };
+    }
+  }
   if (
     named(lock.live, [token]) ||
     (asksForOwn && !counts && leaseMs !== undefined && step.learnt.role !== 'acquire')
   )
     return applyRenewal(step, leaseMs, token);
   const value = String(score);
+  const type = member.name === 'sadd' && isLibraryLock(step, 'set', token, value) ? 'set' : 'zset';
   const isConditional =
-    counts || (isGuarded(step) && groups.identify(lock.key, 'zset', token, value)?.library !== undefined);
+    counts || type === 'set' || (isGuarded(step) && isLibraryLock(step, type, token, value));
   if (lock.group.withheld && !isConditional) return undefined;
   // A second member that is no token marks the lock as exclusive.
   const isShared = !operations.some((one) => one.does === 'member' && one.token !== token);
-  return (
-    grant(step, { token, value, leaseMs, type: 'zset', isShared, isConditional }) && {
-      role: 'acquire',
-      token,
-    }
-  );
+  const sharedMs = type === 'set' ? lock.live[0]?.leaseMs : undefined;
+  if (!grant(step, { token, value, leaseMs: leaseMs ?? sharedMs, type, isShared, isConditional }))
+    return undefined;
+  shareLease(step, leaseMs);
+  return { role: 'acquire', token };
+}
+
+/** The fields of a hash and the members of a set end with their key. */
+function shareLease({ lock, holds, atUs }: ScriptStep, leaseMs: number | undefined): void {
+  for (const hold of lock.live)
+    if (hold.type === 'hash' || hold.type === 'set') holds.setLease(hold, leaseMs, atUs);
 }
 
 function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | undefined {
@@ -185,13 +262,18 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   }
   const hold = findWriter(step, removed);
   if (hold === undefined) {
-    if (removed === undefined) deleteKey(step, 'script');
+    // The script has found a token that our copy does not have, so a SET NX since the start of the stream was refused.
+    const hasToken = isGuarded(step) && script.args.some(isRandom);
+    if (hasToken) for (const guess of lock.live) if (isUnproven(guess)) holds.retract(lock, guess, atUs);
+    // Without a live hold, the grant of the deleted lock is missing, and no late holder has come back.
+    if (removed === undefined && (lock.live.length > 0 || !(hasToken || step.isPartial)))
+      deleteKey(step, 'script');
     return undefined;
   }
   if (isGuarded(step)) holds.confirm(lock, hold, atUs);
   holds.release(lock, hold, step, 'token');
   if (find(step, 'delete')) for (const other of lock.live) holds.lapse(lock, other, 'vanished', atUs);
-  for (const other of lock.live) if (other.type === 'hash') holds.setLease(other, leaseOf(step), atUs);
+  shareLease(step, leaseOf(step));
   return { role: 'release', token: hold.token };
 }
 
@@ -209,7 +291,7 @@ function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: str
     hold.isLeaseFinal = true;
     holds.setLease(hold, leaseMs, atUs);
   } else renewOrLeave(step, hold, leaseMs, writer?.isRandom ? 'token' : 'connection');
-  for (const other of lock.live) if (other.type === 'hash') holds.setLease(other, leaseMs, atUs);
+  shareLease(step, leaseMs);
   return writer && { role: 'renew', token: writer.token };
 }
 
@@ -230,7 +312,10 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
     call.refusedAttempts -= 1;
     for (const wrong of lock.live)
       if (isUnproven(wrong) && (wrong.grantedUs ?? 0) > lastUs) holds.retract(lock, wrong, step.atUs);
-    return grant({ ...step, client, atUs: lastUs }, { token, leaseMs });
+    const hold = grant({ ...step, client, atUs: lastUs }, { token, leaseMs });
+    // The EXPIRE after its SETNX found no holder in our copy.
+    if (hold) hold.isExpiryJudged = true;
+    return hold;
   }
   const token = written ?? tokenOf(script, learnt, operations);
   if (token === undefined || !isRandom(token) || lock.group.withheld) return undefined;
@@ -257,6 +342,10 @@ function applyFailure(step: ScriptStep): void {
   if (token === undefined) return;
   const role = knownRole ?? roleOfShape(script, operations, token);
   if (role === 'acquire') {
+    // A lock of several keys reads one to write another, and a writer that counts the readers is refused only once.
+    if (step.granted.includes(token) || (operations[0]?.name === 'scard' && step.refused.includes(token)))
+      return;
+    step.refused.push(token);
     if (live?.basis === 'sampled') holds.drop(lock, live, atUs);
     refuse(step, token, undefined, typeOf(step));
     return;
@@ -273,6 +362,10 @@ function applyHoldersFailure(
   const { lock, holds, operations, atUs } = step;
   // A renewal that reads on has found its token, and saw no need to write.
   const hasFailed = role === 'release' || (role === 'renew' && operations.every(asksForHolder));
+  if (hold.lapse === undefined && step.isPartial) {
+    loseSight(step, [hold], 'partial_script', 'eval');
+    return;
+  }
   if (hold.lapse === undefined) {
     if (!hasFailed) return;
     // Many libraries release after a refusal, in case the attempt has succeeded unseen.
@@ -289,6 +382,19 @@ function applyHoldersFailure(
   if (mayBeAcquire && mayBeReused && hold.basis === 'sampled') return;
   if (hasFailed) holds.comeBack(lock, hold, mayBeAcquire && mayBeReused ? 'check' : role, step, 'token');
   else comeBackUnseen(step, hold, 'check');
+}
+
+function countsHolders({ operations }: ScriptStep): boolean {
+  return operations.some(({ name }) => COUNTS_HOLDERS.test(name));
+}
+
+function isLibraryLock(
+  { lock, groups }: ScriptStep,
+  type: InferredHold['type'],
+  token: string,
+  value: string,
+): boolean {
+  return groups.identify(lock.key, type, token, value)?.library !== undefined;
 }
 
 function asksForHolder({ name }: Operation): boolean {

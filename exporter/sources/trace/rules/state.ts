@@ -21,6 +21,8 @@ export interface KeyGroup {
   releasesBy?: 'token' | 'del' | 'get';
   /** EXPIRE follows a successful SETNX. */
   setsExpiryApart?: boolean;
+  /** SETNX and EXPIRE were seen in one step, as in a transaction whose MULTI a filter has removed. */
+  setsExpiryAtOnce?: boolean;
   /** The value counts the holders. */
   isCounter?: boolean;
   /** Waiters subscribe to a channel. */
@@ -54,7 +56,7 @@ export interface InferredHold extends Identity {
   token: string | undefined;
   readonly owner: string;
   isRandom: boolean;
-  readonly type: 'string' | 'hash' | 'zset';
+  readonly type: 'string' | 'hash' | 'zset' | 'set';
   basis: 'written' | 'inferred' | 'guessed' | 'sampled';
   /** Others may hold the lock at the same time. */
   readonly isShared: boolean;
@@ -74,6 +76,8 @@ export interface InferredHold extends Identity {
   /** The `granted` event is held back until this time, because the grant is in doubt. */
   announceUs?: number | undefined;
   wasContended?: boolean;
+  /** It is the first hold of an excerpt, so another may have held the lock at its grant. */
+  wasInDoubt?: boolean;
   /** Its lease was set once more as a part of the grant. */
   isLeaseFinal?: boolean;
   isExpiryJudged?: boolean;
@@ -81,7 +85,10 @@ export interface InferredHold extends Identity {
   isLapseReported?: boolean;
   /** Another connection deleted the key. That was its release, unless the holder shows up with its token. */
   deletedBy?: string | undefined;
+  isDeletedByScript?: boolean;
   isLost?: boolean;
+  /** A script has removed the expired members of its sorted set since its lease ended. */
+  isPurged?: boolean;
   /** Its token was read during the stream, so no renewal or release can have been missed. */
   readonly isSampleCurrent?: boolean;
   next?: TracedHold | undefined;
@@ -129,6 +136,8 @@ export interface Lock extends Omit<TracedKey, 'library' | 'resource'> {
   isKnown: boolean;
   /** The key stays until then, though it was released. */
   staysUntilUs: number;
+  /** When the key of a sorted set expires, which may be after the leases of its members. */
+  keyExpiresUs?: number;
   refusal?: (Sighting & { readonly call: OpenCall }) | undefined;
   get?: (Sighting & { readonly isWatched: boolean }) | undefined;
   watch?: Sighting | undefined;

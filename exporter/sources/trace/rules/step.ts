@@ -1,8 +1,10 @@
 import { US_PER_MS } from '../../../model/basics.js';
+import { KEPT_EXPIRY_SHARE } from '../../keys/expired-or-released.js';
+import type { BlindSpot } from '../events.js';
 import type { Calls } from './calls.js';
 import { type InferredHolds, isUnproven, type NewHold, type Sign } from './holds.js';
 import type { KeyGroups } from './key-groups.js';
-import type { OperationOf } from './operations.js';
+import type { Operation, OperationOf } from './operations.js';
 import { copyOf, EDGE_US, type InferredHold, type Lock, type Sighting } from './state.js';
 import { findByDigest, isPackedIn, isRandom } from './tokens.js';
 
@@ -14,6 +16,7 @@ export interface Step extends Sighting {
   readonly groups: KeyGroups;
   /** Time since the first command of this stream. */
   readonly streamAgeUs: number;
+  readonly isExcerpt: boolean;
 }
 
 type Traits = Partial<NewHold> & Pick<NewHold, 'token'> & { readonly value?: string };
@@ -97,7 +100,9 @@ export function attempt(
     // Once the stream is older than a lease, it would have shown the grant or a renewal of another holder.
     const isInDoubt = isAtEdge || (!isKnown && streamAgeUs < (leaseMs ?? Infinity) * US_PER_MS);
     lock.isKnown = isKnown;
-    return grant(step, { token, leaseMs, type, isInDoubt, basis: isKnown ? 'inferred' : 'guessed' });
+    const hold = grant(step, { token, leaseMs, type, isInDoubt, basis: isKnown ? 'inferred' : 'guessed' });
+    if (hold && isInDoubt && step.isExcerpt) hold.wasInDoubt = true;
+    return hold;
   }
   if (holder?.token === token && holder.isRandom) {
     const isRetry = holder.basis === 'guessed' || (isUnproven(holder) && holder.client === client);
@@ -109,7 +114,7 @@ export function attempt(
   return undefined;
 }
 
-/** Some libraries release by shortening the lease, so that the key keeps others out for a while. */
+/** Some libraries release by writing the time for which the key keeps others out, which may be the rest of the lease. */
 export function renewOrLeave(
   step: Step,
   hold: InferredHold,
@@ -118,8 +123,8 @@ export function renewOrLeave(
 ): void {
   const { lock, holds, atUs } = step;
   const untilUs = atUs + (leaseMs ?? Infinity) * US_PER_MS;
-  if (!hold.library?.staysAfterRelease || untilUs >= hold.expiresUs)
-    holds.renew(lock, hold, leaseMs, step, by);
+  const isLonger = untilUs - hold.expiresUs >= KEPT_EXPIRY_SHARE * (hold.leaseMs ?? 0) * US_PER_MS;
+  if (!hold.library?.staysAfterRelease || isLonger) holds.renew(lock, hold, leaseMs, step, by);
   else {
     holds.release(lock, hold, step, 'connection');
     lock.staysUntilUs = untilUs;
@@ -139,4 +144,19 @@ export function comeBackUnseen(step: Step, hold: InferredHold, sign: Sign): void
   // So near to the expiry, the command may have succeeded.
   const isAtEdge = hold.lapse?.by === 'expired' && atUs - hold.lapse.atUs < EDGE_US;
   holds.comeBack(lock, hold, sign, step, isAtEdge ? 'connection' : 'token');
+}
+
+/** Stops following holds on which a command had an unknown effect, because any conclusion would be a guess. */
+export function loseSight(
+  { lock, holds, atUs }: Step,
+  hidden: readonly InferredHold[],
+  cause: BlindSpot,
+  command: string,
+): void {
+  lock.isKnown = false;
+  for (const hold of hidden) holds.hide(lock, hold, cause, command, atUs);
+}
+
+export function applyUnknown(step: Step, { name }: Operation): void {
+  loseSight(step, [...step.lock.lapsed, ...step.lock.live], 'unknown_command', name);
 }

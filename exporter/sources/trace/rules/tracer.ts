@@ -7,7 +7,7 @@ import { InferredHolds } from './holds.js';
 import { KeyGroups, nameOf } from './key-groups.js';
 import { LockTable, MAX_SLEEP_US } from './lock-table.js';
 import { type Operation, operationsOf, type Script, Scripts, setBounded } from './operations.js';
-import { applyScript } from './script-rules.js';
+import { applyScript, applyUnseenScript } from './script-rules.js';
 import { copyOf, FOLLOW_UP_US, type Lock } from './state.js';
 import type { Step } from './step.js';
 import { MAX_TOKEN_BYTES } from './tokens.js';
@@ -119,34 +119,34 @@ class StreamTracer implements Tracer {
           : undefined;
     }
     const id = `${db} ${key}`;
-    const mayGrant = does === 'take' || (this.#groups.hasSelection && does !== 'read' && does !== 'field');
+    const mayGrant =
+      does === 'take' ||
+      (this.#groups.hasSelection && does !== 'read' && does !== 'field' && does !== 'unknown');
     return isData(operation)
       ? undefined
       : (this.#table.get(id) ?? (mayGrant ? this.#open(id, db, key) : undefined));
   }
 
   #applyScript(command: ClientCommand, script: Script): void {
-    const byKey = new Map<string, { db: number; key: string; operations: Operation[] }>();
-    let { db } = command;
-    for (const inner of command.inner) {
-      if (inner.name === 'select') db = Number(inner.args[0]) || 0;
-      for (const operation of operationsOf(inner, command.atUs / US_PER_MS)) {
-        const id = `${db} ${operation.key}`;
-        const entry = byKey.get(id);
-        // TYPE says nothing about the purpose of a script, unless it has found no key and the script stops there.
-        if (entry?.operations[0]?.name === 'type') entry.operations[0] = operation;
-        else if (entry) entry.operations.push(operation);
-        else byKey.set(id, { db, key: operation.key, operations: [operation] });
-      }
-    }
-    for (const [id, { db, key, operations }] of byKey) {
+    const { isPartial = false } = command;
+    if (isPartial && command.inner.length === 0) this.#applyUnseenScript(command, script);
+    const run = { script, scripts: this.#scripts, isPartial, granted: [], refused: [] };
+    for (const { id, db, key, operations } of operationsByKey(command)) {
       if (script.keys.some((other) => nameOf(other) === key)) continue;
-      const lock = operations.some(isData) ? undefined : (this.#table.get(id) ?? this.#open(id, db, key));
+      const mayGrant = operations.some(({ does }) => does !== 'unknown');
+      const lock = operations.some(isData)
+        ? undefined
+        : (this.#table.get(id) ?? (mayGrant ? this.#open(id, db, key) : undefined));
       if (lock === undefined) continue;
       const learnt = this.#scripts.learntOf(script, operations);
-      applyScript(
-        Object.assign(this.#begin(lock, command), { script, scripts: this.#scripts, learnt, operations }),
-      );
+      applyScript(Object.assign(this.#begin(lock, command), run, { learnt, operations }));
+      this.#finish(lock);
+    }
+  }
+
+  #applyUnseenScript(command: ClientCommand, script: Script): void {
+    for (const lock of script.keys.flatMap((key) => this.#table.get(`${command.db} ${key}`) ?? [])) {
+      applyUnseenScript(this.#begin(lock, command), script.args, this.#scripts.knownRoleOf(script));
       this.#finish(lock);
     }
   }
@@ -185,11 +185,11 @@ class StreamTracer implements Tracer {
     return group && this.#table.add(copyOf(id), db, copyOf(key), group);
   }
 
-  #begin(lock: Lock, { client, atUs }: ClientCommand): Step {
+  #begin(lock: Lock, { client, atUs, isExcerpt = false }: ClientCommand): Step {
     const holds = this.#holds;
     holds.expire(lock, atUs);
     const streamAgeUs = atUs - (this.#startUs ?? atUs);
-    return { lock, client, atUs, streamAgeUs, holds, calls: this.#calls, groups: this.#groups };
+    return { lock, client, atUs, streamAgeUs, isExcerpt, holds, calls: this.#calls, groups: this.#groups };
   }
 
   #finish(lock: Lock): void {
@@ -226,6 +226,32 @@ class StreamTracer implements Tracer {
     for (const hold of [...lock.lapsed, ...lock.live]) this.#holds.drop(lock, hold, this.#nowUs);
     this.#table.delete(lock);
   }
+}
+
+interface KeyOperations {
+  readonly id: string;
+  readonly db: number;
+  readonly key: string;
+  readonly operations: Operation[];
+}
+
+/** The commands of a script for each key. Keys that it wrote come first, because they show whether it succeeded. */
+function operationsByKey(command: ClientCommand): KeyOperations[] {
+  const byKey = new Map<string, KeyOperations>();
+  let { db } = command;
+  for (const inner of command.inner) {
+    if (inner.name === 'select') db = Number(inner.args[0]) || 0;
+    for (const operation of operationsOf(inner, command.atUs / US_PER_MS)) {
+      const id = `${db} ${operation.key}`;
+      const entry = byKey.get(id);
+      // TYPE says nothing about the purpose of a script, unless it has found no key and the script stops there.
+      if (entry?.operations[0]?.name === 'type') entry.operations[0] = operation;
+      else if (entry) entry.operations.push(operation);
+      else byKey.set(id, { id, db, key: operation.key, operations: [operation] });
+    }
+  }
+  const isRead = ({ operations }: KeyOperations) => Number(operations.every(({ does }) => does === 'read'));
+  return [...byKey.values()].sort((a, b) => isRead(a) - isRead(b));
 }
 
 function isBusy({ live, lapsed, calls }: Lock): boolean {

@@ -1,5 +1,5 @@
 import { systemClock } from '../../../../contract/clock.js';
-import { createAuditor } from '../../../../exporter/cli/audit/command.js';
+import { createAuditor } from '../../../../exporter/cli/audit/auditor.js';
 import { openInspection } from '../../../../exporter/cli/locks/inspector.js';
 import type { CliTools } from '../../../../exporter/cli/run.js';
 import { createLog } from '../../../../exporter/model/log.js';

@@ -160,7 +160,9 @@ export const UNLOCK_CASES: readonly UnlockCase[] = [
   plain('shedlock', 'job-lock:default:report', 'ADDED:2025-01-01T00:00:00Z@web'),
   {
     ...plain('spring-integration', 'shop:eu:1', UUID),
-    messages: ['shop-channel shop:eu:1', 'shop:eu-channel shop:eu:1'],
+    messages: ['shop-channel', 'shop:eu-channel', 'shop-channel:shop:eu:1', 'shop:eu-channel:shop:eu:1'].map(
+      (channel) => `${channel} shop:eu:1`,
+    ),
   },
   plain('lock4j', 'lock4j:pay#1', HEX),
   {

@@ -87,7 +87,10 @@ describe('without --locks-of', () => {
     await server.client().subscribe('shop-channel');
     await force('shop:a', UUID);
     expect((await force('other:a', UUID)).error).toContain('No waiter was woken');
-    expect(await state()).toEqual({ keys: {}, messages: ['shop-channel shop:a'] });
+    expect(await state()).toEqual({
+      keys: {},
+      messages: ['shop-channel shop:a', 'shop-channel:shop:a shop:a'],
+    });
   });
 });
 

@@ -204,6 +204,34 @@ describe('with --trace always', () => {
       expect([family, await total(family)]).toEqual([family, undefined]);
   });
 
+  it('calls are withdrawn where the trace sees refusals, and only the watch sees grants', async () => {
+    const { watch, see, clock, total, sources } = traced('always');
+    for (let hold = 0; hold < 20; hold += 1) {
+      watch('order:1', redisson(TOKEN, 1000));
+      see(failed);
+      await clock.advance(500);
+      watch('order:1');
+    }
+    await sources();
+    see(failed);
+    expect([await total('acquire_total'), await total('acquire_failures_total')]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it('after an unknown write, the watch counts the holds once, and calls and losses are withdrawn', async () => {
+    const { watch, see, clock, total, sources } = traced('always');
+    see(granted, { kind: 'blind_spot', cause: 'unknown_command', command: 'delex', ...KEY, atUs: at(1) });
+    expect(await sources()).not.toContain('trace');
+    watch('order:1', redisson(TOKEN, 1000));
+    await clock.advance(500);
+    watch('order:1');
+    see(granted, { kind: 'released', hold: HOLD, atUs: at(500) });
+    expect(await total('hold_seconds_count')).toBe(1);
+    expect([await total('acquire_total'), await total('lost_total')]).toEqual([undefined, undefined]);
+  });
+
   it('the watch counts a resource whose grants the trace does not recognise', async () => {
     const { watch, clock, total, sources } = traced('always');
     for (let hold = 0; hold < 20; hold += 1) {

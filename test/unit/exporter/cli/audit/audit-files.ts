@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createAuditor } from '../../../../../exporter/cli/audit/command.js';
+import { createAuditor } from '../../../../../exporter/cli/audit/auditor.js';
 import type { AuditReport } from '../../../../../exporter/cli/audit/report.js';
 import { createLog } from '../../../../../exporter/model/log.js';
 import { escaped } from '../../../../../exporter/sources/trace/parser.js';

@@ -25,7 +25,8 @@ function read(text: string, { sizes = [text.length], mustContain = [] as string[
     reader.push(bytes.subarray(at, at + size));
     at += size;
   }
-  reader.flush();
+  // A script is held back until the line after it.
+  reader.push(Buffer.from('\nOK\n'));
   return { units, ...reader.counts };
 }
 
@@ -112,11 +113,8 @@ it.each([
   ['calls come last', [PING, SET, EVAL, DEL, FCALL, EVAL], ['ping', 'eval set', 'fcall del', 'eval']],
   ['calls come last, from the start', ['OK\n', SET, EVAL, DEL, FCALL], ['eval set', 'fcall del']],
   ['FCALL is hidden', [EVAL, SET, PING, DEL, EVAL, SET], ['eval set', 'ping', 'fcall del', 'eval set']],
-  ['the file begins inside a script', [DEL, EVAL, SET, PING], ['eval set', 'ping']],
-  ['the last line is cut', [EVAL, SET, PING.slice(0, -2)], ['eval set']],
-  ['only the last line break is missing', [EVAL, SET.slice(0, -1)], ['eval set']],
+  ['the stream begins inside a script', [DEL, EVAL, SET, PING], ['eval set', 'ping']],
   ['lines end with spaces', [EVAL, SET].map((line) => line.replace('\n', ' \r\n')), ['eval set']],
-  ['the last script is cut', [PING, EVAL, SET.slice(0, 30)], ['ping']],
   ['a line of a script is broken', [EVAL, `${SET.slice(0, -3)}\n`, PING], ['ping']],
 ])('groups the lines when %s', (_, lines, expected) => {
   expect(outline(lines.join(''))).toEqual(expected);

@@ -5,6 +5,8 @@ import { CommandReader } from '../../../../../../exporter/sources/trace/parser.j
 import { runs } from '../../../../../support/properties.js';
 import { tracing } from './stream.js';
 
+/** Makes the reader deliver the script that it holds back. */
+const START = Buffer.from('OK\n');
 const KINDS = ['granted', 'failed_call', 'renewed', 'released', 'lost'];
 
 // Real libraries, with the counts of the applications. Renewals that a library makes by itself are those in the file.
@@ -27,7 +29,7 @@ it.each([
     const { tracer, events } = tracing({ selection });
     const reader = new CommandReader({ onCommand: (unit) => tracer.apply(unit) });
     reader.push(readFileSync(new URL(`../../../../../captures/${name}.txt`, import.meta.url)));
-    reader.flush();
+    reader.push(START);
     tracer.interrupt();
     expect(KINDS.map((kind) => events.filter((event) => event.kind === kind).length)).toEqual(counts);
   }
@@ -46,7 +48,7 @@ it('every hold that is granted has exactly one last event, wherever the stream h
         reader.push(Buffer.from(`${line}\n`, 'latin1'));
         if (gaps.some((gap) => gap % lines.length === at)) tracer.interrupt();
       }
-      reader.flush();
+      reader.push(START);
       tracer.interrupt();
       const holdsOf = (...kinds: string[]) =>
         events

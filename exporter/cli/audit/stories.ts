@@ -1,0 +1,58 @@
+import type { BlindSpot, Comeback, Lapse, TracedHold, TraceEvent } from '../../sources/trace/events.js';
+
+/** Everything that was seen of one hold. */
+export interface HoldStory {
+  /** As at its latest event. */
+  hold: TracedHold;
+  /** As at its first event. */
+  readonly firstLeaseMs: number | undefined;
+  readonly firstUs: number;
+  lastUs: number;
+  waitMs?: number | undefined;
+  renewedUs?: number;
+  lapse?: Lapse | undefined;
+  /** The first command of its holder after the lapse. */
+  comeback?: Extract<TraceEvent, { kind: 'lost' }>;
+  next?: Comeback['next'];
+  releasedUs?: number;
+  hiddenBy?: BlindSpot | undefined;
+}
+
+/** Keeps the first holds of an audit one by one, where the tally only sums them up. */
+export class Stories {
+  readonly holds: HoldStory[] = [];
+  /** There were more holds than are kept. */
+  isCut = false;
+  readonly #maxHolds: number;
+  readonly #open = new Map<string, HoldStory>();
+
+  constructor(maxHolds: number) {
+    this.#maxHolds = maxHolds;
+  }
+
+  add(event: TraceEvent): void {
+    if (!('hold' in event) || (this.isCut && this.#open.size === 0)) return;
+    const { hold, kind, atUs } = event;
+    const id = `${hold.db} ${hold.owner} ${hold.grantedUs} ${hold.key}`;
+    const story = this.#open.get(id) ?? this.#begin(id, hold, atUs);
+    if (story === undefined) return;
+    Object.assign(story, { hold, lastUs: atUs, lapse: 'lapse' in event ? event.lapse : undefined });
+    if (kind === 'granted') story.waitMs = event.call?.waitMs;
+    if (kind === 'renewed') story.renewedUs = atUs;
+    if (kind === 'lost') story.comeback = event;
+    if (kind === 'unfollowed') story.hiddenBy = event.hiddenBy;
+    if ('next' in event) story.next = event.next;
+    const isRelease = kind === 'released' || kind === 'late_release';
+    if (isRelease) story.releasedUs = atUs;
+    if (isRelease || kind === 'silent' || kind === 'unfollowed') this.#open.delete(id);
+  }
+
+  #begin(id: string, hold: TracedHold, atUs: number): HoldStory | undefined {
+    this.isCut ||= this.holds.length >= this.#maxHolds;
+    if (this.isCut) return undefined;
+    const story = { hold, firstLeaseMs: hold.leaseMs, firstUs: hold.grantedUs ?? atUs, lastUs: atUs };
+    this.holds.push(story);
+    this.#open.set(id, story);
+    return story;
+  }
+}
