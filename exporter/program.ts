@@ -2,12 +2,8 @@ import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline/promises';
 import { systemClock } from '../contract/clock.js';
 import { askExporter, fetchAnswer } from './cli/ask.js';
-
-
 import { createAuditor } from './cli/audit/auditor.js';
 import { discoverSettings } from './cli/discover.js';
-
-
 import { openInspection } from './cli/locks/inspector.js';
 import { run } from './cli/run.js';
 import { startExporter } from './main.js';
