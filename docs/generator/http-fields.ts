@@ -32,7 +32,7 @@ const KEY = {
 } as const;
 const OWNER_INFO: Field = [
   'object',
-  'Details that the library stored of the holder: `host`, `process`, `thread`, `job`, `name`, `startedAtMs`. Only with `--reveal-keys`.',
+  'Details that the library stored of the holder: `host`, `process`, `thread`, `job`, `name`, `startedAtMs`. `name` may also be that of a BullMQ worker or of a traced connection. Only with `--reveal-keys`.',
 ];
 
 export const FINDINGS_FIELDS: Fields<ReturnType<StoreAnswers['findings']>> = {
@@ -113,6 +113,10 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   holderSeenAlive: [
     'true or absent',
     'For an expiry: the process of its holder took, renewed or released a lock afterwards, or `connections` is `open`, so this was an overrun. It may appear later. Absent: not known, which does not mean that the holder died.',
+  ],
+  holderAliveUs: [
+    'Redis time or absent',
+    'With `holderSeenAlive`: the holder was alive at least until then. It may have ended its work earlier.',
   ],
   connections: [
     'text or absent',

@@ -15,6 +15,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
     'object',
     'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` that was free of churn; otherwise null.',
   ],
+  longestHold: [
+    'object or null',
+    'The longest of `holds`: `holdMs`, `leaseMs` (null: not known), and `hasExpired` if it was measured only until its lock expired.',
+  ],
   traceProblem: [
     'text or null',
     'Why its store is not traced as `--trace` asks: the reason of `redis_lock_tracing`.',

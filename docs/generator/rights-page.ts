@@ -17,7 +17,7 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
   watch:
     'lets Redis name the locks that change, with the channel `&__redis__:invalidate`. Without it the exporter only sweeps, and says so in `redis_lock_watching`',
   connections:
-    'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values',
+    'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values. With `--trace` and `--reveal-keys` it also names late holders',
   trace:
     'reads all commands for a trace, and measures the trace’s own output buffer. Without the two `client` permissions, the trace stops when the buffer of any client is large',
   traceLimit:
@@ -77,6 +77,7 @@ export function rightsPage(): string {
       purposes.map((purpose) => [code(COMMANDS[purpose]), MEANINGS[purpose]]),
     ),
     `Two sets of permissions are optional. ${code('+llen +zcard')} and the keys of the queues show the number of [waiters](libraries.md). Where the server refuses tracking but publishes [keyspace notifications](limits.md#watching), ${code('+config|get +psubscribe')} and ${code('&__keyspace@0__:lock:*')} (exactly this, for each watched prefix) let the exporter use these.`,
+    `With ${code('--reveal-keys')}, ${code('+hget ~bull:*')} shows the names of BullMQ’s workers. It also allows reading the data of jobs. Without it the exporter asks once, and then shows only process ids.`,
     `For huey’s locks with a ${code('ttl')}, add ${code('+hpttl')}, which reads the expiry of a hash field. It is not in the lines above because servers before Redis 7.4 and Valkey 9 reject the rule.`,
     '## Lock client',
     `\`\`\`text\n${CLIENT_RIGHTS}\n\`\`\``,

@@ -1,13 +1,16 @@
 import { suggest } from '../config/values.js';
+import { judgeFinding } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
+import { RECENT_MS } from '../model/figures.js';
 import type { FindingAnswer, FindingsAnswer } from '../store/answers.js';
 import { mergeFindings } from '../store/merge-answers.js';
-import { mergeVerdicts, type Verdict } from '../store/verdict.js';
-import { findingFacts } from '../text/finding.js';
-import { partyText, REVEAL_HINT, revealedKeyText } from '../text/names.js';
+import { byGravity, mergeVerdicts, type Verdict } from '../store/verdict.js';
+import { holdsAround } from '../text/excerpt.js';
+import { findingFacts, SUMMARY_LABELS } from '../text/finding.js';
+import { partyText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital, countText, plainText, shellWord, shortTime } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
-import { entriesText } from '../text/timeline.js';
+import { barsText, entriesText } from '../text/timeline.js';
 import { type Command, CommandError } from './command.js';
 import { anyText, flagsHelp, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
@@ -16,6 +19,7 @@ const FLAGS = {
   resource: valueFlag('--resource NAME', anyText('name of a resource'), {
     description: 'only those of one resource',
   }),
+  timeline: switchFlag('--timeline', 'with an ID: each entry of the timeline around it'),
   json: switchFlag('--json', "the exporter's own answer"),
   ...GROUP_FLAGS,
 };
@@ -25,29 +29,32 @@ const MAX_TROUBLES = 10;
 /** Lists an exporter's recent findings, or shows one with its timeline. */
 export const FINDINGS: Command = {
   name: 'findings',
-  usage: '[ID] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
+  usage: '[ID [--timeline]] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists expired and lost locks, and holders that overlapped',
   help: `Lists the findings that a running exporter remembers, newest first. With an ID from that list or
-from the log, it shows all facts of one finding, and the timeline around it. The list ends with trouble
+from the log, it shows who it was, what to change, and the holds around it. The list ends with trouble
 that is no loss, such as a stuck holder or a lock without expiry.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS, 'words');
-    const { resource, json } = line.flags;
+    const { resource, json, timeline } = line.flags;
     const [id, ...rest] = line.words.map((word) => word.trim().toLowerCase());
     if (rest.length > 0) line.problems.push('takes at most one ID');
     else if (id !== undefined && !/^[0-9a-f]{12}$/.test(id))
       line.problems.push(
         'an ID has 12 hex digits; for a key or a lock id use `timeline`, for a resource --resource',
       );
+    else if (id === undefined && timeline) line.problems.push('--timeline needs an ID');
     const exporters = new ExporterGroup(line, tools);
     const nowMs = tools.clock.wallMs();
     const writeJson = (answer: object) => tools.writeOut(`${JSON.stringify(answer, null, 2)}\n`);
     if (id !== undefined) {
       const [finding] = await exporters.ask<FindingAnswer>(`/api/v1/findings/${id}`);
-      return json ? writeJson(finding) : tools.writeOut(findingText(finding, nowMs));
+      return json
+        ? writeJson(finding)
+        : tools.writeOut(findingText(finding, nowMs, timeline ? 'timeline' : 'bars'));
     }
     const answers = await exporters.ask<FindingsAnswer>('/api/v1/findings');
     const all = answers.length === 1 ? answers[0] : mergeFindings(answers);
@@ -66,18 +73,32 @@ ${GROUP_HELP}`,
   },
 };
 
-function findingText(finding: FindingAnswer, nowMs: number): string {
+/** The answer first, then the other facts, then the bars of the holds around it or the whole timeline. */
+function findingText(finding: FindingAnswer, nowMs: number, shown: 'bars' | 'timeline'): string {
+  const { id, store, keysRevealed, entries } = finding;
   const facts = findingFacts(finding, nowMs);
   const width = Math.max(...facts.map(([label]) => label.length));
-  const lines = [
-    `Finding ${finding.id} of store ${finding.store}`,
+  const lines = facts.map(([label, text]) => `${label.padEnd(width)}  ${text}`);
+  lines.splice(facts.filter(([label]) => SUMMARY_LABELS.includes(label)).length, 0, '');
+  const head = [
+    `Finding ${id} of store ${store}`,
     '',
-    ...facts.map(([label, text]) => `${label.padEnd(width)}  ${text}`),
-    ...(finding.keysRevealed ? [] : ['', REVEAL_HINT]),
+    ...lines,
+    ...(keysRevealed ? [] : ['', REVEAL_HINT]),
     '',
-  ];
-  if (finding.entries.length === 0) return `${lines.join('\n')}\nIts timeline was not saved.\n`;
-  return `${lines.join('\n')}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(finding.entries)}`;
+  ].join('\n');
+  if (entries.length === 0) return `${head}\nIts timeline was not saved.\n`;
+  if (shown === 'bars')
+    return `${head}${barsText(holdsAround(entries, finding))}\n--timeline shows each grant, renewal and release around it.\n`;
+  return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries)}`;
+}
+
+/** The advice for the gravest of the latest findings. */
+function adviceLines(findings: readonly ShownFinding[], nowMs: number): string[] {
+  const [worst = findings[0]] = findings
+    .filter(({ foundAtMs }) => nowMs - foundAtMs < RECENT_MS)
+    .sort(byGravity);
+  return worst?.id ? ['', `What to do about ${worst.id}: ${judgeFinding(worst).advice}`] : [];
 }
 
 /** Undefined from exporters of a version that gives none. */
@@ -154,6 +175,8 @@ function listLines(
       : `${countText(total, 'finding')} since ${start}`,
     total > listed && `${findings.length} of them listed`,
   ];
+  // A terminal has no space for the whole id of a process.
+  const nameOf = width === undefined ? partyText : shortPartyText;
   const columns: readonly Column<ShownFinding>[] = [
     { title: 'ID', text: ({ id = '' }) => id },
     { title: 'AGO', text: ({ foundAtMs }) => shortTime(nowMs - foundAtMs), align: 'right' },
@@ -164,20 +187,21 @@ function listLines(
     { title: 'STORE', text: ({ store = '' }) => (answer.store === null ? store : '') },
     { title: 'RESOURCE', text: (one) => plainText(one.resource), minWidth: 10 },
     { title: 'LOCK', text: (one) => revealedKeyText(one) || one.lock, minWidth: 16 },
-    { title: 'HOLDER', text: ({ holder }) => partyText(holder), minWidth: 8 },
-    { title: 'OTHER', text: ({ other }) => partyText(other), minWidth: 8 },
+    { title: 'HOLDER', text: ({ holder }) => nameOf(holder), minWidth: 16 },
+    { title: 'OTHER', text: ({ other }) => nameOf(other), minWidth: 8 },
     { title: 'CAUSE', text: ({ cause }) => plainText(cause ?? '') },
     { title: 'TRACE', text: ({ traceUrl }) => plainText(traceUrl ?? '') },
   ];
   const hints = [
     findings.some(({ id }) => id) &&
-      '`redis-lock-exporter findings ID` shows all facts of one, and its timeline.',
+      '`redis-lock-exporter findings ID` shows all facts of one, and whether it pages.',
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);
   return [
     head.filter(Boolean).join(', '),
     '',
     ...tableLines(findings, columns, width),
+    ...adviceLines(findings, nowMs),
     ...(hints.length > 0 ? ['', ...hints] : []),
   ];
 }

@@ -39,7 +39,7 @@ export const HOT: Command = {
   usage: '[--limit COUNT] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists the most used locks, and how busy they are',
   help: `Lists the locks with the most attempts in the last full minute, as running exporters saw them.
-Locks of other libraries count by their grants, because Redis does not show refused attempts.
+Locks that no lock client reports count by their grants, because Redis does not show refused attempts.
 \`redis-lock-exporter timeline LOCK\` shows one of them.
 
 ${flagsHelp(FLAGS)}

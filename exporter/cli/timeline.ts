@@ -1,16 +1,18 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import { count } from '../config/values.js';
 import { mergeTimelines } from '../store/merge-answers.js';
+import { briefTimeline } from '../text/excerpt.js';
 import { keysPrintedAs } from '../text/plain.js';
 import { type HeldNow, heldText, type ShownTimeline, timelineText } from '../text/timeline.js';
 import { type Command, CommandError } from './command.js';
-import { flagsHelp, orEmpty, readCommandLine, valueFlag } from './command-line.js';
+import { flagsHelp, orEmpty, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
 
 const FLAGS = {
   last: valueFlag('--last N', orEmpty(count(1, 1e6)), {
     description: 'only the holds that the last N entries are about',
   }),
+  all: switchFlag('--all', 'all entries, also of a long timeline'),
   ...GROUP_FLAGS,
 };
 
@@ -22,10 +24,11 @@ interface Request {
 /** Prints the timeline of one lock from a running exporter. */
 export const TIMELINE: Command = {
   name: 'timeline',
-  usage: '<key or lock id> [--last N] [--store NAME] [--exporter ADDRESS] [--token-file FILE]',
+  usage: '<key or lock id> [--last N | --all] [--store NAME] [--exporter ADDRESS] [--token-file FILE]',
   purpose: 'shows what a running exporter remembers of one lock',
   help: `Prints what a running exporter remembers of one lock: who was granted it, renewals, losses,
-releases and findings, in the order of Redis's clock, and a bar for each hold.
+releases and findings, in the order of Redis's clock, and a bar for each hold. Of a long timeline it
+prints the latest holds, and those around the latest loss or expiry.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,
@@ -33,7 +36,7 @@ ${GROUP_HELP}`,
     const line = readCommandLine(argv, FLAGS, 'words');
     const [name = '', ...rest] = line.words;
     if (name === '' || rest.length > 0) line.problems.push('needs one key or lock id');
-    const { last } = line.flags;
+    const { last, all } = line.flags;
     const exporters = new ExporterGroup(line, tools);
     const ask = async ({ path, body }: Request) =>
       joinTimelines(await exporters.ask<ShownTimeline>(path, body));
@@ -44,7 +47,9 @@ ${GROUP_HELP}`,
       timeline = await ask({ path: '/api/v1/timeline', body: { keyBase64 } });
     }
     const held = timeline.entries.length === 0 ? await findHeld(exporters, name, timeline.lock) : undefined;
-    tools.writeOut(held ? heldText(held) : timelineText(last ? shorten(timeline, last) : timeline));
+    if (last) timeline = shorten(timeline, last);
+    else if (!all) timeline = briefTimeline(timeline);
+    tools.writeOut(held ? heldText(held) : timelineText(timeline));
     exporters.requireAll();
   },
 };

@@ -138,9 +138,9 @@ export class Findings {
   }
 
   /** The holder of this expiry was alive afterwards. Returns the changed finding, also if it is no longer listed. */
-  seenAlive(expiry: ShownFinding): ShownFinding {
+  seenAlive(expiry: ShownFinding, holderAliveUs: number): ShownFinding {
     const kept = this.list.find(expiry.id) ?? { shown: expiry };
-    kept.shown = { ...kept.shown, holderSeenAlive: true };
+    kept.shown = { ...kept.shown, holderSeenAlive: true, holderAliveUs };
     return kept.shown;
   }
 

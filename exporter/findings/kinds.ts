@@ -1,3 +1,4 @@
+import { libraryAdvice } from '../libraries/advice.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
 
 /** The meaning of a finding for the safety of its resource. */
@@ -35,17 +36,18 @@ export const SEVERITIES = {
 type Severity = keyof typeof SEVERITIES;
 
 const CHECK_WRITES = 'Check what the holder wrote after its lock had ended.';
+const WAS_KILLED = 'Find out whether the holder was killed, as in a deploy.';
 
 /** Every kind of finding, the gravest first. `meaning` is its text in the reference of the HTTP API. */
 export const FINDING_KINDS = {
   overlap: {
-    title: 'Two worked at once',
+    title: 'Two holders overlapped',
     meaning:
       'Another was granted the lock before the work of the holder settled. Mutual exclusion was violated.',
     severity: 'violation',
     log: { level: 'warn', msg: 'overlap: another was granted the lock before the work settled' },
     answer: 'unsafe',
-    statement: 'two holders worked under the same lock at once',
+    statement: 'two holders overlapped in one lock',
     advice: 'Check what both holders wrote while they overlapped.',
     advisesByCause: true,
   },
@@ -130,8 +132,7 @@ export const FINDING_KINDS = {
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
     statement: 'a lock expired, and its holder may have kept working',
-    advice:
-      'Find out whether the holder was killed, as in a deploy. If it was alive, check its writes and lengthen the lease.',
+    advice: `${WAS_KILLED} If it was alive, check its writes and lengthen the lease.`,
   },
 } as const satisfies Readonly<Record<string, KindRow & { readonly meaning: string }>>;
 
@@ -172,6 +173,8 @@ interface JudgedFacts {
   readonly certain?: boolean | null;
   readonly cause?: string | null;
   readonly trace?: object;
+  readonly library?: string | null;
+  readonly hold?: { readonly renewals: number | null } | null;
 }
 
 /** The row of a kind. A command or a state file may bring kinds of a newer exporter, which count as losses. */
@@ -197,17 +200,40 @@ export function rowOf({ kind, holderSeenAlive, cause }: JudgedFacts): KindRow {
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }
 
+/** Whether a client gave its hold up at `maxHoldMs`, which is no loss. */
+export function isGivenUp({
+  kind,
+  loss,
+}: {
+  readonly kind: string;
+  readonly loss: { readonly by: string } | null;
+}): boolean {
+  return kind === 'lost' && loss?.by === 'max_hold';
+}
+
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
-export function judgeFinding({ kind, holderSeenAlive, certain, cause, trace }: JudgedFacts): Judgement {
+export function judgeFinding(finding: JudgedFacts): Judgement {
+  const { kind, holderSeenAlive, certain, cause } = finding;
   const own = rowOf({ kind, cause: cause ?? null });
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
-  const { answer, statement, advice } = row;
+  const { answer, statement } = row;
+  const advice = adviceOf(row, finding);
   if (kind === 'split_brain' && certain === false)
     return { answer: 'unknown', statement: 'two Redis masters probably granted the same lock', advice };
-  if (row === FINDING_KINDS.expired && trace === undefined)
-    return { answer, statement, advice: `${advice} --trace after-expiry shows whether a holder comes back.` };
-  if (!row.advisesByCause) return { answer, statement, advice };
-  return { answer, statement, advice: `${advice} ${(causeRow(cause) ?? CAUSES.unknown).fix}` };
+  return { answer, statement, advice };
+}
+
+/** Where the lease was too short, the library's own advice replaces the general one. */
+function adviceOf(row: KindRow, { cause, trace, library, hold }: JudgedFacts): string {
+  const byCause = (causeRow(cause) ?? CAUSES.unknown).fix;
+  const own = byCause === LONGER_LEASE ? libraryAdvice(library, hold) : undefined;
+  if (row === FINDING_KINDS.expired) {
+    const advice = own ? `${WAS_KILLED} If it was alive: ${own}` : row.advice;
+    return trace ? advice : `${advice} --trace after-expiry shows whether a holder comes back.`;
+  }
+  if (own && (row === OVERRUN || row === FINDING_KINDS.lost)) return `${own} ${CHECK_WRITES}`;
+  if (own && row === FINDING_KINDS.likely_lost) return `${own} ${row.advice}`;
+  return row.advisesByCause ? `${row.advice} ${byCause}` : row.advice;
 }
 
 function isKnown(kind: string): kind is FindingKind {

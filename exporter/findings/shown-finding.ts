@@ -43,6 +43,8 @@ export interface ShownFinding extends ShownKey {
   readonly hold: ExpiredHold | null;
   /** Absent while it is not known, because nothing in Redis proves that a holder is dead. */
   readonly holderSeenAlive?: true;
+  /** With `holderSeenAlive`: Redis's clock up to which the evidence reaches. */
+  readonly holderAliveUs?: number;
   /** Absent unless `--watch-connections` judged this expiry. */
   readonly connections?: ConnectionEvidence;
   /** Absent unless the trace looked for the holder. */
@@ -51,6 +53,13 @@ export interface ShownFinding extends ShownKey {
   readonly traceUrl?: string;
   readonly takenOver: boolean | null;
   readonly timeline: string;
+}
+
+/** Whether a finding pages, by the shipped alerts and the present settings. */
+export interface FindingPaging {
+  readonly pages: boolean;
+  /** The alert, or why none pages. */
+  readonly text: string;
 }
 
 /** The hold of a lock that expired. */

@@ -51,6 +51,7 @@ const findingSchema = z.looseObject({
   suspectUntilUs: time.nullable(),
   hold: z.looseObject({ sinceUs: time, heldMs: z.number(), leaseMs: number }).nullable(),
   holderSeenAlive: z.literal(true).optional(),
+  holderAliveUs: time.optional(),
   trace: z
     .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })
     .optional(),

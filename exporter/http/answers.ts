@@ -9,8 +9,10 @@ import {
   type HotAnswer,
   type StoreAnswers,
 } from '../store/answers.js';
+import type { LeaseUse } from '../store/lease-use.js';
 import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/locks-answer.js';
 import { mergeFindings, mergeHot, mergeLocks } from '../store/merge-answers.js';
+import type { Matcher } from '../store/search.js';
 import type { StoreStatus } from '../store/status.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
@@ -23,6 +25,9 @@ export interface Answers {
   status(): Status;
   /** Locks without expiry come first, then the longest held. */
   locks(query: LocksQuery): LocksAnswer;
+  heldLocksMatching(matches: Matcher, limit: number): LocksAnswer;
+  /** The last hour of all resources, or of one. */
+  leaseUse(resource?: string): readonly LeaseUse[];
   findings(): FindingsAnswer;
   /** Undefined for an id that is not listed. */
   finding(id: string): FindingAnswer | undefined;
@@ -75,6 +80,12 @@ export function answersFrom(
           (one) => one.locks(query),
           (all) => mergeLocks(all, 'limit' in query ? query.limit : undefined),
         ),
+      heldLocksMatching: (matches, limit) =>
+        ask(
+          (one) => one.heldLocksMatching(matches, limit),
+          (all) => mergeLocks(all, limit),
+        ),
+      leaseUse: (resource) => each.flatMap((one) => one.leaseUse(resource)),
       findings: () => ask((one) => one.findings(), mergeFindings),
       finding: (id) => each.map((one) => one.finding(id)).find(Boolean),
       resources: () => ({ resources: each.flatMap((one) => one.resources()) }),

@@ -5,6 +5,14 @@ export interface ResourceFigures extends CountedFigures {
   readonly traceProblem: string | null;
   readonly library: string | null;
   readonly paging: Paging;
+  readonly longestHold: LongestHold | null;
+}
+
+export interface LongestHold {
+  readonly holdMs: number;
+  readonly leaseMs: number | null;
+  /** It was measured only until its lock expired, so the work took longer. */
+  readonly hasExpired: boolean;
 }
 
 /** Whether a lost lock of a resource would page now. */

@@ -38,7 +38,7 @@ export const SIGNS: readonly Sign[] = [
   {
     count: 'overlaps',
     answer: 'unsafe',
-    statement: 'two holders worked under the same lock at once',
+    statement: 'two holders overlapped in one lock',
     brief: 'two held one lock',
     advice: CHECK_WRITES,
   },

@@ -5,6 +5,7 @@ import { ANY_KEY } from '../libraries/patterns.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
+import { HolderNames } from './connections/holder-names.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
 import type { SharedServers } from './shared-servers.js';
@@ -43,6 +44,7 @@ export interface RedisSources {
   readonly tracing: Tracing;
   /** Undefined without `--watch-connections`. */
   readonly connections: ConnectionWatch | undefined;
+  readonly names: HolderNames;
   readonly view: KeyspaceView;
   /** Whether the settings select this key. */
   selects(name: string): boolean;
@@ -117,6 +119,7 @@ export function createSources(
     watch,
     tracing,
     connections,
+    names: new HolderNames({ ...shared, isTraced: settings.trace !== 'off' }),
     view,
     selects: (name) => lockKeys.matches(name),
     handOver: (next) => {

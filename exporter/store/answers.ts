@@ -7,6 +7,8 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Timeline } from '../findings/timeline.js';
 import { keepKey, type ShownKey, withoutNames } from '../model/revealed.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
+import { judgeFindingPaging } from './paging.js';
+import { heldKeysMatching, type Matcher } from './search.js';
 import type { StoreStatus } from './status.js';
 import type { Store } from './store.js';
 import { findTroubles } from './troubles.js';
@@ -52,6 +54,14 @@ export function createAnswers(
       ...withEvidence(of.timelines.read(lock), kept),
     });
   };
+  const locks = (query: LocksQuery) =>
+    answerLocks(query, store, sampling?.sampler, {
+      revealKeys,
+      digestOf,
+      nameOf: (owner) => sampling?.names.ofProcess(owner),
+      holderOf: (owner) => ledger.holderOf(owner),
+      clientsOf: (lock) => ledger.clientsOf(lock),
+    });
   return {
     findings: () => {
       const saving = of.stateFile?.state ?? ('off' as const);
@@ -66,7 +76,14 @@ export function createAnswers(
     /** Undefined: not listed, or not any more. */
     finding: (id: string) => {
       const kept = findings.list.find(id);
-      return kept && reveal(linked(wholeFinding(kept)));
+      if (kept === undefined) return undefined;
+      const { resource } = kept.shown;
+      const paging = judgeFindingPaging(kept.shown, {
+        policy: of.policyOf(resource),
+        isListed: of.settings.policies.has(resource),
+        sources: of.history.sources.get(resource) ?? [],
+      });
+      return reveal({ ...linked(wholeFinding(kept)), paging });
     },
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (key: Buffer) => timeline(lockId(store, key), key.toString('latin1')),
@@ -104,13 +121,13 @@ export function createAnswers(
         locks: locks.slice(0, limit).map((hot) => ({ store, ...hot, ...keepKey(of.keyOf(hot.lock)) })),
       });
     },
-    locks: (query: LocksQuery) =>
-      answerLocks(query, store, sampling?.sampler, {
-        revealKeys,
-        digestOf,
-        holderOf: (owner) => ledger.holderOf(owner),
-        clientsOf: (lock) => ledger.clientsOf(lock),
-      }),
+    locks,
+    heldLocksMatching: (matches: Matcher, limit: number) => {
+      const { keys, matching } = heldKeysMatching(of, matches, limit);
+      const answer = locks({ keys });
+      return answer.sample === 'ok' ? { ...answer, matching } : answer;
+    },
+    leaseUse: (resource?: string) => of.leaseUse.read(clock.wallMs(), resource),
   };
 }
 

@@ -23,6 +23,8 @@ interface LocksOptions {
   readonly revealKeys: boolean;
   /** Replaces a text that must not be revealed. */
   readonly digestOf: (text: string) => string;
+  /** The name of a holder that its lock does not have. */
+  readonly nameOf?: (owner: OwnerFacts) => string | undefined;
   /** Finds the reported holder by its owner digest. */
   readonly holderOf: (owner: string) => Pick<Party, 'app' | 'instance' | 'fence'> | undefined;
   readonly clientsOf: (lock: string) => readonly ClientHold[];
@@ -79,8 +81,12 @@ function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) 
 }
 
 /** Texts are digests, unless keys are revealed. */
-function showOwner(owner: OwnerFacts, { revealKeys, digestOf }: LocksOptions): OwnerFacts {
-  const show = (value: unknown) => (typeof value !== 'string' || revealKeys ? value : digestOf(value));
+function showOwner(owner: OwnerFacts, { revealKeys, digestOf, nameOf }: LocksOptions): OwnerFacts {
+  if (revealKeys) {
+    const name = nameOf?.(owner);
+    return name === undefined ? owner : { ...owner, name };
+  }
+  const show = (value: unknown) => (typeof value === 'string' ? digestOf(value) : value);
   return Object.fromEntries(Object.entries(owner).map(([name, value]) => [name, show(value)]));
 }
 

@@ -1,4 +1,6 @@
 import type { ResourcePolicy } from '../config/policy.js';
+import { isGivenUp } from '../findings/kinds.js';
+import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
 import type { Library } from '../libraries/library.js';
 import type { Source } from '../model/events.js';
 import type { Paging } from '../model/figures.js';
@@ -43,6 +45,34 @@ export function judgePaging(facts: PagingFacts): Paging {
     : overruns;
 }
 
+/** Follows the rules of the alerts that page for a lost lock. */
+export function judgeFindingPaging(
+  finding: ShownFinding,
+  facts: Pick<PagingFacts, 'policy' | 'isListed' | 'sources'>,
+): FindingPaging {
+  const { policy, isListed } = facts;
+  const { kind, holderSeenAlive } = finding;
+  const isMutex = isListed && policy.kind === 'mutex';
+  const alert = alertOf(finding) ?? (holderSeenAlive && isMutex ? 'RedisLockOverrun' : undefined);
+  if (!policy.page && alert !== 'RedisLockSplitBrain')
+    return { pages: false, text: 'its resource has page: false' };
+  if (alert) return { pages: true, text: alert };
+  if (holderSeenAlive) return { pages: false, text: 'its resource is not listed with kind: mutex' };
+  if (kind !== 'expired') return { pages: false, text: 'no loss is proven' };
+  const text = pagesOnExpiries(facts)
+    ? 'that takes three expiries in 15 minutes'
+    : 'its holder was not seen alive, and may have been killed';
+  return { pages: false, text };
+}
+
+function alertOf(finding: ShownFinding): string | undefined {
+  const { kind, certain } = finding;
+  if (kind === 'overlap') return 'RedisLockOverlap';
+  if (kind === 'fence_regression') return 'RedisLockFenceRegression';
+  if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
+  return kind === 'ghost_holder' || (kind === 'lost' && !isGivenUp(finding)) ? 'RedisLockLost' : undefined;
+}
+
 function judgeOverruns({
   policy,
   isListed,
@@ -77,7 +107,11 @@ function judgeOverruns({
   return { pages: calmShare > 0 ? 'at_times' : 'no', text, calmShare };
 }
 
-function pagesOnExpiries({ policy: { kind, pageOn }, isListed, sources }: PagingFacts): boolean {
+function pagesOnExpiries({
+  policy: { kind, pageOn },
+  isListed,
+  sources,
+}: Pick<PagingFacts, 'policy' | 'isListed' | 'sources'>): boolean {
   return (
     isListed && pageOn === 'expiries' && (kind === 'mutex' || kind === 'try') && !sources.includes('trace')
   );

@@ -30,6 +30,7 @@ import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import { ResourceHistory } from './figures.js';
 import { HotKeys, type HotReport } from './hot-locks.js';
 import { KeyJoin } from './key-join.js';
+import { LeaseUseLog } from './lease-use.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
 import { ObservedHolds } from './observed-holds.js';
 import { judgePaging } from './paging.js';
@@ -63,6 +64,7 @@ export class Store implements ReportPort {
   readonly timelines = new Timelines();
   readonly findings: Findings;
   readonly history: ResourceHistory;
+  readonly leaseUse: LeaseUseLog;
   readonly stateFile: StateFile | undefined;
   readonly discovery: StoreDiscovery;
   /** Undefined with `--sample-mode off`. */
@@ -97,6 +99,7 @@ export class Store implements ReportPort {
       { store, readTotals: metrics.readTotals, reportsElsewhere },
       clock.monoMs(),
     );
+    this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.#nameResource = createResourceNamer(settings);
     this.#hotKeys = new HotKeys(clock.monoMs());
     this.#shownHot = this.#hotKeys.report();
@@ -109,6 +112,7 @@ export class Store implements ReportPort {
       leaseOf: (owner) => this.ledger.leaseOf(owner),
       onEvicted: (kept) => {
         metrics.count('exporter_ledger_evicted_total', 1, 'findings');
+        this.leaseUse.evicted(kept.shown);
         this.stateFile?.evicted(kept);
       },
     });
@@ -119,7 +123,7 @@ export class Store implements ReportPort {
       needsNoWindow: (resource) => this.#expiresByDesign(resource),
     });
     this.#observed = new ObservedHolds({
-      ...{ store, clock, metrics, findings: this.findings },
+      ...{ store, clock, metrics, findings: this.findings, leaseUse: this.leaseUse },
       hotKeys: this.#hotKeys,
       findingLog: this.#findingLog,
       coverage: this.#coverage,
@@ -200,12 +204,14 @@ export class Store implements ReportPort {
    * bench shows the difference.
    */
   applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
-    const { metrics } = this.#context;
+    const { clock, metrics } = this.#context;
+    const wallMs = clock.wallMs();
     const events = reported.map(this.#nameResource);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
       this.#sources.reported(event.resource);
       if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
+      if (event.kind === 'release') this.leaseUse.add(event, wallMs);
     });
     this.#forEach(events, (event) => this.#hotKeys.applyEvent(event, batch.receivedMonoMs));
     this.#forEach(events, (event, index) => {
@@ -236,7 +242,8 @@ export class Store implements ReportPort {
   }
 
   /** Applies an event of sweep, watch or trace. If a client counts for its hold, only the `observed_` counters change. */
-  applyObserved(seen: ObservedEvent | TracedEvent): void {
+  applyObserved(event: ObservedEvent | TracedEvent): void {
+    const seen = (this.settings.revealKeys && this.sampling?.names.named(event)) || event;
     this.#sources.observed(seen);
     if (!('streamMode' in seen)) this.#applyRead(seen);
     else if (countingSource(seen, this.#sources) === 'trace') this.#observed.traced(seen);
@@ -303,6 +310,7 @@ export class Store implements ReportPort {
       ...(hasUnfollowed && { notOwned: notOwned || null, lost: lost || null }),
       traceProblem: reason === 'ok' ? null : reason,
       library: library ?? null,
+      longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
       paging: judgePaging({
         ...{ sources, hasUnfollowed, policy: this.policyOf(resource), library: libraryById(library) },
         isListed: this.settings.policies.has(resource) || this.discovery.policies.has(resource),

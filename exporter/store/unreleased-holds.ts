@@ -6,6 +6,7 @@ import type { FindingLog } from '../findings/log.js';
 import { observedParty, type ShownFinding, showFinding } from '../findings/shown-finding.js';
 import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
+import { US_PER_MS } from '../model/basics.js';
 import {
   type ConnectionEvidence,
   type DroppedEvent,
@@ -16,7 +17,8 @@ import {
 } from '../model/events.js';
 import { withoutNames } from '../model/revealed.js';
 import type { LateCommand, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
-import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
+import { CLOSING_MS, type ConnectionWatch } from '../sources/connections/connection-watch.js';
+import type { LeaseUseLog } from './lease-use.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 
 const DEFAULT_UNRELEASED_LIMITS = {
@@ -35,6 +37,7 @@ export interface UnreleasedHoldsContext {
   readonly metrics: StoreMetrics;
   readonly findings: Findings;
   readonly findingLog: FindingLog;
+  readonly leaseUse: Pick<LeaseUseLog, 'add'>;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Adds an entry to a lock's timeline. */
   readonly note: (lock: string, entry: TimelineEntry, key: string) => void;
@@ -53,6 +56,8 @@ interface UnreleasedHold {
   /** It counts in `lost_total` already. */
   isLost: boolean;
   holder: 'unknown' | 'likely_alive' | 'run_alive' | 'token_seen';
+  /** With `run_alive`: Redis's clock up to which that evidence reaches. */
+  aliveUs: number | undefined;
   length: 'pending' | 'withheld' | 'counted';
   /** The hold up to its expiry, without key and holder details. */
   expiry: ObservedEnd | undefined;
@@ -149,7 +154,7 @@ export class UnreleasedHolds {
       connections?.ask(expiry.sign, (evidence) => {
         hold.connections = evidence;
         this.#amend(hold);
-        if (evidence === 'open') this.#overrun(hold);
+        if (evidence === 'open') this.#overrun(hold, hold.endUs + CLOSING_MS * US_PER_MS);
       });
   }
 
@@ -229,7 +234,7 @@ export class UnreleasedHolds {
     if (known) return known;
     const hold: UnreleasedHold = {
       ...{ lock, resource, sinceUs, endUs: serverUs, trace: undefined, finding: undefined },
-      ...{ end: 'unconfirmed', holder: 'unknown', length: 'pending' },
+      ...{ end: 'unconfirmed', holder: 'unknown', aliveUs: undefined, length: 'pending' },
       ...{ cause: undefined, isLost: false, expiry: undefined, connections: undefined },
     };
     this.#byOwner.delete(name);
@@ -326,14 +331,18 @@ export class UnreleasedHolds {
   }
 
   #countLength(hold: UnreleasedHold, end: ObservedEnd): void {
-    if (hold.length !== 'counted') this.#context.metrics.recordLength(end);
+    if (hold.length === 'counted') return;
+    const { clock, metrics, leaseUse } = this.#context;
+    metrics.recordLength(end);
+    leaseUse.add(end, clock.wallMs());
     hold.length = 'counted';
   }
 
   /** The sign of a run may be read before or after the expiry. */
   #awaitRun(hold: UnreleasedHold, run: string): void {
-    if (this.runs.aliveUs(run) > hold.endUs) {
-      this.#overrun(hold);
+    const aliveUs = this.runs.aliveUs(run);
+    if (aliveUs > hold.endUs) {
+      this.#overrun(hold, aliveUs);
       return;
     }
     this.#waiting.set(hold, run);
@@ -348,7 +357,7 @@ export class UnreleasedHolds {
     for (const hold of this.#waitingByRun.get(run) ?? []) {
       if (aliveUs <= hold.endUs) continue;
       this.#stopWaiting(hold, run);
-      this.#overrun(hold);
+      this.#overrun(hold, aliveUs);
     }
   }
 
@@ -359,13 +368,14 @@ export class UnreleasedHolds {
     if (ofRun?.size === 0) this.#waitingByRun.delete(run);
   }
 
-  #overrun(hold: UnreleasedHold): void {
+  #overrun(hold: UnreleasedHold, aliveUs: number): void {
     const { clock, metrics, findings, findingLog } = this.#context;
     metrics.countOverruns(hold.resource, 1);
     learn(hold, 'run_alive');
+    hold.aliveUs = aliveUs;
     this.#countIfAlive(hold);
     if (hold.holder !== 'run_alive' || hold.finding === undefined) return;
-    const finding = findings.seenAlive({ ...hold.finding, ...holderFacts(hold) });
+    const finding = findings.seenAlive({ ...hold.finding, ...holderFacts(hold) }, aliveUs);
     if (finding.kind === 'expired') findingLog.write(finding, clock.monoMs());
   }
 
@@ -382,11 +392,11 @@ function learn(hold: UnreleasedHold, holder: UnreleasedHold['holder']): void {
   if (HOLDER_STATES.indexOf(holder) > HOLDER_STATES.indexOf(hold.holder)) hold.holder = holder;
 }
 
-function holderFacts({ holder, trace, connections }: UnreleasedHold): Partial<ShownFinding> {
+function holderFacts({ holder, aliveUs, trace, connections }: UnreleasedHold): Partial<ShownFinding> {
   return {
     ...(trace && { trace }),
     ...(connections && { connections }),
-    ...(holder === 'run_alive' && { holderSeenAlive: true }),
+    ...(holder === 'run_alive' && aliveUs !== undefined && { holderSeenAlive: true, holderAliveUs: aliveUs }),
   };
 }
 

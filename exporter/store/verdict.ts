@@ -1,7 +1,7 @@
 import type { ResourcePolicy } from '../config/policy.js';
 import type { DiscoveryView } from '../discovery/store-discovery.js';
 import { CAUSES } from '../findings/causes.js';
-import { judgeFinding, kindRank } from '../findings/kinds.js';
+import { isGivenUp, judgeFinding, kindRank } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy } from '../model/basics.js';
@@ -164,10 +164,7 @@ function narrowed(input: VerdictInput): VerdictInput {
 /** Findings say more than the counters, and include those from before a restart. A hold that was given up is no loss. */
 function findingReasons({ findings, status: { store }, nowMs }: VerdictInput): Reason[] {
   const recent = findings
-    .filter(
-      ({ kind, loss, foundAtMs }) =>
-        nowMs - foundAtMs < RECENT_MS && !(kind === 'lost' && loss?.by === 'max_hold'),
-    )
+    .filter((one) => nowMs - one.foundAtMs < RECENT_MS && !isGivenUp(one))
     .sort(byGravity);
   return [
     ...groupBy(recent, (one) => JSON.stringify([one.resource, judgeFinding(one).statement])).values(),

@@ -1,23 +1,34 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party, TraceFacts } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
+import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
 import { US_PER_MS } from '../model/basics.js';
 import type { ConnectionEvidence } from '../model/events.js';
 import { partyText, revealedKeyText, shortOwner } from './names.js';
-import { countText, measuredTime, plainText, shortTime } from './plain.js';
+import { countText, leaseTime, measuredTime, plainText, shortTime } from './plain.js';
+
+/** The first facts, which say who it was and what to change. */
+export const SUMMARY_LABELS = ['What', 'Key', 'Holder', 'Meaning', 'What to do', 'Alert'];
 
 /** The known facts of a finding, each with a label. The command and the page show the same. */
-export function findingFacts(finding: ShownFinding, nowMs: number): [label: string, text: string][] {
-  const { kind, foundAtMs, resource, lock, library, holder, other, lengthMs, approximate } = finding;
+export function findingFacts(
+  finding: ShownFinding & { readonly paging?: FindingPaging },
+  nowMs: number,
+): [label: string, text: string][] {
+  const { kind, foundAtMs, resource, lock, library, holder, other, lengthMs, approximate, paging } = finding;
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
+    Key: revealedKeyText(finding),
+    Holder: `${sideText(holder)}${isNameless(finding) ? NAMELESS : ''}`,
+    Meaning: finding.hold && meaningText(finding),
+    'What to do': judgeFinding(finding).advice,
+    Alert:
+      paging &&
+      plainText(paging.pages ? `${paging.text} pages for it` : `none pages, because ${paging.text}`),
     Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
     Resource: plainText(resource),
-    Key: revealedKeyText(finding),
     'Lock id': lock,
     Library: library && plainText(library),
-    Holder: sideText(holder),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
     ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: sideText(other) }),
@@ -25,9 +36,19 @@ export function findingFacts(finding: ShownFinding, nowMs: number): [label: stri
     'Suspect writes': (!finding.hold || kind === 'lost') && windowText(finding),
     Length: typeof lengthMs === 'number' && `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`,
     'Probable cause': causeRow(finding.cause)?.summary,
-    'What to do': judgeFinding(finding).advice,
   };
   return Object.entries(facts).flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
+}
+
+const NAMELESS =
+  ', the digest of its token. The lock stores no name; --trace after-expiry shows the address and name of a late holder’s connection';
+
+function isNameless(finding: ShownFinding): boolean {
+  const { source, trace, holder } = finding;
+  const { owner, ownerInfo, address } = holder;
+  return (
+    source !== 'client' && !trace && revealedKeyText(finding) !== '' && !!owner && !ownerInfo && !address
+  );
 }
 
 function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold']>) {
@@ -42,7 +63,7 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
     other.grantUs - goneUs;
   return {
     [trace?.holder === 'came_back' ? 'Had the lock' : 'Held']:
-      `${atLeast}${measuredTime(heldMs)}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
+      `${atLeast}${leaseTime(heldMs)}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
     [cause === 'deleted' || isDropCause(cause) ? 'Gone' : 'Expired']:
       goneUs !== undefined && timeText(goneUs),
@@ -51,7 +72,6 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
       : 'none was seen',
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
     Connections: finding.connections && CONNECTIONS[finding.connections],
-    Meaning: meaningText(finding),
   };
 }
 
@@ -73,7 +93,7 @@ function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): s
 }
 
 function meaningText(finding: ShownFinding): string {
-  const { kind, trace, other, holderSeenAlive, suspectFromUs, cause } = finding;
+  const { kind, trace, other, holderSeenAlive, holderAliveUs, suspectFromUs, cause } = finding;
   if (cause === 'failover')
     return 'the new master never had the lock, or the holder released it there before the exporter arrived';
   if (isDropCause(cause))
@@ -87,8 +107,11 @@ function meaningText(finding: ShownFinding): string {
   if (kind === 'lost') return 'the holder was alive without the lock; nobody else was granted it meanwhile';
   if (finding.connections === 'open')
     return 'no client of Redis went away, so by inference the holder was alive: it worked on without this lock, or forgot to release it';
-  if (holderSeenAlive)
-    return 'its process used a lock after the expiry: it worked on without this lock, or forgot to release it';
+  if (holderSeenAlive) {
+    const later =
+      holderAliveUs && suspectFromUs ? ` ${measuredTime((holderAliveUs - suspectFromUs) / US_PER_MS)}` : '';
+    return `its process used a lock${later} after the expiry: it worked on without this lock, or forgot to release it`;
+  }
   const waitedMs = Math.max(0, (trace?.untilUs ?? 0) - (suspectFromUs ?? 0)) / US_PER_MS;
   if (trace?.holder === 'not_seen')
     return `the holder was not seen again within ${measuredTime(waitedMs)}: it died, is later still, or sends nothing after its lease`;
@@ -105,7 +128,7 @@ function sideText(party: Partial<Party> | null): string {
 
 function leaseText({ hold, loss }: ShownFinding): string | undefined {
   const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
-  return leaseMs === undefined ? undefined : measuredTime(leaseMs);
+  return leaseMs === undefined ? undefined : leaseTime(leaseMs);
 }
 
 function windowText({ suspectFromUs, suspectUntilUs }: ShownFinding): string | undefined {

@@ -1,7 +1,8 @@
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
+import type { Party } from '../findings/finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
-import { isGrant, type ServerEntries } from './entries.js';
+import { isFinding, isGrant, type ServerEntries } from './entries.js';
 
 /** One hold as a bar: from its grant over its lease to the end of its work, by one server's clock. */
 export interface HoldBar {
@@ -15,6 +16,12 @@ export interface HoldBar {
   isGoneEarly: boolean;
   /** When the work ended; left out while that is not known. */
   endUs?: number;
+  /** The last time after `leaseEndUs` at which the holder still used the lock. */
+  lateUs?: number;
+  /** Its lock is known to have ended without a release. */
+  hasExpired: boolean;
+  /** Its entries, the grant first. */
+  readonly timed: { readonly entry: TimelineEntry; readonly us: number }[];
 }
 
 /** The holds that one server granted, in the order of their grants. */
@@ -29,17 +36,43 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
     // Some libraries use the same token for many holds, and an expired hold has no release.
     const isNext = isGrant(entry) && (bar === undefined || bar.endUs !== undefined || us > bar.grantUs);
     if (isNext) {
-      const next = { grant: entry, grantUs: us, ownUs: us, leaseEndUs, isGoneEarly: false };
+      const next = {
+        grant: entry,
+        grantUs: us,
+        ownUs: us,
+        leaseEndUs,
+        isGoneEarly: false,
+        hasExpired: false,
+        timed: [{ entry, us }],
+      };
       bars.push(next);
       byOwner.set(entry.owner, next);
     } else if (bar) addTo(bar, entry, us, leaseEndUs);
   }
+  for (const [at, bar] of bars.entries()) endBefore(bar, bars[at + 1]);
   return bars;
 }
 
+/** The holder that entries are about. An entry that was seen in Redis has the library as its `app`. */
+export function holderOf(entries: readonly TimelineEntry[]): Partial<Party> {
+  const { owner, app, instance, source } = entries[0] ?? {};
+  if (source === undefined || source === 'client') return { owner, app, instance };
+  // A name may be found only after the grant.
+  const { ownerInfo } =
+    entries.findLast((entry) => entry.ownerInfo?.name) ?? entries.find((entry) => entry.ownerInfo) ?? {};
+  return { owner, ownerInfo, address: entries.find((entry) => entry.address)?.address };
+}
+
+/** The watch follows one holder of a lock at a time, and reads each change a little late. So its holds never overlap. */
+function endBefore(bar: HoldBar, next: HoldBar | undefined): void {
+  if (next === undefined || bar.grant.source !== 'watch') return;
+  if (bar.endUs === undefined) bar.leaseEndUs = Math.min(bar.leaseEndUs, next.grantUs);
+  else if (bar.endUs <= bar.leaseEndUs) bar.endUs = Math.min(bar.endUs, next.grantUs);
+}
+
 /** The last known time of a hold: the end of its work, else of its lease. */
-export function lastUsOf({ endUs, leaseEndUs, ownUs, grantUs }: HoldBar): number {
-  return Math.max(endUs ?? (Number.isFinite(leaseEndUs) ? leaseEndUs : ownUs), grantUs);
+export function lastUsOf({ endUs, leaseEndUs, ownUs, lateUs, grantUs }: HoldBar): number {
+  return Math.max(endUs ?? lateUs ?? (Number.isFinite(leaseEndUs) ? leaseEndUs : ownUs), grantUs);
 }
 
 /** While the trace lags, the watch also notes a grant. */
@@ -51,6 +84,8 @@ function isSameGrant(bar: HoldBar, entry: TimelineEntry, us: number): boolean {
 
 function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: number): void {
   const { kind, outcome, settledUs } = entry;
+  bar.timed.push({ entry, us });
+  bar.hasExpired ||= kind === 'expired' || showsGone(entry);
   if (outcome === 'renewed') bar.leaseEndUs = leaseEndUs;
   if (outcome === 'renewed' || outcome === 'held') bar.ownUs = us;
   if (kind === 'expired' || (kind === 'lost' && outcome === 'deadline'))
@@ -59,6 +94,7 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
     bar.leaseEndUs = us;
     bar.isGoneEarly = true;
   }
+  if (!isFinding(entry) && kind !== 'expired' && bar.hasExpired && us > bar.leaseEndUs) bar.lateUs = us;
   // A hold of no length is drawn, too.
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
 }

@@ -24,10 +24,10 @@ export function shortOwner(owner = ''): string {
 export function ownerInfoText({ host, process, thread, job, name }: OwnerInfo = {}): string {
   const texts = [
     host,
+    name,
     process && `process ${process}`,
     thread && `thread ${thread}`,
     job && `job ${job}`,
-    name,
   ];
   return plainText(texts.filter(Boolean).join(' '));
 }
@@ -37,4 +37,11 @@ export function partyText(party: Partial<Party> | null): string {
   const { app, instance, ownerInfo, owner, address } = party ?? {};
   const name = plainText([app, instance].filter(Boolean).join(' ')) || ownerInfoText(ownerInfo);
   return [name, address && plainText(address)].filter(Boolean).join(' at ') || shortOwner(owner).trim();
+}
+
+/** As {@link partyText}, with the random id of a process shortened, for lists and pictures. */
+export function shortPartyText(party: Partial<Party> | null): string {
+  const process = party?.ownerInfo?.process;
+  if (process === undefined || !/^[0-9a-f-]{32,}$/.test(process)) return partyText(party);
+  return partyText({ ...party, ownerInfo: { ...party?.ownerInfo, process: process.slice(0, OWNER_DIGITS) } });
 }

@@ -57,6 +57,11 @@ export function measuredTime(ms: number): string {
   return ms < 10_000 ? `${Number((ms / 1000).toFixed(1))}s` : shortTime(ms);
 }
 
+/** As {@link measuredTime}, but rounded, because a lease is read a few milliseconds after it began. */
+export function leaseTime(ms: number): string {
+  return measuredTime(ms < 10_000 ? Number(ms.toPrecision(2)) : Math.round(ms / 1000) * 1000);
+}
+
 /** A ratio as a percentage with two significant digits; empty when unknown. */
 export function percentText(ratio: number | null): string {
   if (ratio === null) return '';

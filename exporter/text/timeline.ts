@@ -1,14 +1,13 @@
 import { causeRow } from '../findings/causes.js';
 import type { TimelineEntry } from '../findings/timeline.js';
-import { US_PER_MS } from '../model/basics.js';
+import { groupBy, US_PER_MS } from '../model/basics.js';
 import type { ShownKey } from '../model/revealed.js';
 import { isFinding, isGrant, orderByServer, type ServerEntries, type TimedEntry } from './entries.js';
-import { type HoldBar, holdBars, lastUsOf } from './hold-bars.js';
-import { ownerInfoText, REVEAL_HINT, revealedKeyText, shortOwner } from './names.js';
+import { type HoldBar, holdBars, holderOf, lastUsOf } from './hold-bars.js';
+import { ownerInfoText, REVEAL_HINT, revealedKeyText, shortOwner, shortPartyText } from './names.js';
 import { plainText, shortTime } from './plain.js';
 
 const BAR_WIDTH = 60;
-const INDENT = ' '.repeat(shortOwner().length + 3);
 
 export interface ShownTimeline extends ShownKey {
   /** `null` if an exporter with several stores knows the lock in none; then a key has no lock id either. */
@@ -19,6 +18,8 @@ export interface ShownTimeline extends ShownKey {
   readonly sinceAtMs?: number;
   readonly omitted?: { readonly after: number; readonly entries: number } | null;
   readonly forgotten?: number;
+  /** Entries that {@link briefTimeline} has left out. */
+  readonly hidden?: number;
   readonly keysRevealed?: boolean;
   /** Ids of the lock's findings, the latest first. */
   readonly findings?: readonly string[];
@@ -26,6 +27,7 @@ export interface ShownTimeline extends ShownKey {
 
 /** Maximum number of other holders on an overlap's line. */
 const MAX_OTHERS = 8;
+const MAX_LABEL = 36;
 const MAX_FINDINGS = 5;
 const TIME_WIDTH = 12;
 const CLOCK_WIDTH = '00:00:00.000'.length;
@@ -53,7 +55,7 @@ const SPANS: Readonly<Record<string, string>> = {
  * two servers are never put on one scale. `~` marks an estimated time.
  */
 export function timelineText(timeline: ShownTimeline): string {
-  const { store, lock, entries, sinceAtMs, omitted, forgotten = 0, findings = [] } = timeline;
+  const { store, lock, entries, sinceAtMs, findings = [] } = timeline;
   const key = revealedKeyText(timeline);
   const where = store === null ? 'in all stores' : `of store ${store}`;
   const lines = [`${lock === null ? 'This key' : `Lock ${lock}`} ${where}${key && `, key ${key}`}`];
@@ -67,6 +69,15 @@ export function timelineText(timeline: ShownTimeline): string {
     lines.push(
       `Its findings: ${findings.slice(0, MAX_FINDINGS).join(', ')}${findings.length > MAX_FINDINGS ? ', …' : ''}`,
     );
+  // Scripts search this text for kind and outcome, so both are kept.
+  const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`);
+  return `${[...lines, ...forgottenLines(timeline)].join('\n')}\n\n${list}`;
+}
+
+/** Says which entries a timeline lacks. */
+export function forgottenLines({ entries, omitted, forgotten = 0, hidden = 0 }: ShownTimeline): string[] {
+  const lines: string[] = [];
+  if (hidden > 0) lines.push(`${hidden} entries are left out: \`timeline --all\` shows them.`);
   if (forgotten > 0) lines.push(`${forgotten} older entries are forgotten.`);
   if (omitted) {
     const next = clockText(entries[omitted.after]?.atMs ?? 0);
@@ -74,14 +85,44 @@ export function timelineText(timeline: ShownTimeline): string {
       `${omitted.entries} entries from before ${next} are forgotten: those that are left belong to a finding.`,
     );
   }
-  return `${lines.join('\n')}\n\n${entriesText(entries)}`;
+  return lines;
 }
 
 /** The lists and bars of {@link timelineText}, without its heading. */
 export function entriesText(entries: readonly TimelineEntry[]): string {
+  return serversText(entries, ({ kind, outcome = '' }) =>
+    outcome.startsWith(kind) ? outcome : `${kind} ${outcome}`,
+  );
+}
+
+/** Only the bars of {@link entriesText}. Empty without a grant. */
+export function barsText(entries: readonly TimelineEntry[]): string {
+  return orderByServer(entries)
+    .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries)))
+    .map((line) => `${line}\n`)
+    .join('');
+}
+
+/** Names the event of an entry. */
+type Wording = (entry: TimelineEntry) => string;
+/** The text by which a line or a bar names an owner. All have the same width. */
+type Labels = (owner: string | undefined) => string;
+
+/** The name that a lock stores of its holder, else the digest. A client's holds keep their digests, which tell them apart. */
+function labelsOf(entries: readonly TimelineEntry[]): Labels {
+  const names = new Map<string | undefined, string>();
+  for (const [owner, own] of groupBy(entries, (entry) => entry.owner)) {
+    const { ownerInfo } = holderOf(own);
+    names.set(owner, (ownerInfo && shortPartyText({ ownerInfo }).slice(0, MAX_LABEL)) || shortOwner(owner));
+  }
+  const width = Math.max(...[...names.values()].map(({ length }) => length));
+  return (owner) => (names.get(owner) ?? '').padEnd(width);
+}
+
+function serversText(entries: readonly TimelineEntry[], wording: Wording): string {
   const servers = orderByServer(entries);
   const warning = servers.length > 1 ? ['Several servers: their clocks are not compared.\n'] : [];
-  return [...warning, ...servers.map(serverText)].join('\n');
+  return [...warning, ...servers.map((server) => serverText(server, wording, labelsOf(entries)))].join('\n');
 }
 
 /** A lock of the present sample. */
@@ -100,7 +141,7 @@ export function heldText({ lock, owner, library, heldMs, leftMs }: HeldNow): str
   return `Lock ${lock} is held by ${holder}, for at least ${shortTime(heldMs)}.\n${end}. No grant or renewal of it is remembered.\n`;
 }
 
-function serverText(server: ServerEntries): string {
+function serverText(server: ServerEntries, wording: Wording, labelOf: Labels): string {
   const { serverId, timed } = server;
   const firstUs = timed[0]?.us;
   const startUs = firstUs ?? 0;
@@ -109,8 +150,10 @@ function serverText(server: ServerEntries): string {
   const entries = timed.map(({ entry }) => entry);
   const lines = [
     `${serverId === undefined ? 'By Redis’s clock' : `Server ${serverId}, by its clock`} (UTC), and in ms since ${since}${isMapped ? '; ~ by the client’s clock' : ''}`,
-    ...timed.map((one) => `${timeText(one, startUs)}  ${entryText(one, entries)}`),
-    ...barLines(server, startUs),
+    ...timed.map((one) =>
+      `${timeText(one, startUs)}  ${labelOf(one.entry.owner)}  ${wording(one.entry).padEnd(24)}  ${factsText(one, entries)}`.trimEnd(),
+    ),
+    ...barLines(server, startUs, labelOf),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -127,11 +170,12 @@ function clockText(ms: number): string {
   return new Date(ms).toISOString().slice(11, 11 + CLOCK_WIDTH);
 }
 
-function entryText({ entry, us }: TimedEntry, all: readonly TimelineEntry[]): string {
-  const { kind, outcome = '', cause, reason, owner, fence, latestFence, leaseMs, spanMs, app } = entry;
+function factsText({ entry, us }: TimedEntry, all: readonly TimelineEntry[]): string {
+  const { kind, cause, reason, owner, fence, latestFence, leaseMs, spanMs, app } = entry;
   // The other grant of a split brain is in the list of its own server.
   const elsewhere = `another master granted it${latestFence === undefined ? '' : ` with fence ${latestFence}`}, too`;
   const others = kind === 'split_brain' ? elsewhere : grantedMeanwhile(entry, all);
+  const isIntroduction = all.find((one) => one.owner === owner && ownerInfoText(one.ownerInfo)) === entry;
   const facts = [
     fence !== undefined && `fence ${fence}`,
     others ?? (latestFence !== undefined && `latest fence ${latestFence}`),
@@ -142,18 +186,17 @@ function entryText({ entry, us }: TimedEntry, all: readonly TimelineEntry[]): st
     entry.traceId !== undefined && `trace ${plainText(entry.traceId)}`,
     [
       plainText(`${app ?? ''} ${entry.instance ?? ''}`.trim()),
-      ownerInfoText(entry.ownerInfo),
+      isIntroduction && `${ownerInfoText(entry.ownerInfo)} (${shortOwner(owner)})`,
       entry.address && `at ${plainText(entry.address)}`,
     ]
       .filter(Boolean)
       .join(' ')
       .trim(),
   ];
-  const words = `${kind} ${outcome}`.padEnd(24);
-  const text = `${shortOwner(owner)}  ${words}  ${facts.filter(Boolean).join(', ')}`.trimEnd();
+  const text = facts.filter(Boolean).join(', ');
   if (us !== undefined) return text;
   const whose = isFinding(entry) ? 'exporter' : 'client';
-  return `${text}  at ${new Date(entry.atMs).toISOString()} by the ${whose}`;
+  return `${text}  at ${new Date(entry.atMs).toISOString()} by the ${whose}`.trimStart();
 }
 
 /**
@@ -184,7 +227,7 @@ function shortMs(ms: number): number {
  * period in which the lock disappeared early, `!` work without the lock, `>` not known to have ended. None without a
  * grant.
  */
-function barLines(server: ServerEntries, startUs: number): string[] {
+function barLines(server: ServerEntries, startUs: number, labelOf: Labels): string[] {
   const bars = holdBars(server);
   if (bars.length === 0) return [];
   const ends = bars.map(lastUsOf);
@@ -194,8 +237,8 @@ function barLines(server: ServerEntries, startUs: number): string[] {
   return [
     '',
     `Holds on one scale: # work under the lease,${doubt} ! work without it, > not known to have ended`,
-    `${INDENT}0${end.padStart(BAR_WIDTH - 1)}`,
-    ...bars.map((bar) => barText(bar, startUs, endUs)),
+    `${' '.repeat(labelOf(bars[0]?.grant.owner).length + 3)}0${end.padStart(BAR_WIDTH - 1)}`,
+    ...bars.map((bar) => `${labelOf(bar.grant.owner)}  ${barText(bar, startUs, endUs)}`),
   ];
 }
 
@@ -207,12 +250,23 @@ function barText(bar: HoldBar, startUs: number, lastUs: number): string {
     const toUs = fromUs + cellUs;
     return toUs <= grantUs || fromUs >= endUs ? ' ' : markOf(bar, fromUs, Math.min(toUs, endUs));
   });
-  return `${shortOwner(grant.owner)}  |${cells.join('')}|${grant.fence === undefined ? '' : `  fence ${grant.fence}`}`;
+  const { app, instance } = holderOf([grant]);
+  const notes = [
+    grant.fence !== undefined && `fence ${grant.fence}`,
+    shortPartyText({ app, instance }),
+  ].filter(Boolean);
+  // The scale may end with this lease, and the bar must not look finished then.
+  const open = bar.endUs === undefined && bar.hasExpired ? '> its lock ended, its work may not have' : '';
+  return [`|${cells.join('')}|${open}`, notes.join(', ')].join('  ').trimEnd();
 }
 
-function markOf({ ownUs, leaseEndUs, isGoneEarly, endUs }: HoldBar, fromUs: number, toUs: number): string {
-  if (endUs === undefined && fromUs >= leaseEndUs) return '>';
+function markOf(
+  { ownUs, leaseEndUs, isGoneEarly, endUs, lateUs }: HoldBar,
+  fromUs: number,
+  toUs: number,
+): string {
+  if (endUs === undefined && fromUs >= (lateUs ?? leaseEndUs)) return '>';
   // Work without the lease always gets at least one cell.
-  if (endUs !== undefined && toUs > leaseEndUs) return '!';
+  if ((endUs ?? lateUs) !== undefined && toUs > leaseEndUs) return '!';
   return isGoneEarly && toUs > ownUs ? '?' : '#';
 }

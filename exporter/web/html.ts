@@ -35,14 +35,14 @@ function textOf(part: Part): string {
 /** The style of all pages. Colours have marks or words beside them, and text has a contrast of at least 4.5 to 1. */
 const STYLE = `
 :root{color-scheme:light dark;--text:#1b1f24;--dim:#59636e;--line:#dde2e8;--ground:#f6f7f9;--card:#fff;--link:#0b57b8;
---good:#17692f;--good-tint:#e6f5ea;--bad:#b92a12;--bad-tint:#fdece8;--warn:#7d5200;--warn-tint:#fdf3d4;--expiry:#c98a00;--hold:#4a7fc6;--lease:#cfdff3}
+--good:#17692f;--good-tint:#e6f5ea;--bad:#b92a12;--bad-tint:#fdece8;--warn:#7d5200;--warn-tint:#fdf3d4;--expiry:#c98a00;--hold:#4a7fc6}
 @media(prefers-color-scheme:dark){:root{--text:#e6edf3;--dim:#9aa3ad;--line:#2e353e;--ground:#0d1117;--card:#161c24;--link:#85bcff;
---good:#5fd07a;--good-tint:#14291c;--bad:#ff8f73;--bad-tint:#381c18;--warn:#ecc258;--warn-tint:#30270f;--expiry:#ecc258;--hold:#5f9be0;--lease:#27456b}}
+--good:#5fd07a;--good-tint:#14291c;--bad:#ff8f73;--bad-tint:#381c18;--warn:#ecc258;--warn-tint:#30270f;--expiry:#ecc258;--hold:#5f9be0}}
 *{box-sizing:border-box}
 body{margin:0 auto;max-width:72rem;padding:1rem 1.25rem 2rem;background:var(--ground);color:var(--text);font:15px/1.5 system-ui,sans-serif;overflow-wrap:anywhere}
 h1{font-size:1.4rem;line-height:1.3;font-weight:600;margin:.6rem 0 .4rem}
 summary{cursor:pointer}
-h2,summary{font-weight:700;font-size:1.05rem;margin:1.75rem 0 .5rem}
+h2,summary{font-weight:700;font-size:1.05rem;margin:1.4rem 0 .45rem}
 h3{font-size:1rem;margin:0 0 .2rem;color:var(--tone)}
 small,.note,footer{font-size:.82rem;font-weight:400;color:var(--dim)}
 h2 small,h3 small{margin-left:.4rem}
@@ -52,67 +52,75 @@ a{color:var(--link);text-decoration:none}
 a:hover,p a,footer a{text-decoration:underline}
 :focus-visible{outline:3px solid var(--link);outline-offset:2px}
 code,.mono,pre{font-family:ui-monospace,monospace;font-size:.9em}
-code{padding:.1em .3em;border-radius:4px;background:var(--ground);display:inline-block}
+code{padding:.1em .3em;border-radius:4px;background:var(--ground)}
 header{display:flex;flex-wrap:wrap;gap:.25rem 1.25rem;align-items:baseline;color:var(--dim)}
 .brand{color:var(--text);font-weight:700;font-size:1.05rem}
-.last{margin-left:auto;font-size:.82rem}
+.pause{font-size:.82rem}
+form{display:flex;gap:.35rem;margin-left:auto}
+input,button{font:inherit;font-size:.88rem;padding:.2rem .6rem;border:1px solid var(--dim);border-radius:6px;background:var(--card);color:var(--text)}
+input{width:15rem;min-width:0}button{cursor:pointer}
 .safe{--tone:var(--good);--tint:var(--good-tint)}
 .unsafe{--tone:var(--bad);--tint:var(--bad-tint)}
 .unknown,.trouble{--tone:var(--warn);--tint:var(--warn-tint)}
 .old{--tone:var(--dim)}.unjudged{--tone:var(--dim);--tint:var(--ground)}
 .bad{color:var(--bad);font-weight:700}.warn{color:var(--warn);font-weight:700}.dim{color:var(--dim)}
 .badge{display:inline-block;padding:.05rem .55rem;border-radius:1rem;background:var(--tint);color:var(--tone);font-size:.8rem;font-weight:600}
-td .badge{min-width:6.9rem;text-align:center;margin-right:.4rem;white-space:nowrap}
+td .badge{min-width:6.9rem;text-align:center;white-space:nowrap}
 nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .card,.verdict{background:var(--card);border:1px solid var(--line);border-radius:8px}
-.card{padding:.25rem 1rem;margin:0}
+.card{padding:.25rem 1rem;margin:0;overflow-x:auto}
 .verdict{margin:1rem 0;padding:1rem 1.25rem;border-left:6px solid var(--tone)}
 .verdict.unknown,.verdict.trouble{border-left-color:var(--expiry)}
 .verdict>.badge{font-size:.95rem}
-.verdict p{margin:.35rem 0 0}
+.verdict p{margin:.35rem 0 0}.verdict .lead{font-size:1.08rem;margin-bottom:.7rem}
 .verdict ul{margin:.8rem 0 0;padding:.7rem 0 0 1.1rem;border-top:1px solid var(--line);font-size:.88rem}
 .verdict li::marker{color:var(--tone)}
 table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}
-th,td{padding:.4rem 1.25rem .4rem 0;text-align:left}
+th,td{padding:.4rem 1rem .4rem 0;text-align:left}
 th:last-child,td:last-child{padding-right:0}
 tr+tr,thead+tbody{border-top:1px solid var(--line)}
 th{color:var(--dim);font-size:.8rem;font-weight:600;overflow-wrap:normal}
 td small{display:block;font-size:.75rem;line-height:1.2}
 .number{text-align:right}td.number{white-space:nowrap}
-td .why{max-width:12rem;overflow-wrap:normal}td.wide{min-width:14rem}
-.sources{color:var(--dim);font-size:.82rem;overflow-wrap:normal}
-.facts th{width:9rem;vertical-align:baseline}.facts td{vertical-align:baseline}
+td.wide{min-width:16.5rem}td.long{overflow-wrap:normal}td.long small{min-width:8rem;max-width:17rem}
+.named{display:flex;gap:.6rem;align-items:center}
+.facts{columns:2 24rem;column-gap:2.5rem;padding:.6rem 1rem}
+.facts div{display:grid;grid-template-columns:7.5rem 1fr;padding:.15rem 0;break-inside:avoid;align-items:baseline}
+dt{color:var(--dim);font-size:.8rem;font-weight:600}dd{margin:0;font-size:.9rem}
 .group{padding:.65rem 0}.group+.group{border-top:1px solid var(--line)}
 .group ul{margin:0;padding:0;list-style:none}
 .group li{display:grid;grid-template-columns:3fr 4fr 5fr 6rem;gap:0 1rem;align-items:baseline;padding:.1rem 0}
 .group li>:last-child{text-align:right}
-.scroll{overflow-x:auto}pre{overflow-wrap:normal}
-figure.card{padding:.75rem 1rem}
+pre{overflow-wrap:normal}
+figure.card{padding:.75rem 1rem;overflow:hidden}.chart>svg{width:calc(100% - 3.25rem);margin-left:2.75rem}
 svg{display:block;overflow:visible}
 svg text{fill:var(--text);font:12px system-ui,sans-serif}
-svg .who{paint-order:stroke;stroke:var(--card);stroke-width:3px}
+svg .who,svg .bad{paint-order:stroke;stroke:var(--card);stroke-width:3px}svg .chosen,svg .bad{font-weight:700}svg .narrow{display:none}
 svg .dim{fill:var(--dim)}svg .bad{fill:var(--bad)}
-.axis{stroke:var(--line)}
-.key{display:inline-block;width:.75em;height:.75em;margin:0 .3em 0 .6em;border-radius:2px}
-figcaption>span{display:inline-block}
-.lease{fill:var(--lease);background:var(--lease)}
-.work{fill:var(--hold);background:var(--hold)}
-.beyond{fill:var(--bad);background:var(--bad)}
-.expiry{fill:var(--expiry);background:var(--expiry)}
-.overlap{fill:var(--bad-tint);background:var(--bad-tint)}.key.overlap{border:1px solid var(--bad)}
-.unused{fill:none;stroke:var(--lease)}.key.unused{border:1px solid var(--hold)}
-.open{fill:none;stroke:var(--hold);stroke-dasharray:4 3}.key.open{border:1px dashed var(--hold)}
-.renewal{stroke:var(--card);stroke-width:2}
+.axis{stroke:var(--line)}.limit{stroke:var(--text);stroke-width:1.5}
+figcaption{display:flex;flex-wrap:wrap;gap:0 1.1rem}
+.key{display:inline-block;width:.75em;height:.75em;margin-right:.35em;border-radius:2px;background:var(--shape)}.sign{margin-right:.35em}
+.work{--shape:var(--hold)}.beyond{--shape:var(--bad)}.expiry{--shape:var(--expiry)}.overlap{--shape:var(--bad-tint)}.open{--shape:transparent}
+rect{fill:var(--shape)}.key.overlap{border:1px solid var(--bad)}
+rect.open{stroke:var(--hold);stroke-dasharray:4 3}.key.open{border:1px dashed var(--hold)}
+line.renewal{stroke:var(--card);stroke-width:2}
+path.dots{stroke:var(--shape);stroke-width:5;stroke-linecap:round;vector-effect:non-scaling-stroke}path.work{opacity:.7}.key.dots{border-radius:50%}
+.mark circle{fill:var(--tone);stroke:var(--card)}.mark line{stroke:var(--tone);opacity:.35}
+.mark text{fill:var(--card);font-size:11px;font-weight:700;text-anchor:middle}a.mark:hover{text-decoration:none}.mark:hover circle{stroke:var(--text)}
+.sign.mark{color:var(--tone);font-weight:700}
 @media(max-width:52rem){
-body{padding:.75rem}h1{font-size:1.2rem}.verdict{padding:.85rem}
+body{padding:.75rem}h1{font-size:1.2rem}.verdict{padding:.85rem}.card,figure.card{padding-inline:.7rem}
+form{flex-basis:100%}input{flex:1}.pause{margin-left:auto}
 .list thead{display:none}.list,.list tbody{display:block;border:0}
-.list tr{display:grid;grid-template-columns:repeat(auto-fill,minmax(8.5rem,1fr));gap:.4rem .75rem;padding:.7rem 0}
-.list td{padding:0;text-align:left;white-space:normal}
-.list td::before{content:attr(data-title);display:block;color:var(--dim);font-size:.75rem}
-.list .wide{grid-column:1/-1}.list .wide::before{display:none}
-td small{display:inline;margin-left:.35rem}td .badge{min-width:0}
-.group li{grid-template-columns:1fr;padding:.35rem 0}.group li>:last-child{text-align:left}
-.facts th{width:5.5rem;padding-right:.5rem}}
+.list tr{display:flex;flex-wrap:wrap;gap:.15rem 1rem;padding:.55rem 0;font-size:.88rem}
+.list td{padding:0;text-align:left}
+.list td::before{content:attr(data-title) " ";color:var(--dim);font-size:.75rem}
+.list .number::before{content:attr(data-title) ": "}
+.list .wide{flex-basis:100%;font-size:1rem}.list .wide::before{display:none}
+td small{display:inline;margin-left:.35rem}td .badge{min-width:0;flex:none}
+.group li{display:flex;flex-wrap:wrap;gap:0 .75rem;padding:.3rem 0}
+.facts div{grid-template-columns:6.5rem 1fr}
+svg .who{display:none}svg .narrow{display:inline}svg .who,svg .bad{font-size:10.5px}.list .usual small{display:none}path.dots{stroke-width:3.5}}
 `;
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');

@@ -1,75 +1,93 @@
 import { judgeFinding, rowOf } from '../findings/kinds.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
+import type { Answers } from '../http/answers.js';
 import type { FindingAnswer } from '../store/answers.js';
-import { findingFacts } from '../text/finding.js';
-import { partyText, REVEAL_HINT, revealedKeyText } from '../text/names.js';
-import { plainText, shortTime } from '../text/plain.js';
-import { entriesText, type HeldNow, heldText, type ShownTimeline, timelineText } from '../text/timeline.js';
-import { frame, type Html, html } from './html.js';
-import { badge, overviewUrl, withCode } from './parts.js';
+import { findingFacts, SUMMARY_LABELS } from '../text/finding.js';
+import { REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
+import { capital, plainText, shortTime } from '../text/plain.js';
+import { entriesText, forgottenLines, timelineText } from '../text/timeline.js';
+import { clockText } from './axis.js';
+import { findingsSection } from './findings.js';
+import { frame, type Html, html, type Part } from './html.js';
+import { heldTable } from './locks.js';
+import { badge, header, overviewUrl, storesOf, withCode } from './parts.js';
 import { holdsFigure } from './picture.js';
 
-const LINKED_FINDINGS = 10;
+const LISTED_FINDINGS = 5;
+/** Held locks that are searched for one whose key is not shown. */
+const MAX_LOCKS = 100;
 
 /**
- * The page of one lock: its holds as a picture, and its history as text.
- * @param owner the hold to show
- * @param held shown instead of an empty history
+ * The page of one lock: its holder now, its latest finding, and its holds as a picture.
+ * @param owner the hold to show; by default the latest
  */
-export function lockPage(timeline: ShownTimeline, owner: string | undefined, held?: HeldNow): string {
-  const { lock, entries, findings = [] } = timeline;
-  const history = held ? heldText(held) : timelineText({ ...timeline, findings: [] });
-  const body = html`<header>
-<a class="brand" href="/">Redis locks</a>
-${owner && html`<a href="/lock/${lock}">Its latest holds</a>`}
-</header>
+export function lockPage(
+  answers: Pick<Answers, 'status' | 'timeline' | 'findings' | 'locks'>,
+  { lock, owner }: { readonly lock: string; readonly owner?: string | undefined },
+  nowMs: number,
+): string {
+  const timeline = answers.timeline(lock);
+  const { entries } = timeline;
+  const findings = answers.findings().findings.filter((one) => one.lock === lock);
+  const scene = { findings, stores: answers.status().stores, nowMs };
+  const { locks } = answers.locks(
+    timeline.key ? { keys: [Buffer.from(timeline.key)] } : { limit: MAX_LOCKS },
+  );
+  const held = locks.filter((one) => one.lock === lock);
+  const [latest] = findings;
+  const name = revealedKeyText(timeline) || revealedKeyText(held[0] ?? {}) || lock;
+  const body = html`${header(owner && html`<a href="/lock/${lock}">Its latest holds</a>`)}
 <main>
-<h1>Lock ${revealedKeyText(timeline) || lock}</h1>
-${findings.length > 0 && html`<p>Its latest findings:${findings.slice(0, LINKED_FINDINGS).map((id) => html` <a href="/finding/${id}">${id}</a>`)}</p>`}
-${holdsSection(entries, owner)}
-<h2>Its history</h2>
-${entries.length === 0 ? html`<p>${history}</p>` : historyText(history)}
+<h1>Lock <code>${name}</code></h1>
+${latest && html`<section class="verdict ${judgeFinding(latest).answer}"><p><b>Latest finding:</b> <a href="/finding/${latest.id}">${rowOf(latest).title}</a>, ${heldBy(latest, nowMs)}</p><p><b>What to do:</b> ${withCode(judgeFinding(latest).advice)}</p></section>`}
+${held.length > 0 && html`<h2>Held now</h2>${heldTable(held, storesOf(scene))}`}
+${holdsSection(holdsFigure(entries, { owner, others: findings }))}
+${findings.length > 1 && findingsSection(scene, { linePer: 'finding', limit: LISTED_FINDINGS, rest: 'search for the lock' })}
+${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, forgottenLines(timeline))}
+${timeline.keysRevealed === false && html`<p class="note">${withCode(REVEAL_HINT)}</p>`}
 </main>`;
   return frame({ title: `Lock ${lock}`, body });
 }
 
-/** The page of one finding: its facts, and the timeline that it has kept. */
+/** The page of one finding: who it was and what to change, then the picture, the facts, and the timeline that it has kept. */
 export function findingPage(finding: FindingAnswer, nowMs: number): string {
-  const { id, store, resource, lock, holder, entries, keysRevealed, foundAtMs } = finding;
-  const { answer, advice } = judgeFinding(finding);
-  const facts = findingFacts(finding, nowMs).filter(([label]) => label !== 'What' && label !== 'What to do');
-  const body = html`<header>
-<a class="brand" href="/">Redis locks</a>
-<a href="${overviewUrl({ store, resource })}">resource ${plainText(resource)}</a>
-<a href="/lock/${lock}">This lock now</a>
-<a class="last" href="/api/v1/findings/${id}">JSON of finding ${id}</a>
-</header>
+  const { id, store, resource, lock, library, holder, entries, keysRevealed, traceUrl } = finding;
+  const { answer } = judgeFinding(finding);
+  const facts = findingFacts(finding, nowMs);
+  const summary = facts.filter(([label]) => ['Meaning', 'What to do', 'Alert'].includes(label));
+  const details = facts.filter(([label]) => label === 'Holder' || !SUMMARY_LABELS.includes(label));
+  const body = html`${header(html`<a href="${overviewUrl({ store, resource })}">resource ${plainText(resource)}</a>
+<a href="/lock/${lock}">This lock now</a>`)}
 <main>
 <section class="verdict ${answer}">
 ${badge(answer)}
 <h1>${rowOf(finding).title}</h1>
-<p>Lock <code>${revealedKeyText(finding) || lock}</code>, held by <b>${partyText(holder) || 'an unknown holder'}</b>, ${shortTime(nowMs - foundAtMs)} ago.</p>
-<p><b>What to do:</b> ${withCode(advice)}</p>
+<p class="lead">Lock <code>${revealedKeyText(finding) || lock}</code>${library && ` (${plainText(library)})`}, ${heldBy(finding, nowMs)}</p>
+${summary.map(([label, text]) => html`<p><b>${label}:</b> ${withCode(capital(text))}${!text.endsWith('.') && '.'}</p>`)}
 </section>
-${holdsSection(entries, holder.owner, holder.grantUs)}
+${holdsSection(holdsFigure(entries, { finding }))}
 <h2>Facts</h2>
-<div class="card"><table class="facts">${facts.map(([label, text]) => html`<tr><th scope="row">${label}</th><td>${label === 'Trace' && finding.traceUrl ? html`<a href="${finding.traceUrl}">${holder.traceId}</a>` : text}</td></tr>`)}</table></div>
-${!keysRevealed && html`<p class="note">${withCode(REVEAL_HINT)}</p>`}
-<details><summary>The timeline around it</summary>
-${entries.length === 0 ? html`<p>It was not saved.</p>` : historyText(entriesText(entries))}</details>
-</main>`;
+<dl class="card facts">${details.map(([label, text]) => html`<div><dt>${label}</dt><dd>${label === 'Trace' && traceUrl ? html`<a href="${traceUrl}">${holder.traceId}</a>` : text}</dd></div>`)}</dl>
+${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries)}
+</main>
+<footer>${!keysRevealed && withCode(REVEAL_HINT)} <a href="/api/v1/findings/${id}">JSON of finding ${id}</a></footer>`;
   return frame({ title: `Finding ${id}`, body });
 }
 
-function holdsSection(
-  entries: readonly TimelineEntry[],
-  owner: string | undefined,
-  grantUs?: number,
-): Html | undefined {
-  const figure = holdsFigure(entries, owner, grantUs);
-  return figure && html`<h2>Who held it <small>by Redis’s clock</small></h2>${figure}`;
+function heldBy({ holder, foundAtMs }: ShownFinding, nowMs: number): Html {
+  return html`held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>, at ${clockText(foundAtMs)} UTC, ${shortTime(nowMs - foundAtMs)} ago.`;
 }
 
-function historyText(text: string): Html {
-  return html`<div class="card scroll" tabindex="0" role="region" aria-label="History"><pre>${text}</pre></div>`;
+function holdsSection(figure: Html | undefined): Part {
+  return figure && html`<h2>Who held it <small>by Redis’s clock, UTC</small></h2>${figure}`;
+}
+
+function foldedTimeline(
+  title: string,
+  entries: readonly TimelineEntry[],
+  notes: readonly string[] = [],
+): Html {
+  return html`<details><summary>${title}</summary>
+<div class="card" tabindex="0" role="region" aria-label="${title}"><pre>${[...notes, entriesText(entries)].join('\n')}</pre></div></details>`;
 }

@@ -1,32 +1,30 @@
-import { judgeFinding, rowOf } from '../findings/kinds.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Answers, Status } from '../http/answers.js';
-import { groupBy } from '../model/basics.js';
-import { RECENT_MS } from '../model/figures.js';
 import type { FindingAnswer } from '../store/answers.js';
-import { byAnswer, byGravity, type Verdict, worstOf } from '../store/verdict.js';
-import { partyText, REVEAL_HINT, revealedKeyText } from '../text/names.js';
+import { byAnswer, type Verdict, worstOf } from '../store/verdict.js';
+import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText, shortTime } from '../text/plain.js';
+import { leaseChart } from './chart.js';
+import { findingsSection } from './findings.js';
 import { foundSection } from './found.js';
 import { frame, type Html, html, type Part } from './html.js';
-import { ANSWER_TEXTS, amount, overviewUrl, placeLink, type Scene, type View, withCode } from './parts.js';
+import { heldSection, hotSection, SEARCHED_HOT } from './locks.js';
+import { ANSWER_TEXTS, header, overviewUrl, type Scene, storesOf, type View, withCode } from './parts.js';
 import { holdsFigure } from './picture.js';
-import { heldSection, hotSection, resourcesSection } from './tables.js';
+import { resourcesSection } from './resources.js';
 import { verdictSection } from './verdict.js';
 
-const ROWS = { short: 4, oneResource: 10, all: 100 } as const;
+/** Lines of each kind of finding. */
+const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 
 /** Figures appear in the first seconds after the start, so the page then reloads sooner. */
 const REFRESH = { afterStartS: 2, startS: 10, usualS: 10 } as const;
-const HELD_LOCKS = { short: 8, all: 100 } as const;
-/** Enough hot locks to find those of one resource. */
-const SEARCHED_HOT = 1024;
+const HELD_LOCKS = { short: 5, all: 100 } as const;
 
-/** The page at `/`: whether locks are safe, the figures of each resource, findings, hot locks and held locks. */
+/** The page at `/`: whether locks are safe, the chart, the figures of each resource, findings, hot locks and held locks. */
 export function overviewPage(
   answers: Pick<
     Answers,
-    'status' | 'findings' | 'finding' | 'resources' | 'verdict' | 'hot' | 'locks' | 'discoveries'
+    'status' | 'findings' | 'finding' | 'resources' | 'verdict' | 'hot' | 'locks' | 'discoveries' | 'leaseUse'
   >,
   view: View,
   nowMs: number,
@@ -40,20 +38,22 @@ export function overviewPage(
   const verdict = answers.verdict(resource);
   const scene: Scene = { stores: status.stores, verdict, findings, resources, nowMs };
   const worstId = verdict.reasons[0]?.finding?.id;
-  const stores = status.stores.length > 1 ? 'several' : 'one';
+  const stores = storesOf(scene);
   const hot = answers.hot(SEARCHED_HOT);
   const limit = HELD_LOCKS[view.all ? 'all' : 'short'];
   const locks = answers.locks({ ...(resource !== undefined && { resource }), limit });
   const isRead = status.stores.some(({ sampler }) => sampler.status === 'ok');
-  const body = html`${header(status, view)}
+  const moreLocks = html`Locks without expiry come first, then the longest held. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true })}">Show more</a>`}`;
+  const body = html`${header(headerLinks(status, view))}
 <main>
 ${verdictSection(scene)}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
+${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
 ${resources.length > 0 && resourcesSection(scene, view)}
 ${worstId !== undefined && worstSection(answers.finding(worstId))}
-${findings.length > 0 && findingsSection(scene, view)}
+${findings.length > 0 && findingsSection(scene, listingOf(view))}
 ${resources.length > 0 && hotSection({ ...hot, locks: chosen(hot.locks) }, stores, nowMs)}
-${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, view)}
+${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks)}
 ${foundSection(answers, view)}
 ${!['ok', 'off'].includes(saving) && html`<p class="warn">Findings are not being saved (${saving}): the log says what to do.</p>`}
 </main>
@@ -67,15 +67,12 @@ JSON: <a href="/api/v1/verdict">verdict</a>, <a href="/api/v1/resources">resourc
   });
 }
 
-function header({ store, stores }: Status, view: View): Html {
+function headerLinks({ store, stores }: Status, view: View): Html {
   const storeName = view.store ?? (store === 'default' ? null : store);
-  return html`<header>
-<a class="brand" href="/">Redis locks</a>
-${storeName !== null && html`<a href="${overviewUrl({ store: storeName })}">store ${storeName}</a>`}
+  return html`${storeName !== null && html`<a href="${overviewUrl({ store: storeName })}">store ${storeName}</a>`}
 ${store === null && html`<span>${stores.length} stores</span>`}
 ${view.resource !== undefined && html`<span>resource <b>${plainText(view.resource)}</b></span>`}
-<a class="last" href="${overviewUrl({ ...view, still: !view.still })}">${view.still ? 'Resume refresh' : 'Pause refresh'}</a>
-</header>`;
+<a class="pause" href="${overviewUrl({ ...view, still: !view.still })}">${view.still ? 'Resume refresh' : 'Pause refresh'}</a>`;
 }
 
 function storeLinks({ stores }: Status, { reasons, resources }: Verdict): Html {
@@ -95,54 +92,21 @@ function storeLinks({ stores }: Status, { reasons, resources }: Verdict): Html {
 /** The picture of the finding that the verdict names. */
 function worstSection(finding: FindingAnswer | undefined): Part {
   if (finding === undefined) return undefined;
-  const { id, lock, entries, holder } = finding;
-  const figure = holdsFigure(entries, holder.owner, holder.grantUs);
-  const who = partyText(holder);
+  const { id, lock, entries } = finding;
+  const figure = holdsFigure(entries, { finding });
   return (
     figure &&
-    html`<section><h2>What happened <small><a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>${who && `, held by ${who}`}</small></h2>${figure}</section>`
+    html`<section><h2>What happened <small><a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>, by Redis’s clock, UTC</small></h2>${figure}</section>`
   );
 }
 
-/** Findings by kind, and in each kind by resource, so that a storm takes one line. One resource's are listed singly. */
-function findingsSection(scene: Scene, view: View): Html {
-  const groups = [...groupBy(scene.findings, (one) => rowOf(one).title).values()].sort(
-    ([a], [b]) => Number(isOld(a, scene)) - Number(isOld(b, scene)) || byGravity(a, b),
-  );
-  return html`<section>
-<h2>Findings <small>as far as the exporter remembers</small></h2>
-<div class="card">${groups.map((group) => kindGroup(group, scene, view))}</div>
-</section>`;
-}
-
-function kindGroup(group: readonly [ShownFinding, ...ShownFinding[]], scene: Scene, view: View): Html {
-  const [latest] = group;
-  const isSingly = view.resource !== undefined;
-  const rows = [
-    ...groupBy(group, ({ id, store, resource }) =>
-      JSON.stringify([store, resource, isSingly && id]),
-    ).values(),
-  ];
-  const limit = ROWS[view.all ? 'all' : isSingly ? 'oneResource' : 'short'];
-  const rest = view.all
-    ? html`<a href="/api/v1/findings">all as JSON</a>`
-    : html`<a href="${overviewUrl({ ...view, all: true })}">show more</a>`;
-  return html`<div class="group">
-<h3 class="${isOld(latest, scene) ? 'old' : judgeFinding(latest).answer}">${rowOf(latest).title} <small>${amount(group.length, 'finding')}</small></h3>
-<ul>${rows.slice(0, limit).map((row) => findingLine(row, scene))}</ul>
-${rows.length > limit && html`<p class="note">${rows.length - limit} more: ${rest}</p>`}
-</div>`;
-}
-
-function findingLine(row: readonly [ShownFinding, ...ShownFinding[]], { stores, nowMs }: Scene): Html {
-  const [finding] = row;
-  const { id, lock, holder, foundAtMs } = finding;
-  return html`<li><span>${placeLink(finding, stores.length > 1 ? 'several' : 'one')}${row.length > 1 && html` <span class="dim">× ${row.length}</span>`}</span>
-<a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>
-<span>${partyText(holder) || 'holder not known'}</span>
-<span class="dim">${shortTime(nowMs - foundAtMs)} ago</span></li>`;
-}
-
-function isOld({ foundAtMs }: ShownFinding, { nowMs }: Scene): boolean {
-  return nowMs - foundAtMs >= RECENT_MS;
+/** One resource's findings are listed singly. */
+function listingOf(view: View): Parameters<typeof findingsSection>[1] {
+  const linePer = view.resource === undefined ? 'resource' : 'finding';
+  if (view.all) return { linePer, limit: ROWS.all, rest: html`<a href="/api/v1/findings">all as JSON</a>` };
+  return {
+    linePer,
+    limit: ROWS[linePer],
+    rest: html`<a href="${overviewUrl({ ...view, all: true })}">show more</a>`,
+  };
 }

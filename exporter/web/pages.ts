@@ -1,4 +1,4 @@
-import type { Express, Response } from 'express';
+import { type Express, type Response, urlencoded } from 'express';
 import type { Clock } from '../../contract/clock.js';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { AnswersOf } from '../http/answers.js';
@@ -7,18 +7,20 @@ import { SETTINGS_PATH, settingsFile } from './found.js';
 import { frame, html, SECURITY_POLICY } from './html.js';
 import { findingPage, lockPage } from './lock-page.js';
 import { overviewPage } from './overview.js';
+import { header, MAX_SEARCH } from './parts.js';
+import { searchPage } from './search.js';
 
-/** Held locks that are searched for one without a history. */
-const MAX_LOCKS = 100;
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
+
+const readForm = urlencoded({ extended: false, inflate: false, limit: '16kb' });
 
 const NO_FINDING = frame({
   title: 'No such finding',
-  body: html`<header><a class="brand" href="/">Redis locks</a></header>
+  body: html`${header(undefined)}
 <main><h1>No such finding</h1><p>It was evicted, is from another exporter, or from before a restart without --state-dir.</p></main>`,
 });
 
-/** Adds the HTML pages: `/`, and one for each lock and each finding. They are rendered on each request and contain no scripts. */
+/** Adds the HTML pages: `/`, the search, and one for each lock and each finding. They are rendered on each request and contain no scripts. */
 export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 'wallMs'>): void {
   app.get('/', (request, response) => {
     const { resource, all, still } = request.query;
@@ -38,6 +40,18 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
       .set({ 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' })
       .send(text);
   });
+  app.get('/search', (_, response) => response.redirect(303, '/'));
+  app.post('/search', (request, response, next) =>
+    readForm(request, response, (error) => {
+      const text: unknown = error ? undefined : request.body?.q;
+      if (typeof text !== 'string' || text.trim() === '') return response.redirect(303, '/');
+      try {
+        send(response, searchPage(answersOf, text.trim().slice(0, MAX_SEARCH), clock.wallMs()));
+      } catch (failure) {
+        next(failure);
+      }
+    }),
+  );
   app.get('/lock/:id', (request, response, next) => {
     const { id } = request.params;
     const { owner } = request.query;
@@ -46,11 +60,7 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
       return;
     }
     const hold = typeof owner === 'string' && DIGEST.test(owner) ? owner : undefined;
-    const answers = answersOf();
-    const timeline = answers.timeline(id);
-    const listed = timeline.entries.length === 0 ? answers.locks({ limit: MAX_LOCKS }).locks : [];
-    const held = listed.find(({ lock }) => lock === id);
-    send(response, lockPage(timeline, hold, held));
+    send(response, lockPage(answersOf(), { lock: id, owner: hold }, clock.wallMs()));
   });
   app.get('/finding/:id', (request, response) => {
     const finding = answersOf().finding(request.params.id);
@@ -66,7 +76,8 @@ function send(response: Response, page: string, status = 200): void {
       'content-type': 'text/html; charset=utf-8',
       'content-security-policy': SECURITY_POLICY,
       'x-content-type-options': 'nosniff',
-      'referrer-policy': 'no-referrer',
+      // With `no-referrer` a browser would post the search without its origin, and be refused.
+      'referrer-policy': 'same-origin',
       'cache-control': 'no-store',
     })
     .send(page);

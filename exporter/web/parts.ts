@@ -6,6 +6,9 @@ import type { Verdict } from '../store/verdict.js';
 import { plainText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
 
+/** Characters of a search. */
+export const MAX_SEARCH = 1024;
+
 /** Each answer has a mark and a word, so that it does not depend on colour. */
 export const ANSWER_TEXTS: Readonly<Record<Answer, { readonly mark: string; readonly word: string }>> = {
   unsafe: { mark: '✕', word: 'Unsafe' },
@@ -41,8 +44,23 @@ export function overviewUrl({ store, resource, all, still }: View): string {
   return parts.length > 0 ? `/?${parts.join('&')}` : '/';
 }
 
+export type Stores = 'one' | 'several';
+
+export function storesOf({ stores }: Pick<Scene, 'stores'>): Stores {
+  return stores.length > 1 ? 'several' : 'one';
+}
+
+/** The top of every page. The search is posted, because a key in a URL would end up in logs. */
+export function header(links: Part, searched = ''): Html {
+  return html`<header>
+<a class="brand" href="/">Redis locks</a>
+${links}
+<form role="search" method="post" action="/search"><input type="search" name="q" value="${searched}" maxlength="${MAX_SEARCH}" required placeholder="Key, resource or holder" aria-label="Key, resource or holder"><button>Search</button></form>
+</header>`;
+}
+
 /** A link to the page of a resource, or of a store. */
-export function placeLink({ store, resource }: View, stores: 'one' | 'several'): Html {
+export function placeLink({ store, resource }: View, stores: Stores): Html {
   const names = [(stores === 'several' || resource === undefined) && store, resource].filter(Boolean);
   return html`<a href="${overviewUrl({ store, resource })}">${plainText(names.join(' / '))}</a>`;
 }
@@ -61,7 +79,7 @@ export function withCode(text: string): Part {
 
 interface HtmlColumn<Row> {
   readonly title: string;
-  readonly kind?: 'number' | 'wide';
+  readonly kind?: 'number' | 'wide' | 'long';
   readonly cell: (row: Row) => Part;
 }
 
@@ -74,6 +92,24 @@ export function table<Row>(rows: readonly Row[], columns: readonly (HtmlColumn<R
 <thead><tr>${shown.map(({ title, kind }) => html`<th class="${kind}">${title}</th>`)}</tr></thead>
 <tbody>${rows.map((row) => html`<tr>${cells(row)}</tr>\n`)}</tbody>
 </table></div>`;
+}
+
+/** Explains the shapes that a picture uses. A shape is named by its classes, and has a colour or a character. */
+export function legend(
+  picture: Html,
+  shapes: readonly (readonly [classes: string, text: string, mark?: string])[],
+): Html[] {
+  return shapes
+    .filter(([classes]) => picture.text.includes(`class="${classes}"`))
+    .map(
+      ([classes, text, mark]) =>
+        html`<span><span class="${mark ? 'sign' : 'key'} ${classes}">${mark}</span>${text}</span> `,
+    );
+}
+
+export function periodText(ms: number): string {
+  if (ms < 120_000) return amount(Math.max(1, Math.floor(ms / 1000)), 'second');
+  return amount(Math.round(ms / 60_000), 'minute');
 }
 
 /** `1 hold`, `1,200 holds`. */

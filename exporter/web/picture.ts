@@ -1,178 +1,192 @@
+import type { Party } from '../findings/finding.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
 import { orderByServer, type ServerEntries } from '../text/entries.js';
-import { type HoldBar, holdBars, lastUsOf } from '../text/hold-bars.js';
-import { partyText } from '../text/names.js';
-import { countText, measuredTime } from '../text/plain.js';
-import { type Html, html } from './html.js';
+import { barAbout } from '../text/excerpt.js';
+import { type HoldBar, holdBars, holderOf, lastUsOf } from '../text/hold-bars.js';
+import { partyText, shortOwner, shortPartyText } from '../text/names.js';
+import { countText, leaseTime, measuredTime } from '../text/plain.js';
+import { TimeAxis } from './axis.js';
+import { type Html, html, type Part } from './html.js';
+import { legend } from './parts.js';
 
-const ROW = 40;
+const ROW = 38;
 /** Height of the name above each bar. */
-const LABEL = 16;
-const TOP = 22;
-const MAX_HOLDS = 8;
-const MAX_NAME = 64;
-/** A longer name starts at the left edge, because it would not fit beside its bar on a phone. */
-const SHORT_NAME = 24;
+const LABEL = 17;
+const BAR = 14;
+/** Height of the text below a red bar. */
+const NOTE = 15;
+const MAX_HOLDS = 6;
+const MAX_NAME = 48;
 const HOLDS_BEFORE = 1;
-/** Horizontal positions are percentages, so that the picture fits any screen and its text keeps its size. */
-const WIDTH = 99;
 /** Time around the hold that is shown, as a share of its length. */
-const MARGIN = 0.5;
-const TICKS = 5;
-const LEGEND: readonly (readonly [kind: string, text: string, mark?: string])[] = [
-  ['work', 'held'],
-  ['open', 'held, end of the work not known'],
-  ['beyond', 'without the lock'],
-  ['overlap', 'two worked at once'],
-  ['unused', 'unused lease'],
-  ['renewal', 'renewed', '|'],
-  ['commit', 'commit', '◆'],
-  ['loss', 'expired, or loss noticed', '✕'],
-];
+const MARGIN = 1;
 
-/** The part of a history that is drawn, by the clock of one server. */
-interface Excerpt {
-  readonly bars: readonly HoldBar[];
-  readonly fromUs: number;
-  readonly toUs: number;
+/** What a picture is about. Without an owner it shows the latest holds. */
+export interface Subject {
+  readonly owner?: string | undefined;
+  /** The finding about the owner's hold. */
+  readonly finding?: ShownFinding | undefined;
+  /** Further findings of the lock. */
+  readonly others?: readonly ShownFinding[];
 }
+
+/** `alive`: the finding that shows that its holder was alive after the expiry. */
+type Bar = HoldBar & {
+  readonly alive?: ShownFinding;
+  readonly isChosen: boolean;
+  readonly holder: Partial<Party>;
+};
 
 /** The picture of the holds around one hold, with a legend of the shapes that it uses. Undefined without a hold. */
-export function holdsFigure(
-  entries: readonly TimelineEntry[],
-  owner: string | undefined,
-  grantUs?: number,
-): Html | undefined {
-  const pictures = orderByServer(entries).flatMap((server) => timelinePicture(server, owner, grantUs) ?? []);
+export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject): Html | undefined {
+  const servers = orderByServer([...missingGrant(entries, subject.finding), ...entries]);
+  const pictures = servers.flatMap((server) => timelinePicture(server, subject) ?? []);
   if (pictures.length === 0) return undefined;
-  const legend = LEGEND.filter(([kind]) => pictures.some(({ text }) => text.includes(`class="${kind}"`))).map(
-    ([kind, text, mark]) =>
-      html`<span>${mark ? html`&ensp;${mark} ` : html`<span class="key ${kind}"></span>`}${text}</span> `,
-  );
-  return html`<figure class="card">${pictures}<figcaption class="note">${legend}</figcaption></figure>`;
+  return html`<figure class="card">${pictures}<figcaption class="note">${legend(html`${pictures}`, [
+    ['work', 'held'],
+    ['open', 'held, no end seen'],
+    ['beyond', 'worked without the lock'],
+    ['beyond by-lock', 'alive without the lock, until its process used a lock again'],
+    ['beyond by-connections', 'alive without the lock: its connections were still open'],
+    ['overlap', 'two holders overlapped'],
+    ['renewal', 'renewed', '|'],
+    ['commit', 'commit', '◆'],
+    ['loss', 'expired, or loss noticed', '✕'],
+  ])}</figcaption></figure>`;
 }
 
-/**
- * The holds of one server as a picture: a row for each holder on one axis, with its lease, its work, renewals, commits
- * and the times in which holds overlapped. Undefined without a hold.
- * @param owner the hold to show; by default the latest
- * @param grantUs which of its holds, where a library reuses tokens
- */
-function timelinePicture(server: ServerEntries, owner?: string, grantUs?: number): Html | undefined {
-  const excerpt = chooseExcerpt(holdBars(server), owner, grantUs);
-  if (excerpt === undefined) return undefined;
-  const { bars, fromUs, toUs } = excerpt;
-  const xOf = (us: number) => {
-    const share = (Math.min(Math.max(us, fromUs), toUs) - fromUs) / (toUs - fromUs);
-    return Math.round(share * WIDTH * 100) / 100;
-  };
-  const height = TOP + bars.length * ROW;
+/** A hold that began before it was watched has no grant. Its bar begins where it was first seen. */
+function missingGrant(entries: readonly TimelineEntry[], finding: ShownFinding | undefined): TimelineEntry[] {
+  if (!finding?.hold || finding.hold.isGrantSeen) return [];
+  const { source, holder, hold } = finding;
+  if (
+    entries.some(
+      ({ kind, owner, serverUs }) =>
+        kind === 'acquire' && owner === holder.owner && serverUs === hold.sinceUs,
+    )
+  )
+    return [];
+  const time = { serverUs: hold.sinceUs, atMs: hold.sinceUs / US_PER_MS, leaseMs: hold.heldMs };
+  return [{ ...holder, ...time, kind: 'acquire', outcome: 'acquired', source, reason: 'first_seen' }];
+}
+
+/** The holds of one server: a row for each, with its holder, its renewals and commits, and the overlaps behind them. */
+function timelinePicture(server: ServerEntries, subject: Subject): Html | undefined {
+  const bars = chooseBars(withFindings(holdBars(server), subject));
+  if (bars.length === 0) return undefined;
+  const fromUs = Math.min(...bars.map(({ grantUs }) => grantUs));
+  const toUs = Math.max(...bars.map(reachOf), fromUs + 1);
+  const axis = new TimeAxis(fromUs / US_PER_MS, toUs / US_PER_MS);
+  const xOf = (us: number) => axis.xOf(us / US_PER_MS);
+  const topOf = (row: number) => row * ROW + bars.slice(0, row).filter(beyondOf).length * NOTE;
+  const height = topOf(bars.length);
   const overlaps = server.timed.filter(({ entry }) => entry.kind === 'overlap');
-  return html`<svg width="100%" height="${height}" role="img" aria-label="${describe(bars, overlaps.length)}">
+  return html`<svg width="100%" height="${height + 20}" role="img" aria-label="${describe(bars, overlaps.length)}">
 ${overlaps.map(({ entry, us = 0 }) => {
   const late = bars.find((bar) => bar.grant.owner === entry.owner);
-  return late && rectangle('overlap', xOf(us), xOf(late.endUs ?? toUs), TOP - 4, height - TOP + 4);
+  return late && rectangle('overlap', xOf(us), xOf(late.endUs ?? toUs), 0, height);
 })}
-${ticksOf(fromUs, toUs).map((us) => axisLine(xOf(us), height, measuredTime((us - fromUs) / US_PER_MS)))}
-${bars.map((bar, row) => barOf(bar, TOP + LABEL + row * ROW, xOf, toUs))}
-${server.timed.map(({ entry, us }) => {
-  const row = bars.findLastIndex(
-    (bar) => bar.grant.owner === entry.owner && us !== undefined && us >= bar.grantUs,
-  );
-  return (
-    row >= 0 &&
-    us !== undefined &&
-    // A lease is known only to the millisecond.
-    us <= toUs + US_PER_MS &&
-    eventMark(entry.kind, entry.outcome, xOf(us), TOP + LABEL + row * ROW)
-  );
-})}
+${axis.ticks(0, height)}
+${bars.map((bar, row) => barOf(bar, LABEL + topOf(row), xOf))}
 </svg>`;
 }
 
-/** The holds around the one that was asked for, or the latest. */
-function chooseExcerpt(
-  all: readonly HoldBar[],
-  owner: string | undefined,
-  grantUs?: number,
-): Excerpt | undefined {
-  const own = all.filter((bar) => bar.grant.owner === owner);
-  const chosen = own.find((bar) => bar.grantUs === grantUs) ?? own.at(-1);
-  const last = all.at(-1);
-  if (last === undefined) return undefined;
-  if (chosen === undefined) return excerptOf(all.slice(-MAX_HOLDS));
-  const endUs = lastUsOf(chosen);
-  const marginUs = (endUs - chosen.grantUs) * MARGIN;
-  const [fromUs, toUs] = [chosen.grantUs - marginUs, endUs + marginUs];
-  const near = all.filter((bar) => lastUsOf(bar) >= fromUs && bar.grantUs <= toUs);
-  const at = near.indexOf(chosen);
-  const first = Math.max(0, at - HOLDS_BEFORE);
-  return excerptOf(near.slice(first, first + MAX_HOLDS));
+function withFindings(bars: readonly HoldBar[], { owner, finding, others = [] }: Subject): Bar[] {
+  const chosen = finding ? barAbout(bars, finding) : bars.findLast(({ grant }) => grant.owner === owner);
+  const alive = [...(finding ? [finding] : []), ...others].filter(({ holderAliveUs }) => holderAliveUs);
+  return bars.map((bar) => {
+    const own = alive.find((one) => barAbout(bars, one) === bar && bar.hasExpired);
+    // A window of the trace gives the finding addresses that the entries of the watch lack.
+    const traced = [finding?.holder, finding?.other].find(
+      (party) => party?.address && party.owner === bar.grant.owner,
+    );
+    const holder = traced ?? holderOf(bar.timed.map(({ entry }) => entry));
+    return { ...bar, holder, isChosen: bar === chosen, ...(own && { alive: own }) };
+  });
 }
 
-function excerptOf(bars: readonly HoldBar[]): Excerpt {
-  const fromUs = Math.min(...bars.map(({ grantUs }) => grantUs));
-  const toUs = Math.max(...bars.map(lastUsOf), fromUs + 1);
-  return { bars, fromUs, toUs };
+/** The holds around the chosen one, or the latest. */
+function chooseBars(all: readonly Bar[]): readonly Bar[] {
+  const chosen = all.find(({ isChosen }) => isChosen);
+  if (chosen === undefined) return all.slice(-MAX_HOLDS);
+  const marginUs = (reachOf(chosen) - chosen.grantUs) * MARGIN;
+  const near = all.filter(
+    (bar) => reachOf(bar) >= chosen.grantUs - marginUs && bar.grantUs <= reachOf(chosen) + marginUs,
+  );
+  const first = Math.max(0, near.indexOf(chosen) - HOLDS_BEFORE);
+  return near.slice(first, first + MAX_HOLDS);
 }
 
-function barOf(bar: HoldBar, y: number, xOf: (us: number) => number, toUs: number): Html {
-  const { grant, grantUs, leaseEndUs, endUs } = bar;
-  const who = partyText(grant);
-  const workEndUs = endUs ?? Math.max(lastUsOf(bar), toUs);
-  const fence = grant.fence === undefined ? '' : `, fence ${grant.fence}`;
-  const length = endUs === undefined ? 'end not known' : measuredTime((endUs - grantUs) / US_PER_MS);
-  const underLeaseUs = Math.min(workEndUs, leaseEndUs);
-  const beyondMs = ((endUs ?? 0) - leaseEndUs) / US_PER_MS;
-  const label =
-    who.length > SHORT_NAME ? { x: 0, anchor: 'start' } : labelAt(xOf(grantUs), xOf(endUs ?? underLeaseUs));
+function reachOf(bar: Bar): number {
+  return Math.max(lastUsOf(bar), beyondOf(bar)?.untilUs ?? 0);
+}
+
+/** The time after the end of the lock in which the holder is known to have been alive, and how that is known. */
+function beyondOf({ leaseEndUs, endUs, lateUs, alive }: Bar) {
+  const length = (untilUs: number) => measuredTime((untilUs - leaseEndUs) / US_PER_MS);
+  if (endUs !== undefined)
+    return endUs > leaseEndUs
+      ? { kind: 'beyond', untilUs: endUs, text: `${length(endUs)} without the lock` }
+      : undefined;
+  if (lateUs !== undefined)
+    return { kind: 'beyond', untilUs: lateUs, text: `at least ${length(lateUs)} without the lock` };
+  const untilUs = alive?.holderAliveUs;
+  if (untilUs === undefined) return undefined;
+  const kind = alive?.connections === 'open' ? 'beyond by-connections' : 'beyond by-lock';
+  return { kind, untilUs, text: `still alive ${length(untilUs)} after the expiry` };
+}
+
+function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {
+  const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired } = bar;
+  const beyond = beyondOf(bar);
+  const heldUs = Math.min(lastUsOf(bar), leaseEndUs);
+  const details = [
+    partyText(holder),
+    `owner ${shortOwner(grant.owner)}`,
+    grant.fence && `fence ${grant.fence}`,
+  ];
+  const who = shortPartyText(holder);
+  const label = html`<tspan class="${bar.isChosen && 'chosen'}">${who.length > MAX_NAME ? `${who.slice(0, MAX_NAME)}…` : who}</tspan> <tspan class="dim">· ${lengthText(bar, heldUs)}</tspan>`;
+  // On a phone a name does not fit beside its bar, so a copy at the left edge replaces it.
   return html`<g>
-<title>${who}${fence}: ${length}</title>
-<text class="who" x="${label.x}%" text-anchor="${label.anchor}" y="${y - 4}">${who.length > MAX_NAME ? `${who.slice(0, MAX_NAME)}…` : who} ${beyondMs > 0 ? html`<tspan class="bad">${measuredTime(beyondMs)} without the lock</tspan>` : html`<tspan class="dim">${length}</tspan>`}</text>
-${grant.leaseMs !== undefined && rectangle('lease', xOf(grantUs), xOf(underLeaseUs), y, 20)}
-${endUs !== undefined && grant.leaseMs !== undefined && leaseEndUs > endUs && rectangle('unused', xOf(endUs), xOf(leaseEndUs), y, 20)}
-${rectangle(endUs === undefined ? 'open' : 'work', xOf(grantUs), xOf(underLeaseUs), y + 4, 12)}
-${endUs !== undefined && endUs > leaseEndUs && rectangle('beyond', xOf(leaseEndUs), xOf(endUs), y + 4, 12)}
+<title>${details.filter(Boolean).join(', ')}</title>
+${textAt('who', xOf(grantUs), xOf(heldUs), y - 4, label)}${textAt('who narrow', 0, 0, y - 4, label)}
+${rectangle(endUs === undefined && !hasExpired ? 'open' : 'work', xOf(grantUs), xOf(heldUs), y, BAR)}
+${beyond && rectangle(beyond.kind, xOf(leaseEndUs), xOf(beyond.untilUs), y, BAR)}
+${beyond && textAt('bad', xOf(leaseEndUs), xOf(beyond.untilUs), y + BAR + NOTE - 2, beyond.text)}
+${bar.timed.map(({ entry, us }) => !(beyond && entry.kind === 'expired') && eventMark(entry, xOf(us), y))}
 </g>`;
 }
 
-/** Puts a name above its bar, so that it extends towards the middle of the picture. */
-function labelAt(from: number, to: number): { x: number; anchor: string } {
-  if (from <= WIDTH / 4) return { x: from, anchor: 'start' };
-  if (to >= (3 * WIDTH) / 4) return { x: to, anchor: 'end' };
-  return { x: Math.round((from + to) / 2), anchor: 'middle' };
+function lengthText({ grant, grantUs, endUs, hasExpired }: Bar, heldUs: number): string {
+  const heldMs = (heldUs - grantUs) / US_PER_MS;
+  const atLeast = grant.reason === 'first_seen' ? 'at least ' : '';
+  if (hasExpired) return `had it for ${atLeast}${leaseTime(heldMs)}`;
+  return endUs === undefined ? 'no end seen' : measuredTime(heldMs);
+}
+
+/** Puts a text at one end of a bar, so that it extends towards the middle of the picture. */
+function textAt(kind: string, from: number, to: number, y: number, text: Part): Html {
+  const [x, anchor] = from <= 100 - to ? [from, 'start'] : [to, 'end'];
+  return html`<text class="${kind}" x="${x}%" y="${y}" text-anchor="${anchor}">${text}</text>`;
 }
 
 function rectangle(kind: string, from: number, to: number, y: number, height: number): Html {
-  return html`<rect class="${kind}" x="${from}%" y="${y}" width="${Math.max(0.2, to - from).toFixed(2)}%" height="${height}"/>`;
-}
-
-function axisLine(x: number, height: number, text: string): Html {
-  const anchor = x === 0 ? 'start' : x > 0.9 * WIDTH ? 'end' : 'middle';
-  return html`<line class="axis" x1="${x}%" x2="${x}%" y1="${TOP - 4}" y2="${height}"/><text class="dim" x="${x}%" y="12" text-anchor="${anchor}">${text}</text>`;
+  return html`<rect class="${kind}" x="${from}%" y="${y}" width="${Math.max(0.1, to - from).toFixed(2)}%" height="${height}"/>`;
 }
 
 /** A renewal is a line, a commit a diamond, a loss a cross. */
-function eventMark(kind: string, outcome: string | undefined, x: number, y: number): Html | undefined {
+function eventMark({ kind, outcome }: TimelineEntry, x: number, y: number): Html | undefined {
   if (outcome === 'renewed')
-    return html`<line class="renewal" x1="${x}%" x2="${x}%" y1="${y}" y2="${y + 20}"><title>renewed</title></line>`;
-  if (kind === 'commit')
-    return html`<text class="commit" x="${x}%" y="${y + 14}" text-anchor="middle">◆<title>commit</title></text>`;
-  if (kind === 'lost' || kind === 'expired')
-    return html`<text class="loss" x="${x}%" y="${y + 14}" text-anchor="middle">✕<title>${kind}</title></text>`;
-  return undefined;
-}
-
-/** Whole steps of 1, 2 or 5. */
-function ticksOf(fromUs: number, toUs: number): number[] {
-  const rough = (toUs - fromUs) / TICKS;
-  const power = 10 ** Math.floor(Math.log10(rough));
-  const step = [1, 2, 5, 10].map((factor) => factor * power).find((size) => size >= rough) ?? rough;
-  return Array.from({ length: Math.floor((toUs - fromUs) / step) + 1 }, (_, at) => fromUs + at * step);
+    return html`<line class="renewal" x1="${x}%" x2="${x}%" y1="${y}" y2="${y + BAR}"/>`;
+  if (kind !== 'commit' && kind !== 'lost' && kind !== 'expired') return undefined;
+  const [name, mark] = kind === 'commit' ? ['commit', '◆'] : ['loss', '✕'];
+  return html`<text class="${name}" x="${x}%" y="${y + 12}" text-anchor="middle">${mark}</text>`;
 }
 
 function describe(bars: readonly HoldBar[], overlaps: number): string {
   const holds = `${countText(bars.length, 'hold')} on one time axis`;
-  return overlaps > 0 ? `${holds}; two worked at once ${countText(overlaps, 'time')}` : holds;
+  return overlaps > 0 ? `${holds}; two holders overlapped ${countText(overlaps, 'time')}` : holds;
 }

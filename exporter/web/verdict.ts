@@ -3,10 +3,11 @@ import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import { UNJUDGED } from '../model/verdict.js';
 import type { Trouble } from '../store/troubles.js';
 import type { Reason } from '../store/verdict.js';
-import { partyText, revealedKeyText } from '../text/names.js';
-import { capital, shortTime } from '../text/plain.js';
+import { revealedKeyText, shortPartyText } from '../text/names.js';
+import { capital, plainText, shortTime } from '../text/plain.js';
+import { clockText } from './axis.js';
 import { type Html, html, type Part } from './html.js';
-import { amount, badge, placeLink, type Scene, withCode } from './parts.js';
+import { amount, badge, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
 
 const SHOWN_PLACES = 3;
 const OPENINGS = {
@@ -24,7 +25,7 @@ export function verdictSection(scene: Scene): Html {
   const { answer, reasons, troubles, warnings, sinceAtMs } = scene.verdict;
   const lines: Line[] = [...reasons.filter((one) => one.answer !== 'trouble'), ...troubles, ...warnings];
   const [first, ...others] = [...groupBy(lines, ({ statement }) => statement).values()];
-  const since = html`This is known since ${new Date(sinceAtMs).toISOString().slice(11, 19)} UTC.`;
+  const since = html`This is known since ${clockText(sinceAtMs)} UTC.`;
   const head =
     answer === 'safe' || answer === 'unjudged'
       ? html`<h1>${answer === 'safe' ? safeText(scene) : `Locks are not judged: every resource ${UNJUDGED}.`}</h1>
@@ -33,7 +34,8 @@ export function verdictSection(scene: Scene): Html {
       : first &&
         html`<h1>${OPENINGS[answer]}: ${first[0].statement}.</h1>
 <p>${whereText(first, scene)} ${answer === 'trouble' && since}</p>
-<p><b>Next step:</b> ${withCode(first[0].advice)} ${first[0].finding && html`<a href="/finding/${first[0].finding.id}">Open the latest finding</a>`}</p>`;
+${latestText(first[0], scene)}
+<p><b>Next step:</b> ${withCode(first[0].advice)}</p>`;
   const items = others.map(
     (group) => html`<li class="${group[0].answer ?? 'trouble'}">${lineText(group, scene)}</li>`,
   );
@@ -44,12 +46,21 @@ ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
 }
 
+/** The lock and the holder that the next step is about. */
+function latestText(line: Line, { findings }: Scene): Part {
+  const finding = findings.find(({ id }) => id === line.finding?.id);
+  if (finding === undefined) return undefined;
+  const { id, lock, library, holder } = finding;
+  return html`<p><b>Latest:</b> lock <code>${revealedKeyText(finding) || lock}</code>${library && ` (${plainText(library)})`}, held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>. <a href="/finding/${id}">Open the finding</a></p>`;
+}
+
 function lineText(group: Group, scene: Scene): Html {
   const [{ statement, advice, finding }] = group;
   return html`${capital(statement)}. <span class="dim">${whereText(group, scene)}</span> ${!finding && withCode(advice)}`;
 }
 
-function whereText(group: Group, { stores, nowMs }: Scene): Part {
+function whereText(group: Group, scene: Scene): Part {
+  const { stores, nowMs } = scene;
   const isNamed = (store: string) => group.some((one) => one.store === store && one.resource !== undefined);
   const named = group.filter(({ store, resource }) => resource !== undefined || !isNamed(store));
   const places = [...groupBy(named, ({ store, resource }) => JSON.stringify([store, resource])).values()];
@@ -57,10 +68,10 @@ function whereText(group: Group, { stores, nowMs }: Scene): Part {
   if (resource === undefined && stores.length === 1) return undefined;
   const links = places
     .slice(0, SHOWN_PLACES)
-    .map(([place], at) => [at > 0 && ', ', placeLink(place, stores.length > 1 ? 'several' : 'one')]);
+    .map(([place], at) => [at > 0 && ', ', placeLink(place, storesOf(scene))]);
   const where = html`In ${links}${places.length > SHOWN_PLACES && ` and ${places.length - SHOWN_PLACES} more`}`;
   if (held) {
-    const holder = partyText(held);
+    const holder = shortPartyText(held);
     return html`${where}: <a class="mono" href="/lock/${held.lock}">${revealedKeyText(held) || held.lock}</a> is held${holder && ` by ${holder}`} for at least ${shortTime(held.heldMs)}.`;
   }
   if (finding === undefined) return html`${where}.`;
@@ -70,7 +81,7 @@ function whereText(group: Group, { stores, nowMs }: Scene): Part {
 }
 
 function safeText({ verdict, nowMs }: Scene): string {
-  return `Locks are safe: no lost lock was seen in the last ${periodText(nowMs - verdict.sinceAtMs)}.`;
+  return `Locks are safe: no lost lock was seen in the last ${periodText(Math.min(nowMs - verdict.sinceAtMs, RECENT_MS))}.`;
 }
 
 function basisText({ resources: all, stores, verdict }: Scene): Html {
@@ -79,7 +90,7 @@ function basisText({ resources: all, stores, verdict }: Scene): Html {
       (one) => one.store === store && one.resource === resource && one.answer === 'safe',
     ),
   );
-  const periodMs = Math.max(...resources.map((one) => one.periodMs));
+  const periodMs = Math.min(RECENT_MS, Math.max(...resources.map((one) => one.periodMs)));
   const reported = resources.filter(({ sources }) => sources.includes('client')).length;
   const isTraced = ({ sources }: ResourceFigures) =>
     sources.includes('trace_always') && !sources.includes('client');
@@ -96,10 +107,5 @@ function basisText({ resources: all, stores, verdict }: Scene): Html {
   )} in ${periodText(periodMs)}: ${basis.join(', ')}.
 ${all.length > resources.length && `It leaves out ${amount(all.length - resources.length, 'resource')} of the kind cron.`}
 ${watched > 0 && 'The watch sees locks expire, but cannot tell a release from a deletion by somebody else.'}
-${stores.some(({ watchesAll }) => !watchesAll) && 'Some selected keys are not watched, so short locks of other libraries may be missing.'}`;
-}
-
-function periodText(ms: number): string {
-  if (ms < 120_000) return amount(Math.max(1, Math.floor(ms / 1000)), 'second');
-  return amount(Math.round(Math.min(ms, RECENT_MS) / 60_000), 'minute');
+${stores.some(({ watchesAll }) => !watchesAll) && 'Some selected keys are not watched, so short holds may be missing.'}`;
 }

@@ -79,7 +79,7 @@ export const REAL_TIME: Required<Mask> = {
       .replace(/\b[0-9a-f]{40}\b/g, '<server>')
       .replace(/(\d{4}-\d\d-\d\d[ T])?\d\d:\d\d:\d\d(\.\d+)?Z?( +-?\d+\.\d{3}\b)?/g, '<time>')
       .replace(/(&lt;|<)?(?<![\w:-])(\d+(\.\d+)? ?(ms|s|min|m|h|d))+\b/g, '<duration>')
-      .replace(/(&[gl]t; |[≤≥] ?)?\d+% of|[\d.]+ per minute/g, '<rate>')
+      .replace(/((&gt;|≤) \d+%|all of it)(?= +\d+ hold)|\d+% of|[\d.]+ per minute/g, '<rate>')
       .replace(/\|[#!> ]+\|/g, '|<bar>|')
       // Columns are as wide as their widest measured value.
       .replace(/(?<=\S) +/g, ' ')

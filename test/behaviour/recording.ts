@@ -68,6 +68,9 @@ export class Recording {
       .replace(/<(style|head)\b.*?<\/\1>/gs, '')
       .replace(/\s+/g, ' ')
       .replace(/Version [\w.-]+,/, 'Version *,')
+      .replace(/<h2>Holds against their lease.*?<\/figure>/, (chart) =>
+        this.#mask.picture ? '<p>(chart)</p>' : chart,
+      )
       .replace(/<svg\b.*?<\/svg>/g, (picture) => this.#mask.picture ?? picture)
       .replace(/<a\b[^>]*href="([^"]*)"[^>]*>(.*?)<\/a>/g, '[$2]($1)')
       .replace(/<\/(td|th|dt)>/g, ' | ')

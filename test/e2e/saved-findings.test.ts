@@ -69,8 +69,8 @@ it('after a restart, the command and the page name key, process and thread of an
   expect(await ask(second, 'findings')).toMatch(
     new RegExp(`^${id} .* expired +order +order:<b>4711 +${holder}$`, 'm'),
   );
-  expect(await ask(second, 'findings', id)).toMatch(
-    new RegExp(`^Key +order:<b>4711$[^]*^Holder +${holder}[^]* expired `, 'm'),
+  expect(await ask(second, 'findings', id, '--timeline')).toMatch(
+    new RegExp(`^Key +order:<b>4711$[^]*^Holder +${holder}[^]* expired +lease `, 'm'),
   );
   const page = async (path: string) => httpGet(second.localUrl + path);
   expect((await page('/')).body).toContain(`href="/finding/${id}"`);

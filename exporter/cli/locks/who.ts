@@ -1,4 +1,5 @@
 import { withoutSecrets } from '../../../contract/hide-secrets.js';
+import { briefTimeline } from '../../text/excerpt.js';
 import { keyText, shellWord } from '../../text/plain.js';
 import { type ShownTimeline, timelineText } from '../../text/timeline.js';
 import type { Command } from '../command.js';
@@ -31,7 +32,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
       tools.writeOut(
         [
           // First, because a long history would push the answer off the screen.
-          ...(timeline && timeline.entries.length > 0 ? [timelineText(timeline)] : []),
+          ...(timeline && timeline.entries.length > 0 ? [timelineText(briefTimeline(timeline))] : []),
           ...(store === undefined ? [] : [`In store ${store}:`]),
           ...lockDetails(lock, lockContext(lock, knowledge, tools.clock)),
           ...(lock.helper

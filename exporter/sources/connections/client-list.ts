@@ -4,6 +4,9 @@ import { CONNECTION_NAME } from '../../redis/connection-options.js';
 /** One line of CLIENT LIST. */
 export interface ListedClient {
   readonly id: number;
+  readonly address: string;
+  /** Empty without one. */
+  readonly name: string;
   /** Its address without the port. */
   readonly host: string;
   /** `own`: of this or another exporter. Neither that nor a `replica` holds locks, and INFO does not count replicas. */
@@ -37,6 +40,8 @@ function parseClient(line: string): ListedClient | undefined {
   const role = name.startsWith(CONNECTION_NAME) ? 'own' : 'application';
   return {
     id,
+    address,
+    name,
     host: address.replace(/:\d+$/, ''),
     role: flags.includes('S') ? 'replica' : role,
     ageMs: age * MS_PER_SECOND,

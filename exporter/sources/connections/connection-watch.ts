@@ -27,7 +27,7 @@ interface Question {
 }
 
 /** A process that is killed just before the expiry may need this long to close its connections. */
-const CLOSING_MS = 1000;
+export const CLOSING_MS = 1000;
 /** A holder that is later than this gives no evidence. */
 const SILENCE_MS = 180_000;
 const MAX_QUESTIONS = 1000;

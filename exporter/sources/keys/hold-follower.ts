@@ -91,7 +91,9 @@ export class HoldFollower {
   ended(key: KnownKey, how: HoldEnd, time: ChangeTime): void {
     const isMeasurable = how === 'expired' ? !mayBeRelease(key) : !isLate(time);
     const end = (isMeasurable && measuredEnd(key, how, time)) || unmeasuredEnd(key, 'watch', time.serverUs);
-    this.#emitEnd(key, how, { ...end, ...originOf(time) });
+    // The end is an estimate. It must not be later than this reading, which may show the next grant.
+    const serverUs = Math.min(end.serverUs, time.serverUs);
+    this.#emitEnd(key, how, { ...end, serverUs, ...originOf(time) });
     key.hold = undefined;
     if (this.#lastOwners.size >= MAX_LAST_OWNERS) this.#lastOwners.clear();
     if (key.owner !== null) this.#lastOwners.set(key.name, key.owner);

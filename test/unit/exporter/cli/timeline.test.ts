@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExporterRequest } from '../../../../exporter/cli/ask.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
+import { briefTimeline } from '../../../../exporter/text/excerpt.js';
 import { timelineText } from '../../../../exporter/text/timeline.js';
 import { runCli } from './run-cli.js';
 
@@ -412,4 +413,20 @@ it('a thread that takes a lock again after it expired did not work without the l
     { ...at(550), kind: 'release', outcome: 'released' },
   ]);
   expect(text.match(/\|.*\|/g)).toEqual([expect.not.stringContaining('!'), expect.not.stringContaining('!')]);
+});
+
+it('shortens a long timeline to whole holds: the latest, and those around an expiry', () => {
+  const entries = Array.from({ length: 60 }, (_, at): TimelineEntry[] => {
+    const hold = { owner: A.owner, source: 'watch', atMs: A.atMs, leaseMs: 500 } as const;
+    const us = START_US + at * 1_000_000;
+    return [
+      { ...hold, kind: 'acquire', outcome: 'acquired', serverUs: us },
+      at === 20
+        ? { ...hold, kind: 'expired', serverUs: us + 500_000 }
+        : { ...hold, kind: 'release', outcome: 'released', serverUs: us + 100_000 },
+    ];
+  }).flat();
+  const brief = briefTimeline({ store: 'orders', lock: LOCK, entries });
+  expect(brief.entries).toEqual([...entries.slice(38, 50), ...entries.slice(-6)]);
+  expect(timelineText(brief)).toContain('102 entries are left out: `timeline --all` shows them.');
 });

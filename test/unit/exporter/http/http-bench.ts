@@ -54,6 +54,8 @@ export function serveLocal(
   const answers: AnyAnswers = {
     status: () => ({ store: 'orders' }),
     locks: (query) => ({ query }),
+    heldLocksMatching: () => ({ locks: [] }),
+    leaseUse: () => [],
     findings: () => ({ findings: [] }),
     finding: () => undefined,
     timeline: (lock) => ({ lock }),

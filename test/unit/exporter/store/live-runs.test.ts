@@ -33,6 +33,7 @@ function makeOverruns(limits: UnreleasedLimits = {}) {
       },
       findings: store.findings,
       findingLog: new FindingLog(createLog('info', () => {}, clock)),
+      leaseUse: store.leaseUse,
       kindOf: () => 'mutex',
       note: () => {},
     },

@@ -74,7 +74,16 @@ export function makeStore(options: TestStoreOptions = {}) {
       ports = given;
       const sampler = { state: () => redis, sweptKeys: sampledKeys };
       const watch = { isComplete: true, watches: () => redis.isWatched };
-      return { sampler, watch, tracing, start() {}, async stop() {}, close() {} } as unknown as RedisSources;
+      const names = { named: (event: unknown) => event, ofProcess: () => undefined };
+      return {
+        sampler,
+        watch,
+        tracing,
+        names,
+        start() {},
+        async stop() {},
+        close() {},
+      } as unknown as RedisSources;
     },
   });
   const resourceOf = (key: Buffer) => key.toString().split(':')[0] ?? '';

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import { CATALOGUE } from '../../../../exporter/metrics/catalogue/catalogue.js';
+import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { timelineText } from '../../../../exporter/text/timeline.js';
+import { atOnce } from '../../../support/observed-events.js';
 import { labelOf, readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, HOLD, lost, release } from '../sources/client/events.js';
 import { makeStore, redisson, START_MS } from './make-store.js';
@@ -27,7 +29,42 @@ const totalOf = async (bench: Bench, family: string, resource: string) => {
   return series.length === 0 ? undefined : series.reduce((sum, [, value]) => sum + value, 0);
 };
 
+it('lists a release before the next grant, also if the first grant was read later than it was heard', async () => {
+  const { view, clock, answers } = makeStore();
+  const part = new KeyspacePart();
+  part.beginRound();
+  const read = (holder: string, lagMs: number) => {
+    const time = atOnce({ monoMs: clock.monoMs(), serverUs: clock.wallMs() * 1000, serverId: 's1' });
+    view.follow(part, 'order:1', redisson(holder, 1000), { ...time, monoMs: time.monoMs - lagMs });
+  };
+  read(`${PROCESS}:1`, 12);
+  await clock.advance(100);
+  read(`${NEXT}:1`, 8);
+  const text = timelineText(answers.timelineOfKey(Buffer.from('order:1')));
+  expect(text.match(/acquired|released/g)).toEqual(['acquired', 'released', 'acquired']);
+});
+
 describe('an expiry is a finding', () => {
+  it.each([
+    ['{ kind: mutex, page-on: overruns }', true, { pages: true, text: 'RedisLockOverrun' }],
+    [
+      '{ kind: mutex, page-on: overruns }',
+      false,
+      { pages: false, text: expect.stringContaining('not seen alive') },
+    ],
+    ['{ kind: mutex }', false, { pages: false, text: expect.stringContaining('three expiries') }],
+    ['{ kind: mutex, page: false }', true, { pages: false, text: expect.stringContaining('page: false') }],
+    ['{ kind: leader }', true, { pages: false, text: expect.stringContaining('kind: mutex') }],
+  ])('that says whether it pages: %s, holder alive: %s', async (policy, isAlive, paging) => {
+    const { answers, clock, expire, watch } = makeStore({ config: `resources: { order: ${policy} }` });
+    await expire('order:1', `${PROCESS}:52`);
+    await clock.advance(700);
+    if (isAlive) watch('order:2', redisson(`${PROCESS}:7`, 1000));
+    const finding = answers.finding(answers.findings().findings[0]?.id ?? '');
+    expect(finding?.paging).toEqual(paging);
+    expect(finding?.holderAliveUs).toBe(isAlive ? clock.wallMs() * 1000 : undefined);
+  });
+
   async function renewedAndExpired(...argv: string[]) {
     const bench = makeStore({ argv });
     const { watch, clock } = bench;
@@ -54,7 +91,7 @@ describe('an expiry is a finding', () => {
     const kinds = answers.finding(finding?.id ?? '')?.entries.map(({ kind }) => kind);
     expect(kinds).toEqual(['acquire', 'renew', 'expired', 'acquire']);
     expect(timelineText(answers.timeline(finding?.lock ?? ''))).toMatch(
-      /key order:4711[\s\S]*expired .* thread 52/,
+      /key order:4711[\s\S]*thread 52 +expired[\s\S]*\|> its lock ended/,
     );
   });
 

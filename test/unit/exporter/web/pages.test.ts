@@ -30,6 +30,7 @@ const WATCHED: ResourceFigures = {
   leaseUseP99: { above: 0.1, atMost: 0.25 },
   traceProblem: null,
   library: null,
+  longestHold: { holdMs: 1200, leaseMs: 29_993, hasExpired: false },
   paging: { pages: 'no', text: 'add --watch-connections', calmShare: null },
   steps: [[1200, 0, 0]],
 };
@@ -75,6 +76,7 @@ function pageOf({ stores = [STORE], resources = [WATCHED], findings = [], locks 
       findings: () => ({ ...common, findings, sinceAtMs: 0, total: findings.length, saving: 'off' }),
       finding: () => undefined,
       discoveries: () => new Map(),
+      leaseUse: () => [],
       resources: () => ({ resources }),
       verdict: (resource) =>
         mergeVerdicts(
@@ -98,7 +100,7 @@ it('what stands in a template is text, unless it is HTML already', () => {
 describe('the verdict', () => {
   const only = (facts: Partial<ResourceFigures>): Scene => ({ resources: [{ ...WATCHED, ...facts }] });
   it.each<[string, string, Scene]>([
-    ['Unsafe', 'two holders worked', { findings: [found('expired'), found('lost'), found('overlap')] }],
+    ['Unsafe', 'two holders overlapped', { findings: [found('expired'), found('lost'), found('overlap')] }],
     ['Unsafe', 'a fencing number went back', { findings: [found('fence_regression')] }],
     ['Unsafe', 'a holder lost its lock', { findings: [found('lost', { source: 'trace', other: NOBODY })] }],
     ['Unsafe', 'its holder was alive', { findings: [found('expired', { holderSeenAlive: true })] }],
@@ -123,8 +125,38 @@ describe('the verdict', () => {
     expect(page).toContain('Next step:');
   });
 
-  it('says what safe rests on, and what an unknown number needs', () => {
-    expect(pageOf({})).toMatch(/1,200 finished holds.*1 resource watched.*needs full trace.*needs trace/s);
+  it('says what safe rests on', () => {
+    expect(pageOf({})).toMatch(/1,200 finished holds.*1 resource watched/s);
+  });
+
+  it('names the lock, the holder and the setting of its library', () => {
+    const holder = {
+      ...NOBODY,
+      ownerInfo: { name: 'mailer-1', process: '3dbe5863-2d92-4687-bcf6-8bce93ca9eba' },
+    };
+    const facts = { key: 'bull:mail:7:lock', library: 'bullmq', holder, holderSeenAlive: true } as const;
+    const [verdict] =
+      /<section class="verdict.*?<\/section>/s.exec(pageOf({ findings: [found('expired', facts)] })) ?? [];
+    expect(verdict).toMatch(
+      /bull:mail:7:lock.*mailer-1 process 3dbe5863<.*lockDuration.*Missing lock for job/s,
+    );
+    expect(verdict).not.toContain('renew');
+  });
+});
+
+describe('the table of resources', () => {
+  const titles = (page: string) => page.match(/(?<=<th class="number">)[^<]+/g);
+
+  it('leaves out the columns that no resource can fill, and says what would add them', () => {
+    const page = pageOf({});
+    expect(titles(page)).toEqual(['Expired', 'Longest hold', 'Lease used, P99', 'Renewals']);
+    expect(page).toContain('“Failed acquires” needs <code>--trace always</code>');
+    expect(page).toContain('1.2s</span><small>lease 30s');
+  });
+
+  it('shows a dash, and no 0, where only another resource has the number', () => {
+    const page = pageOf({ resources: [WATCHED, { ...WATCHED, resource: 'traced', notOwned: 0 }] });
+    expect(page.match(/(?<=data-title="Unlock returned 0"><span class="\w*">)[^<]+/g)).toEqual(['–', '0']);
   });
 });
 
@@ -132,7 +164,12 @@ describe('the overview', () => {
   it('shows a single finding beside a storm, and only the chosen resource’s on request', () => {
     const storm = Array.from({ length: 400 }, (_, at) => found('expired', { id: `storm${at}` }));
     const findings = [...storm, found('expired', { id: 'single', resource: 'order' })];
-    const linked = (view: View) => new Set(pageOf({ findings, view }).match(/(?<=\/finding\/)\w+/g));
+    const linked = (view: View) =>
+      new Set(
+        pageOf({ findings, view })
+          .split('<h2>Findings')[1]
+          ?.match(/(?<=\/finding\/)\w+/g),
+      );
     expect(linked({})).toEqual(new Set(['storm0', 'single']));
     expect(linked({ store: 'orders', resource: 'order' })).toEqual(new Set(['single']));
   });
@@ -193,6 +230,38 @@ describe('the overview', () => {
 });
 
 describe('the page of a lock', () => {
+  const pageWith = (entries: TimelineEntry[], findings: ShownFinding[] = []) =>
+    lockPage(
+      {
+        status: () => ({ store: 'orders', version: '1', uptimeS: 600, stores: [STORE] }),
+        timeline: () => ({ ...LOCK, sinceAtMs: 0, entries }),
+        findings: () => ({
+          store: 'orders',
+          keysRevealed: true,
+          findings,
+          sinceAtMs: 0,
+          total: 0,
+          saving: 'off',
+        }),
+        locks: () => ({
+          store: 'orders',
+          sample: 'ok',
+          reason: null,
+          takenAtMs: 0,
+          truncated: false,
+          matching: 0,
+          locks: [],
+        }),
+      },
+      LOCK,
+      NOW_MS,
+    );
+  const rectanglesOf = (page: string, kind: string) =>
+    [
+      ...page.matchAll(
+        new RegExp(`<rect class="${kind}[^"]*" x="([\\d.]+)%" y="\\d+" width="([\\d.]+)%"`, 'g'),
+      ),
+    ].map(([, x, width]) => ({ x: Number(x), width: Number(width) }));
   const at = { serverId: 's1', atMs: NOW_MS, app: 'shop' };
   const start = NOW_MS * 1000;
   const entries: TimelineEntry[] = [
@@ -216,13 +285,12 @@ describe('the page of a lock', () => {
     },
   ];
 
-  it('draws the holds, the work without the lock, and the time in which two worked', () => {
-    const page = lockPage({ store: 'orders', lock: '0123456789abcdef', sinceAtMs: 0, entries }, undefined);
-    const rectangles = [...page.matchAll(/class="(\w+)" x="([\d.]+)%" y="\d+" width="([\d.]+)%"/g)];
-    const widthOf = (name: string) => Number(rectangles.find(([, kind]) => kind === name)?.[3]);
+  it('draws the holds, the work without the lock, and the time in which two overlapped', () => {
+    const page = pageWith(entries);
+    const widthOf = (kind: string) => rectanglesOf(page, kind)[0]?.width ?? 0;
     expect(widthOf('beyond') / widthOf('work')).toBeCloseTo(1, 1);
     expect(widthOf('overlap') / widthOf('work')).toBeCloseTo(0.8, 1);
-    expect(page).toContain('2 holds on one time axis; two worked at once 1 time');
+    expect(page).toContain('2 holds on one time axis; two holders overlapped 1 time');
   });
 
   it('draws a hold once, although both trace and watch noted its grant', () => {
@@ -231,15 +299,45 @@ describe('the page of a lock', () => {
       { ...grant, source: 'trace', serverUs: start },
       { ...grant, source: 'watch', serverUs: start + 60_000 },
     ];
-    const timeline = { store: 'orders', lock: '0123456789abcdef', sinceAtMs: 0, entries: twice };
-    expect(lockPage(timeline, undefined)).toContain('1 hold on one time axis');
+    expect(pageWith(twice)).toContain('1 hold on one time axis');
+  });
+
+  const watched = { ...at, source: 'watch', app: 'redisson', owner: 'aaaa', leaseMs: 1000 } as const;
+  const granted = { ...watched, kind: 'acquire', outcome: 'acquired', serverUs: start } as const;
+
+  it.each([
+    [{}, 'until its process used a lock again'],
+    [{ connections: 'open' }, 'its connections were still open'],
+  ] as const)(
+    'draws an expired hold red as far as the evidence reaches, and names it: %j',
+    (evidence, text) => {
+      const ownerInfo = { host: 'shop-1' };
+      const expiry: TimelineEntry[] = [
+        granted,
+        { ...watched, kind: 'expired', serverUs: start + 1e6, ownerInfo },
+      ];
+      const facts = { holder: { ...NOBODY, owner: 'aaaa' }, suspectFromUs: start + 1e6 };
+      expect(rectanglesOf(pageWith(expiry, [found('expired', facts)]), 'beyond')).toEqual([]);
+      const alive = { ...facts, ...evidence, holderSeenAlive: true, holderAliveUs: start + 4e6 } as const;
+      const page = pageWith(expiry, [found('expired', alive)]);
+      expect(rectanglesOf(page, 'beyond')).toEqual([{ x: 25, width: 75 }]);
+      expect(page).toContain('still alive 3s after the expiry');
+      expect(page).toContain(text);
+      expect(page).toMatch(/<text class="who"[^>]*><tspan class="">shop-1</);
+      expect(page).toContain(`>${new Date(NOW_MS + 2000).toISOString().slice(11, 19)}</text>`);
+    },
+  );
+
+  it('ends a watched hold whose end was missed at the next grant', () => {
+    const page = pageWith([granted, { ...granted, owner: 'bbbb', serverUs: start + 250_000 }]);
+    expect(rectanglesOf(page, 'open')).toEqual([
+      { x: 0, width: 20 },
+      { x: 20, width: 80 },
+    ]);
   });
 
   it('without a history says so', () => {
-    const page = lockPage(
-      { store: 'orders', lock: '0123456789abcdef', sinceAtMs: NOW_MS, entries: [] },
-      undefined,
-    );
+    const page = pageWith([]);
     expect(page).toContain('nothing is remembered of it');
     expect(page).not.toContain('<svg');
   });

@@ -1,0 +1,125 @@
+import type { Clock } from '../../../contract/clock.js';
+import { libraryById } from '../../libraries/all.js';
+import type { Library } from '../../libraries/library.js';
+import type { Observation, OwnerInfo } from '../../model/events.js';
+import type { BatchCommand } from '../../redis/connection.js';
+import type { Deployment } from '../../redis/deployment.js';
+import { ignoreFailure } from '../../redis/errors.js';
+import { Info } from '../../redis/info.js';
+import { parseClientList } from './client-list.js';
+import { MAX_CLIENTS } from './node-connections.js';
+
+export interface HolderNamesOptions {
+  readonly deployment: Pick<Deployment, 'knownNodes'>;
+  readonly clock: Pick<Clock, 'monoMs'>;
+  /** Only the trace shows the addresses of holders. */
+  readonly isTraced: boolean;
+  readonly onInternalError: (error: unknown) => void;
+}
+
+interface Seen extends Partial<Observation> {
+  readonly kind: string;
+  readonly key: string;
+  /** Of a traced hold that has ended: its end, and the grant to the next holder. */
+  readonly end?: Partial<Observation>;
+  readonly next?: Partial<Observation> | undefined;
+}
+
+/** Least time between two lists of a server, and between two questions about one process. */
+const AGAIN_MS = { list: 5000, process: 1000 };
+const MAX_PROCESSES = 2000;
+const MAX_SERVERS = 100;
+const MAX_NAME = 100;
+
+/**
+ * Adds readable names to holders: that of a traced connection in CLIENT LIST, and the one that a library stores beside
+ * its lock. An unknown holder is looked up in the background, so its later events have the name.
+ */
+export class HolderNames {
+  readonly #options: HolderNamesOptions;
+  /** The last list of each server: names by address, empty for a connection without one. */
+  readonly #lists = new Map<string | undefined, { readonly askedMs: number; names: Map<string, string> }>();
+  /** The oldest first. `name` is empty if the process has none, and undefined while that is not known. */
+  readonly #processes = new Map<string, { readonly askedMs: number; name?: string }>();
+  /** A refused command is not sent again, because it would fill the server's ACL LOG. */
+  readonly #refused = new Set<string>();
+
+  constructor(options: HolderNamesOptions) {
+    this.#options = options;
+  }
+
+  /** The event with the name of its holder, and with those in the events that it carries. */
+  named<Event extends Seen>(event: Event): Event {
+    if (event.ownerInfo?.name === undefined) this.#lookUp(event);
+    const { end, next } = event;
+    const named = this.#withName(event);
+    return end ? { ...named, end: this.#withName(end), next: next && this.#withName(next) } : named;
+  }
+
+  ofProcess(owner: OwnerInfo | null | undefined): string | undefined {
+    return this.#processes.get(owner?.process ?? '')?.name || undefined;
+  }
+
+  #withName<Event extends Partial<Observation>>(event: Event): Event {
+    const { ownerInfo, address = '', serverId } = event;
+    const name = this.ofProcess(ownerInfo) ?? this.#lists.get(serverId)?.names.get(address);
+    return name ? { ...event, ownerInfo: { name, ...ownerInfo } } : event;
+  }
+
+  #lookUp(event: Seen): void {
+    const { isTraced, onInternalError } = this.#options;
+    const { kind, address, serverId, library } = event;
+    const isUnlisted = address !== undefined && !this.#lists.get(serverId)?.names.has(address);
+    // A late holder comes back after the expiry, and its connection must be known by then.
+    if (isUnlisted || (kind === 'expired' && isTraced)) this.#list(event).catch(onInternalError);
+    const where = kind === 'acquire' || kind === 'renew' ? libraryById(library)?.processName : undefined;
+    if (where) this.#readProcess(event, where).catch(onInternalError);
+  }
+
+  async #list({ key, serverId }: Seen): Promise<void> {
+    const askedMs = this.#options.clock.monoMs();
+    const last = this.#lists.get(serverId);
+    if (last && askedMs - last.askedMs < AGAIN_MS.list) return;
+    const list = { askedMs, names: last?.names ?? new Map<string, string>() };
+    this.#lists.delete(serverId);
+    keepLatest(this.#lists.set(serverId, list), MAX_SERVERS);
+    const [clients] = await this.#ask(key, [['INFO', 'clients']]);
+    if ((Info.of(clients)?.number('connected_clients') ?? Infinity) > MAX_CLIENTS) return;
+    const [reply] = await this.#ask(key, [['CLIENT', 'LIST']]);
+    const listed = Buffer.isBuffer(reply) ? parseClientList(reply.toString('latin1')) : undefined;
+    if (listed) list.names = new Map(listed.map(({ address, name }) => [address, name.slice(0, MAX_NAME)]));
+  }
+
+  async #readProcess(
+    { key, ownerInfo: { process } = {} }: Seen,
+    where: NonNullable<Library['processName']>,
+  ): Promise<void> {
+    if (process === undefined) return;
+    const askedMs = this.#options.clock.monoMs();
+    const last = this.#processes.get(process);
+    if (last && (last.name !== undefined || askedMs - last.askedMs < AGAIN_MS.process)) return;
+    const entry: { askedMs: number; name?: string } = { askedMs };
+    keepLatest(this.#processes.set(process, entry), MAX_PROCESSES);
+    const [name, holder] = await this.#ask(key, [
+      ['HGET', Buffer.from(where.keyOf(key), 'latin1'), where.field],
+      ['GETRANGE', Buffer.from(key, 'latin1'), 0, process.length - 1],
+    ]);
+    // The name is that of another process if the lock has changed hands meanwhile.
+    if (String(holder) !== process || name instanceof Error) return;
+    entry.name = Buffer.isBuffer(name) ? name.toString('utf8', 0, MAX_NAME) : '';
+  }
+
+  /** Asks the master of a key. No replies if it does not answer, or has refused the first command before. */
+  async #ask(key: string, commands: readonly BatchCommand[]): Promise<readonly unknown[]> {
+    const name = String(commands[0]?.[0]);
+    if (this.#refused.has(name)) return [];
+    const nodes = await this.#options.deployment.knownNodes().catch(ignoreFailure);
+    const { replies = [] } = (await nodes?.masterOf(key)?.ask(commands).catch(ignoreFailure)) ?? {};
+    if (replies[0] instanceof Error && replies[0].message.startsWith('NOPERM')) this.#refused.add(name);
+    return replies;
+  }
+}
+
+function keepLatest(map: Map<unknown, unknown>, limit: number): void {
+  if (map.size > limit) map.delete(map.keys().next().value);
+}

@@ -1,0 +1,46 @@
+import type { Party } from '../findings/finding.js';
+import { keepKey, type ShownKey } from '../model/revealed.js';
+import type { Store } from './store.js';
+
+/** The fields of a finding, a lock or a resource that a search looks at. */
+interface Searched extends ShownKey {
+  readonly resource: string;
+  readonly id?: string;
+  readonly lock?: string;
+  readonly holder?: Partial<Party> | null;
+  readonly other?: Partial<Party> | null;
+}
+
+/** Give it only what the answers show, so that a search cannot find out what they hide. */
+export type Matcher = (item: Searched) => boolean;
+
+/** Matches an item if each word of the text is part of one of its fields, in any case. */
+export function createMatcher(text: string): Matcher {
+  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
+  return ({ resource, id, lock, key, holder, other }) => {
+    const all = [resource, id, lock, key, ...textsOf(holder), ...textsOf(other)].join('\n').toLowerCase();
+    return words.every((word) => all.includes(word));
+  };
+}
+
+function textsOf(party: Searched['holder']): (string | undefined)[] {
+  const { owner, app, instance, address, ownerInfo: { host, name, process, thread, job } = {} } = party ?? {};
+  const details = [process && `process ${process}`, thread && `thread ${thread}`, job && `job ${job}`];
+  return [owner, app, instance, address, host, name, ...details];
+}
+
+/** Searches all locks of the present sample. Lock ids are left out, because each would cost a hash. */
+export function heldKeysMatching({ sampling, ledger, settings }: Store, matches: Matcher, limit: number) {
+  const keys: Buffer[] = [];
+  let matching = 0;
+  for (const { name, resource, owner, facts } of sampling?.view.values() ?? []) {
+    const holder = { ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
+    const workerName = sampling?.names.ofProcess(facts.owner);
+    const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
+    const revealed = settings.revealKeys && { ...keepKey(name), holder: { ...holder, ownerInfo } };
+    if (!matches({ resource, holder, ...revealed })) continue;
+    matching += 1;
+    if (keys.length < limit) keys.push(Buffer.from(name, 'latin1'));
+  }
+  return { keys, matching };
+}

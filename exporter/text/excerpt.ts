@@ -1,0 +1,64 @@
+import type { ShownFinding } from '../findings/shown-finding.js';
+import type { TimelineEntry } from '../findings/timeline.js';
+import { isFinding, orderByServer } from './entries.js';
+import { type HoldBar, holdBars } from './hold-bars.js';
+import type { ShownTimeline } from './timeline.js';
+
+/** A timeline of up to this many entries fits on a screen or two. */
+const BRIEF_ENTRIES = 30;
+const HOLDS = { before: 1, after: 4, latest: 3 } as const;
+/** Entries from the end of each hold, and of those that belong to no hold. */
+const LAST_ENTRIES = 6;
+
+/** Shortens a long timeline to its latest holds, and those around the latest that ended badly. */
+export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
+  const { entries: all } = timeline;
+  if (all.length <= BRIEF_ENTRIES) return timeline;
+  const bars = barsOf(all);
+  const bad = bars.findLast(
+    ({ hasExpired, timed }) => hasExpired || timed.some(({ entry }) => isFinding(entry)),
+  );
+  const inHolds = new Set(bars.flatMap(entriesOf));
+  const kept = new Set([
+    ...[...around(bars, bad), ...bars.slice(-HOLDS.latest)].flatMap((bar) => [
+      bar.grant,
+      ...entriesOf(bar).slice(-LAST_ENTRIES),
+    ]),
+    ...all.filter((entry) => !inHolds.has(entry)).slice(-LAST_ENTRIES),
+  ]);
+  const entries = all.filter((entry) => kept.has(entry));
+  return { ...timeline, entries, omitted: null, hidden: all.length - entries.length };
+}
+
+/** The entries of a finding's hold and of its neighbours. */
+export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFinding): TimelineEntry[] {
+  const bars = barsOf(entries);
+  const others = bars.filter(({ grant }) =>
+    finding.others.some(({ owner, grantUs }) => owner === grant.owner && grantUs === grant.serverUs),
+  );
+  const kept = new Set([...around(bars, barAbout(bars, finding)), ...others].flatMap(entriesOf));
+  return entries.filter((entry) => kept.has(entry));
+}
+
+/** The hold that a finding is about. The time decides, because some libraries use one token for many holds. */
+export function barAbout(
+  bars: readonly HoldBar[],
+  { holder, suspectFromUs }: ShownFinding,
+): HoldBar | undefined {
+  const own = bars.filter(({ grant }) => grant.owner === holder.owner);
+  if (holder.grantUs !== undefined && own.length === 1) return own[0];
+  return own.findLast(({ grantUs }) => grantUs < (suspectFromUs ?? Infinity));
+}
+
+function barsOf(entries: readonly TimelineEntry[]): HoldBar[] {
+  return orderByServer(entries).flatMap(holdBars);
+}
+
+function entriesOf({ timed }: HoldBar): TimelineEntry[] {
+  return timed.map(({ entry }) => entry);
+}
+
+function around(bars: readonly HoldBar[], bar: HoldBar | undefined): readonly HoldBar[] {
+  const at = bar ? bars.indexOf(bar) : -1;
+  return at < 0 ? [] : bars.slice(Math.max(0, at - HOLDS.before), at + 1 + HOLDS.after);
+}

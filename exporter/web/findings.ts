@@ -1,0 +1,57 @@
+import { judgeFinding, rowOf } from '../findings/kinds.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
+import { groupBy } from '../model/basics.js';
+import { RECENT_MS } from '../model/figures.js';
+import { byGravity } from '../store/verdict.js';
+import { revealedKeyText, shortPartyText } from '../text/names.js';
+import { shortTime } from '../text/plain.js';
+import { type Html, html, type Part } from './html.js';
+import { amount, placeLink, type Scene, storesOf } from './parts.js';
+
+type Group = readonly [ShownFinding, ...ShownFinding[]];
+type Context = Pick<Scene, 'findings' | 'stores' | 'nowMs'>;
+
+interface Listing {
+  /** `resource`: the findings of a resource share a line, so that a storm takes only one. */
+  readonly linePer: 'resource' | 'finding';
+  /** Lines of each kind. */
+  readonly limit: number;
+  /** Follows the number of lines that are left out. */
+  readonly rest: Part;
+}
+
+/** Findings by kind, the recent and grave ones first. */
+export function findingsSection(scene: Context, listing: Listing): Html {
+  const groups = [...groupBy(scene.findings, (one) => rowOf(one).title).values()].sort(
+    ([a], [b]) => Number(isOld(a, scene)) - Number(isOld(b, scene)) || byGravity(a, b),
+  );
+  return html`<section>
+<h2>Findings <small>as far as the exporter remembers</small></h2>
+<div class="card">${groups.map((group) => kindGroup(group, scene, listing))}</div>
+</section>`;
+}
+
+function kindGroup(group: Group, scene: Context, { linePer, limit, rest }: Listing): Html {
+  const [latest] = group;
+  const lineOf = ({ id, store, resource }: ShownFinding) =>
+    linePer === 'finding' ? id : JSON.stringify([store, resource]);
+  const rows = [...groupBy(group, lineOf).values()];
+  return html`<div class="group">
+<h3 class="${isOld(latest, scene) ? 'old' : judgeFinding(latest).answer}">${rowOf(latest).title} <small>${amount(group.length, 'finding')}</small></h3>
+<ul>${rows.slice(0, limit).map((row) => findingLine(row, scene))}</ul>
+${rows.length > limit && html`<p class="note">${rows.length - limit} more: ${rest}</p>`}
+</div>`;
+}
+
+function findingLine(row: Group, scene: Context): Html {
+  const [finding] = row;
+  const { id, lock, holder, foundAtMs } = finding;
+  return html`<li><span>${placeLink(finding, storesOf(scene))}${row.length > 1 && html` <span class="dim">× ${row.length}</span>`}</span>
+<a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>
+<span>${shortPartyText(holder) || 'holder not known'}</span>
+<span class="dim">${shortTime(scene.nowMs - foundAtMs)} ago</span></li>`;
+}
+
+function isOld({ foundAtMs }: ShownFinding, { nowMs }: Context): boolean {
+  return nowMs - foundAtMs >= RECENT_MS;
+}
