@@ -79,8 +79,7 @@ export function createAnswers(
       if (kept === undefined) return undefined;
       const { resource } = kept.shown;
       const paging = judgeFindingPaging(kept.shown, {
-        policy: of.policyOf(resource),
-        isListed: of.settings.policies.has(resource),
+        ...of.policyFacts(resource),
         sources: of.history.sources.get(resource) ?? [],
       });
       return reveal({ ...linked(wholeFinding(kept)), paging });

@@ -48,14 +48,19 @@ export function judgePaging(facts: PagingFacts): Paging {
 /** Follows the rules of the alerts that page for a lost lock. */
 export function judgeFindingPaging(
   finding: ShownFinding,
-  facts: Pick<PagingFacts, 'policy' | 'isListed' | 'sources'>,
+  facts: Pick<PagingFacts, 'policy' | 'isListed' | 'isFound' | 'sources'>,
 ): FindingPaging {
-  const { policy, isListed } = facts;
+  const { policy, isListed, isFound } = facts;
   const { kind, holderSeenAlive } = finding;
   const isMutex = isListed && policy.kind === 'mutex';
   const alert = alertOf(finding) ?? (holderSeenAlive && isMutex ? 'RedisLockOverrun' : undefined);
   if (!policy.page && alert !== 'RedisLockSplitBrain')
-    return { pages: false, text: 'its resource has page: false' };
+    return {
+      pages: false,
+      text: isFound
+        ? 'its library is not known, and no settings file lists it'
+        : 'its resource has page: false',
+    };
   if (alert) return { pages: true, text: alert };
   if (holderSeenAlive) return { pages: false, text: 'its resource is not listed with kind: mutex' };
   if (kind !== 'expired') return { pages: false, text: 'no loss is proven' };

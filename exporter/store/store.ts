@@ -298,6 +298,16 @@ export class Store implements ReportPort {
     return policies.get(resource) ?? this.discovery.policies.get(resource) ?? commonPolicy;
   }
 
+  /** The policy of a resource, and where it comes from. */
+  policyFacts(resource: string) {
+    const isDiscovered = this.discovery.policies.has(resource);
+    return {
+      policy: this.policyOf(resource),
+      isListed: this.settings.policies.has(resource) || isDiscovered,
+      isFound: isDiscovered && this.settings.commonPolicy.page,
+    };
+  }
+
   /** Adds what the sources know of a resource besides its counts. */
   describe(figures: CountedFigures): ResourceFigures {
     const { resource, sources, notOwned, lost, followedMs } = figures;
@@ -312,9 +322,8 @@ export class Store implements ReportPort {
       library: library ?? null,
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
       paging: judgePaging({
-        ...{ sources, hasUnfollowed, policy: this.policyOf(resource), library: libraryById(library) },
-        isListed: this.settings.policies.has(resource) || this.discovery.policies.has(resource),
-        isFound: this.discovery.policies.has(resource) && this.settings.commonPolicy.page,
+        ...{ sources, hasUnfollowed, library: libraryById(library) },
+        ...this.policyFacts(resource),
         isNormallyReleased: this.#observed.habits.isNormallyReleased(resource),
         connections: connections && {
           state: connections.state,
