@@ -11,7 +11,7 @@ import { amount, legend, overviewUrl, periodText, placeLink, type Scene, storesO
 
 /** Heights from the top: the marks of losses, twice the lease, the lease, and no use of it. */
 const Y = { lost: 9, double: 24, lease: 50, zero: 176 } as const;
-const MIN_PERIOD_MS = 60_000;
+const MIN_PERIOD_MS = 10_000;
 /** Dots and marks that would cover each other become one. */
 const COLUMNS = { dots: 125, marks: 60 } as const;
 
