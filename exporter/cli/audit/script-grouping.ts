@@ -86,8 +86,9 @@ export class ScriptGrouping {
       Math.abs(line.atUs - (inner.at(-1) ?? head).atUs) <= us;
     const open = last && isCall(last.head) ? last : undefined;
     if (open && names(open.head, key) && isWithin(open, PAUSE_US.named)) return open;
-    const reachUs = this.#isMerged ? PAUSE_US.named : STRAY_US;
-    const other = calls.findLast((call) => isWithin(call, reachUs) && declares(call.head, key));
+    const other = this.#isMerged
+      ? calls.findLast((call) => isWithin(call, PAUSE_US.named) && names(call.head, key))
+      : calls.findLast((call) => isWithin(call, STRAY_US) && declares(call.head, key));
     this.#isMerged ||= other !== undefined;
     if (other || open === undefined) return other;
     if (open.head.client !== NO_CLIENT) return isWithin(open, PAUSE_US.unnamed) ? open : undefined;

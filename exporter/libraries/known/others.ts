@@ -144,7 +144,7 @@ export const OTHERS: readonly Library[] = [
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',
-    note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`.',
+    note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`. The resource of a job is its class, or `laravel` if the key has only a hash of its name.',
     discover: {
       fits: ({ shape }) => /laravel|[_-](?:database|cache)/.test(shape),
       // `onOneServer` adds the hour and minute to the task's hash, and keeps the key so that no other server runs it.

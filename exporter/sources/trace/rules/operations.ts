@@ -148,7 +148,7 @@ const PARSERS = new Map(COMMANDS.flatMap(([names, parse]) => names.split(' ').ma
 
 /** Reads that no lock depends on, and commands whose first argument is no key. */
 const HARMLESS =
-  /^(?:strlen|substr|dump|digest|touch|h?p?expiretime|hp?ttl|hkeys|hvals|hstrlen|[hsz]?scan|[hsz]rand\w+|smembers|smismember|zmscore|zlexcount|z(?:rev)?range(?:by\w+)?|zrevrank|keys|echo|ping|s?publish|p(?:un)?subscribe)$/;
+  /^(?:strlen|substr|pfcount|bitcount|getbit|[lx]len|lrange|lindex|x(?:rev)?range|dump|digest|touch|h?p?expiretime|hp?ttl|hkeys|hvals|hstrlen|[hsz]?scan|[hsz]rand\w+|smembers|smismember|zmscore|zlexcount|z(?:rev)?range(?:by\w+)?|zrevrank|keys|echo|ping|s?publish|p(?:un)?subscribe)$/;
 const UNKNOWN = firstKey('unknown');
 
 /** A command that is neither listed nor harmless may have changed its key in any way. */

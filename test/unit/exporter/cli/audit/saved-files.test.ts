@@ -98,6 +98,24 @@ describe('several masters', () => {
     );
   });
 
+  it('in one file keep the lines of a script that builds its key from a prefix', async () => {
+    const token = '0f8fad5b-d9cb-469f-a165-70867728950e';
+    const worker = (queue: string) =>
+      monitorLines(
+        `0 1 evalsha m 1 bull:${queue}:wait bull:${queue}: ${token} | rpop bull:${queue}:wait | set bull:${queue}:7:lock ${token} PX 1000`,
+        `9 1 evalsha f 1 bull:${queue}:active bull:${queue}: ${token} | get bull:${queue}:7:lock | del bull:${queue}:7:lock`,
+      );
+    const [one, other] = [
+      worker('mail'),
+      worker('pdf').map((line) => line.replaceAll('0f8f', '1a2b').replace('.1:1]', '.2:1]')),
+    ];
+    const { stories } = await auditJson(one.flatMap((line, at) => [line, other[at] ?? '']));
+    expect(stories).toMatchObject([
+      { key: 'bull:mail:7:lock', holds: [{ client: '10.0.0.1:1', end: 'released' }] },
+      { key: 'bull:pdf:7:lock', holds: [{ client: '10.0.0.2:1', end: 'released' }] },
+    ]);
+  });
+
   it('of a Redlock in one file are named as such', async () => {
     const merged = IN_TIME.flatMap((line) =>
       [1, 2, 3].map((master) => line.replace('.1:2]', `.1:2${master}]`)),

@@ -152,7 +152,7 @@ describe('a command that the rules do not know', () => {
     expect(tracing().finish(lines).join(' ')).toBe('blind_spot granted unfollowed');
   });
 
-  it.each(['strlen k', 'digest k', 'publish k 1', 'lpush queue k', 'persist k2'])(
+  it.each(['strlen k', 'pfcount k', 'digest k', 'publish k 1', 'lpush queue k', 'persist k2'])(
     '"%s" hides nothing',
     (command) => {
       expect(
