@@ -36,7 +36,7 @@ function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] 
     {
       ...STATE,
       name: 'HoldBeyondLease',
-      needs: 'watch',
+      needs: 'trace',
       severity: 'critical',
       expr: `${p99(`hold_lease_ratio_bucket${FIXED}`, pageWindow, limits.holdBeyondLease, `hold_lease_ratio_count${FIXED}`)}${floors.holds}`,
       pending: durations.holdBeyondLeaseFor,

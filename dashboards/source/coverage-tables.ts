@@ -58,7 +58,7 @@ export function storesTable(size: { readonly width: number; readonly height: num
     ...size,
     title: 'Stores',
     description:
-      'Good: locks seen in each. The worst first. Exporter health and the exporter’s log say why a store is not read, watched or traced. No lock seen: run “redis-lock-exporter discover” on it.',
+      'Good: locks seen in each. The worst first. Exporter health and the exporter’s log say why a store is not read, watched or traced. No lock seen: start its exporter with --discover.',
     noData: NOTHING.exporter,
     rows: ['store'],
     columns: [{ title: 'State', unit: 'none', due: 'alive', ...states }],

@@ -72,7 +72,7 @@ function clients(): PanelSource {
   return stat({
     title: 'Most clients',
     description:
-      'Good: steady. The clients of the exporter that hears the most, in all its stores. Exporters are not added up, because a client posts to every shard. 0 is normal where only other libraries take locks; otherwise check the address that the clients post to.',
+      'Good: steady. The clients of the exporter that hears the most, in all its stores. Exporters are not added up, because a client posts to every shard. 0 is normal where no application uses our lock client; otherwise check the address that the clients post to.',
     noData: NOTHING.exporter,
     unit: 'locale',
     width: 4,

@@ -124,7 +124,7 @@ export function redisTiles(size: Size): PanelSource[] {
       ...tile,
       title: 'Expired',
       description:
-        'Good: 0. Locks of other libraries that ended at their expiry and not by a release: their holders crashed, or worked on without the lock. Cron jobs are not counted.',
+        'Good: 0. Watched locks that ended at their expiry and not by a release: their holders crashed, or worked on without the lock. Cron jobs are not counted.',
       steps: ANY('expired'),
       ...showing(FIGURES.expired),
     }),

@@ -86,7 +86,7 @@ function watched(): PanelSource[] {
       ...tile,
       title: 'Resources',
       description:
-        'Good: as many as there are classes of locks in your applications. Locks of a class that is missing are not judged: run “redis-lock-exporter discover” to find their keys.',
+        'Good: as many as there are classes of locks in your applications. Locks of a class that is missing are not judged: start the exporter with --discover, so that it finds them.',
       noData: NOTHING.locks,
       queries: [{ expr: `count(${groupBy(BY_RESOURCE, seenResources())})` }],
     }),
@@ -98,7 +98,7 @@ function troubled(): PanelSource {
   return table({
     title: 'Resources in trouble',
     description:
-      'Good: empty. Every resource that had an overlap, a lost lock, an overrun or a foreign lock that expired, or has keys without expiry; the worst first. Its name leads to the detail.',
+      'Good: empty. Every resource that had holders that overlapped, a lost lock or an expired one, or has keys without expiry; the worst first. Its name leads to the detail.',
     noData: 'None that is known',
     width: 16,
     height: 7,

@@ -104,7 +104,7 @@ function blind(): NotKnown[] {
 }
 
 function unseen(): NotKnown[] {
-  const discover = 'Run “redis-lock-exporter discover”, and select the keys of your locks';
+  const discover = 'Start the exporter with --discover, so that it finds your locks';
   return [
     {
       when: except(family('exporter_build_info'), [], seenResources()),
@@ -126,7 +126,7 @@ function unseen(): NotKnown[] {
       when: groupBy(['store'], storesWithoutLocks()),
       scope: ['store'],
       text: 'Not known: a store shows no lock',
-      next: 'Find it under Stores below, and run “redis-lock-exporter discover” on it',
+      next: 'Find it under Stores below, and start its exporter with --discover',
     },
   ];
 }

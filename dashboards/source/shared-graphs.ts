@@ -9,7 +9,7 @@ export function troubleBars(): PanelSource {
   return timeseries({
     title: 'What went wrong',
     description:
-      'Good: no bars. Overlap: another was granted the lock before the work ended. Stolen, expired: a release found the lock another’s, or gone. Locks of other libraries: their holders crashed, or worked on without the lock.',
+      'Good: no bars. Overlap: another was granted the lock before the work ended. Stolen, expired: a release found the lock another’s, or gone. Expired without a release: their holders crashed, or worked on without the lock.',
     noData: NOTHING.locks,
     unit: 'locale',
     width: 12,
@@ -33,7 +33,7 @@ export function troubleBars(): PanelSource {
         due: 'trouble',
       },
       {
-        legend: 'expired, other libraries',
+        legend: 'expired without a release',
         meaning: 'expired',
         expr: sumBy([], sampledOnce(perBar(family('observed_unreported_expired_total')))),
       },

@@ -29,7 +29,7 @@ Up to 16 locks that are taken or released in the same turn of the event loop sha
 
 const MINIMUM_HOLD = `## After a release with holdAtLeastMs
 
-\`release()\` and \`close()\` do not wait: Redis removes the key later, and until then others are refused as \`contended\`. Events and metrics show the release when the work ends, but the key still counts in \`redis_lock_keys\`. An exporter that starts after the release takes the key for another library's lock, and its end for an expiry.`;
+\`release()\` and \`close()\` do not wait: Redis removes the key later, and until then others are refused as \`contended\`. Events and metrics show the release when the work ends, but the key still counts in \`redis_lock_keys\`. An exporter that starts after the release takes the key for a lock that no client reports, and its end for an expiry.`;
 
 const SUSPENDED = `## A suspended machine
 
@@ -67,7 +67,7 @@ const COPIES = `## Several copies of the package
 export function clientBehaviourPage(): string {
   return page(
     'The lock client in special cases',
-    'Details for look-up. Begin with [the lock client](../client.md).',
+    'Details for look-up. Begin with [the lock client](../client/README.md).',
     UNKNOWN_OUTCOMES,
     WAITERS,
     BATCHING,

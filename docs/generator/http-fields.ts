@@ -52,7 +52,7 @@ const ADDRESS = ['text', 'Address of its connection, as Redis sees it. Only from
 export const FINDING_FIELDS: Fields<ShownFinding> = {
   id: ['text', 'Names the finding: 12 hex digits, also in its log line.'],
   kind: ['word', 'Kind of finding; below.'],
-  source: ['word', '`client`; for a lock of another library `trace`, `watch` or `sweep`.'],
+  source: ['word', '`client`; without our client `trace`, `watch` or `sweep`.'],
   foundAtMs: ['wall time', 'When this exporter found it, by its own clock.'],
   store: STORE,
   resource: RESOURCE,
@@ -112,7 +112,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   holderSeenAlive: [
     'true or absent',
-    'For an expiry: the process of its holder took, renewed or released a lock afterwards, or `connections` is `open`, so this was an overrun. It may appear later. Absent: not known, which does not mean that the holder died.',
+    'For an expiry: the process of its holder took, renewed or released a lock afterwards, or `connections` is `open`, so the lock was lost. It may appear later. Absent: not known, which does not mean that the holder died.',
   ],
   holderAliveUs: [
     'Redis time or absent',

@@ -39,7 +39,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   notOwned: [COUNT, 'Releases that found the lock gone: "unlock returned 0".'],
   lost: [COUNT, 'Holds that lost their lock. Those given up at `maxHoldMs` do not count.'],
   overruns: [COUNT, 'Watched locks that expired while their holder was alive.'],
-  expired: [COUNT, 'Locks of other libraries that expired.'],
+  expired: [COUNT, 'Watched locks that expired without a release.'],
   unknownEnds: [COUNT, 'Holds whose end no source knows.'],
   duplicates: [COUNT, 'Actions that ran twice, where nothing made the second run harmless.'],
   steps: [

@@ -6,8 +6,8 @@ import { code, page, table } from './markdown.js';
 export function librariesPage(): string {
   const rows = LIBRARIES.toSorted((a, b) => a.title.localeCompare(b.title)).map(row);
   return page(
-    'Locks of other libraries',
-    `How the exporter recognises and shows locks that it knows from Redis alone. [Other libraries](../other-libraries.md) says how to select them.`,
+    'Lock libraries',
+    `How the exporter recognises and shows locks that it knows from Redis alone. [Settings](../operations/settings.md) says how to select them.`,
     table(
       [
         'library',

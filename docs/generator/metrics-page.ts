@@ -20,9 +20,9 @@ const FIRST: Readonly<Record<string, string>> = {
 const SOURCES: Readonly<Record<Source, string>> = {
   sweep: 'periodic scans of the lock keys. Any library, on by default',
   watch: 'Redis reports each change of a lock key. Any library, on by default',
-  trace: '[`--trace`](../trace.md) in either mode. Other libraries, with MONITOR',
+  trace: '[`--trace`](../trace.md) in either mode. Any library, with MONITOR',
   trace_always: '`--trace always`',
-  client: 'events of the [Node.js lock client](../client.md)',
+  client: 'events of the [Node.js lock client](../client/README.md)',
 };
 
 /** `docs/reference/metrics.md`: the catalogue. */

@@ -4,6 +4,7 @@ import { page } from './markdown.js';
 
 const TITLES = {
   'running.md': 'Details of operation',
+  'alerts.md': 'All alerts',
   'chart.md': 'Details of the Helm chart',
   'report.md': 'The capacity report',
   'panels.md': 'Panels of the dashboards',

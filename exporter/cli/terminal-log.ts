@@ -33,13 +33,15 @@ export function createTerminalLog(
       web = String(local);
       return [
         `Open ${web}/ to see your locks. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
-        `The address stands for ${impliedFlags(config).join(' ')}.`,
+        `An address alone means ${impliedFlags(config).join(' ')}.`,
         ...(config.settings.revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
       ].join('\n');
     },
     [MESSAGES.sampling]: () => `Connected to ${redis}. Use your application, and its locks appear here.`,
     [MESSAGES.notSampling]: ({ error, reason, hint }) =>
-      `Cannot read ${redis}: ${[error ?? reason, hint].filter(Boolean).join('; ')}. Trying again.`,
+      `Cannot read ${redis}: ${[error ?? reason, hint ?? 'check the address, and that Redis runs'].filter(Boolean).join('; ')}. Trying again.`,
+    [MESSAGES.tracing]: ({ mode }) => `The trace is on (${mode}).`,
+    [MESSAGES.awaitingScrape]: () => 'Ending after a last scrape by Prometheus.',
     [MESSAGES.found]: (fields) => {
       const library = libraryById(String(fields.library))?.title ?? 'no known library';
       return `Found ${plainText(String(fields.resource))} (${library}). ${pagingText(fields)}`;
@@ -53,7 +55,9 @@ export function createTerminalLog(
       const sentence = sentences[msg];
       if (sentence) writeOut(`${sentence(fields)}\n`);
       else if (id !== undefined)
-        writeOut(`${time} UTC ${plainText(String(resource))}: ${msg}. ${web}/finding/${id}\n`);
+        writeOut(
+          `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}. ${web}/finding/${id}\n`,
+        );
       else if (level !== 'info') writeOut(`${warningText(msg, fields)}\n`);
     };
   return { debug: () => {}, info: writer('info'), warn: writer('warn'), error: writer('error') };

@@ -229,7 +229,7 @@ export const LISTENER_OPTIONS = {
   revealKeys: option('--reveal-keys', SWITCH, {
     default: 'false',
     description:
-      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Never in metrics and logs.',
+      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Metrics and logs show only resources.',
   }),
 };
 
@@ -358,7 +358,7 @@ export const SAMPLING_OPTIONS = {
   watchConnections: option('--watch-connections', SWITCH, {
     default: 'false',
     description:
-      'Count an expired lock as an overrun if no client of Redis has gone away since its grant or last renewal. ' +
+      'Count an expired lock as lost if no client of Redis has gone away since its grant or last renewal. ' +
       'Needs CLIENT LIST and --sample-mode watch. Leave it off behind a proxy that shares its connections among applications.',
   }),
   sampleFrom: option('--sample-from', choice('master', 'replica'), {
@@ -432,7 +432,7 @@ export const TRACE_OPTIONS = {
     {
       default: 'off',
       description:
-        'Read the commands of other libraries with MONITOR, which shows every value and slows Redis down: read docs/trace.md first. ' +
+        'Read the commands of your applications with MONITOR, which shows every value and slows Redis down: read docs/trace.md first. ' +
         'after-expiry: only from the end of a lease until its holder shows up, to find lost locks and late releases. ' +
         'always: all the time, to count failed calls and waits too.',
     },

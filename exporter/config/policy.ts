@@ -57,7 +57,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: choice('expected', 'none'),
     default: DEFAULT_POLICY.events,
     description:
-      'none: another library takes these locks and nothing reports events about them, so the alert on missing events leaves them out.',
+      'none: these locks do not use our lock client, so the alert on missing events leaves them out.',
   },
   'page-on': {
     type: choice('expiries', 'overruns'),

@@ -35,6 +35,8 @@ export interface FoundResource extends Resource {
   readonly locks: readonly Found[];
   /** The user selected its keys, or they are those of a known library. */
   readonly mayPage: boolean;
+  /** The expiry that ends its time as a mutex has still paged. */
+  readonly wasMutex: boolean;
 }
 
 /** The knowledge of the store that watches the finds. */
@@ -156,18 +158,16 @@ export class Finds {
     const resources = [...groupBy(named, ({ name }) => name)]
       .filter(([name]) => !policies.has(name) && name !== OTHER_RESOURCE)
       .slice(0, MAX_FOUND_RESOURCES)
-      .map(([name, locks]): [string, FoundResource] => [
-        name,
-        {
-          name,
-          locks,
-          kind: this.#kindOf(name, locks, nowMs),
-          overruns: overrunsOf(locks),
+      .map(([name, locks]): FoundResource => {
+        const kind = this.#kindOf(name, locks, nowMs);
+        return {
+          ...{ name, locks, kind, overruns: overrunsOf(locks) },
           isOfLibrary: locks.every(({ family }) => family.look === 'library'),
           mayPage: locks.every((lock) => lock.isOfKnownLibrary || isChosen(lock)),
-        },
-      ]);
-    return new Map(resources);
+          wasMutex: kind === 'mutex' || this.resources.get(name)?.wasMutex === true,
+        };
+      });
+    return new Map(resources.map((resource) => [resource.name, resource]));
   }
 
   /** As {@link kindOf}, with the ends that earlier samples and the watch have seen. */

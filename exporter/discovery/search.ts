@@ -108,8 +108,8 @@ export class Search {
         if (!sample.isSpoilt) this.#burstMs = BURST_MS.later;
         const restMs = REST_MS.least + random() * (REST_MS.most - REST_MS.least);
         if (survey.gaps().includes('unreadable')) {
-          await sample.report({ isFinal: true });
-          await this.#wait(REFUSED_REST_MS);
+          // The store's own watch still adds evidence about the finds.
+          await this.#wait(REFUSED_REST_MS, () => sample.reportIfDue());
           return;
         }
         await runUntil((ms) => ms >= restMs && allowances.every((one) => one.isRested));
@@ -130,10 +130,13 @@ export class Search {
     return allowance;
   }
 
-  async #wait(ms: number): Promise<void> {
+  async #wait(ms: number, onTick = async () => {}): Promise<void> {
     const { clock } = this.#context;
     const endMs = clock.monoMs() + ms;
-    while (!this.#isStopped && clock.monoMs() < endMs) await sleep(clock, STOP_CHECK_MS);
+    while (!this.#isStopped && clock.monoMs() < endMs) {
+      await onTick();
+      await sleep(clock, STOP_CHECK_MS);
+    }
   }
 }
 
@@ -167,18 +170,15 @@ class Sample {
   }
 
   async reportIfDue(): Promise<void> {
-    if (this.#clock.monoMs() >= this.#dueMs) await this.report({ isFinal: false });
-  }
-
-  async report({ isFinal }: { readonly isFinal: boolean }): Promise<void> {
     const [survey, clock] = [this.#survey, this.#clock];
+    if (clock.monoMs() < this.#dueMs) return;
     await survey.findDatabases();
     const gaps = survey.gaps();
     if (await this.#nodes.missing()) gaps.push('other_nodes');
     await this.#checkData();
     const startMs = clock.monoMs();
     // A pattern is checked against the other keys, so they must have been seen.
-    const isReady = isFinal || !gaps.includes('cut') || this.#ageMs() >= EVIDENCE_MS;
+    const isReady = !gaps.includes('cut') || this.#ageMs() >= EVIDENCE_MS;
     const databases = survey.families();
     if (isReady && !this.isSpoilt) this.#onReport({ databases, gaps, unread: survey.unread });
     this.#dueMs = startMs + Math.max(REPORT_MS, (clock.monoMs() - startMs) / JUDGING_SHARE);

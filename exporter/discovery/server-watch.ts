@@ -11,8 +11,8 @@ import { channelsOf, type Subscription, subscribe, unsubscribe } from '../redis/
 import type { Allowance } from './allowance.js';
 import type { SeenKeys } from './seen-keys.js';
 
-/** Pause between two passes through the keys, with and without reports of changes, and between two bursts. */
-const PAUSE_MS = { tracked: 1000, untracked: 100, resting: 2000 } as const;
+/** Pause between two passes through the keys, with and without reports of changes, between two bursts, and after a refusal. */
+const PAUSE_MS = { tracked: 1000, untracked: 100, resting: 2000, refused: 30_000 } as const;
 const IDLE_MS = 50;
 /** Redis's time for naming one changed key, and for receiving one request. Neither can be measured from outside. */
 const MESSAGE_US = 5;
@@ -211,7 +211,7 @@ export class DatabaseReader {
     });
     if (step.isLast) {
       this.passes += 1;
-      this.#nextPassMs = nextPassMs;
+      this.#nextPassMs = nextPassMs + (this.seen.hasUnreadable ? PAUSE_MS.refused : 0);
     }
     return step.costUs;
   }

@@ -81,7 +81,7 @@ const SWITCHES = [
   ],
   [
     '# The web UI, the API and findings show keys and holders in full, to everybody who can reach the local listener',
-    '# (--local-listen). Without this line they show digests. Metrics and logs never show a key or a holder.',
+    '# (--local-listen). Without this line they show digests. Metrics and logs show only the names of resources.',
     'reveal-keys: true',
   ],
 ];

@@ -36,6 +36,8 @@ interface Problem {
 export interface DiscoveryView {
   /** False until the first keys have been judged. */
   readonly hasLooked: boolean;
+  /** Number of resources in the user's own settings. */
+  readonly listed: number;
   readonly resources: readonly (FoundResource & { readonly policy: ResourcePolicy })[];
   readonly guesses: readonly Found[];
   /** Locks that no store of this exporter watches. */
@@ -70,6 +72,10 @@ export class StoreDiscovery {
 
   get selection(): FoundSelection {
     return this.#finds.selection;
+  }
+
+  wasMutex(resource: string): boolean {
+    return this.policies.has(resource) && this.#finds.resources.get(resource)?.wasMutex === true;
   }
 
   /** Keeps the finds while the Redis is the same. Calls nothing back. */
@@ -112,6 +118,7 @@ export class StoreDiscovery {
       .filter(({ resources }) => resources.length > 0);
     return {
       hasLooked: this.#report !== undefined,
+      listed: this.#settings.policies.size,
       resources: [...this.#finds.resources.values()].flatMap((resource) => {
         const policy = this.policies.get(resource.name);
         return policy ? [{ ...resource, policy }] : [];

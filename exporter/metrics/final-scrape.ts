@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../contract/clock.js';
-import type { Log } from '../model/log.js';
+import { type Log, MESSAGES } from '../model/log.js';
 import type { Metrics } from './metrics.js';
 
 /** Longest scrape interval, because Prometheus forgets a series after five minutes. */
@@ -84,7 +84,7 @@ export class FinalScrape {
   async untilShown(onBegin: () => void): Promise<void> {
     const leftMs = (this.#endMs ?? 0) - this.#options.clock.monoMs();
     if (leftMs <= 0 || this.#isDone()) return;
-    this.#options.log.info('waiting for a scrape of the last counts', { atMostMs: Math.round(leftMs) });
+    this.#options.log.info(MESSAGES.awaitingScrape, { atMostMs: Math.round(leftMs) });
     this.#onBegin = onBegin;
     await new Promise<void>((resolve) => {
       const timer = this.#options.clock.setTimer(resolve, leftMs);

@@ -8,6 +8,8 @@ export const MESSAGES = {
   listening: 'listening',
   sampling: 'sampling works',
   notSampling: 'sampling does not work; sampled metrics are withdrawn',
+  tracing: 'tracing works',
+  awaitingScrape: 'waiting for a scrape of the last counts',
   found: 'locks were found, and are watched',
 } as const;
 

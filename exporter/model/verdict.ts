@@ -160,7 +160,7 @@ export const TROUBLES = {
   near_lease: {
     statement: 'holds use nearly all of their lease',
     brief: 'leases are nearly used up',
-    advice: 'Lengthen the lease, or renew it earlier, because one pause would lose the lock.',
+    advice: 'Lengthen the lease, because one pause would lose the lock.',
   },
 } as const satisfies Readonly<Record<string, Wording>>;
 

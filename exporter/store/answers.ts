@@ -80,6 +80,7 @@ export function createAnswers(
       const { resource } = kept.shown;
       const paging = judgeFindingPaging(kept.shown, {
         ...of.policyFacts(resource),
+        wasMutex: of.discovery.wasMutex(resource),
         sources: of.history.sources.get(resource) ?? [],
       });
       return reveal({ ...linked(wholeFinding(kept)), paging });

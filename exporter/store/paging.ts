@@ -48,11 +48,12 @@ export function judgePaging(facts: PagingFacts): Paging {
 /** Follows the rules of the alerts that page for a lost lock. */
 export function judgeFindingPaging(
   finding: ShownFinding,
-  facts: Pick<PagingFacts, 'policy' | 'isListed' | 'isFound' | 'sources'>,
+  facts: Pick<PagingFacts, 'policy' | 'isListed' | 'isFound' | 'sources'> & { readonly wasMutex?: boolean },
 ): FindingPaging {
   const { policy, isListed, isFound } = facts;
   const { kind, holderSeenAlive } = finding;
-  const isMutex = isListed && policy.kind === 'mutex';
+  // A found lock that was never released is no mutex after its first expiry, but the rules remember that it was.
+  const isMutex = isListed && (policy.kind === 'mutex' || (policy.kind === 'unknown' && facts.wasMutex));
   const alert = alertOf(finding) ?? (holderSeenAlive && isMutex ? 'RedisLockOverrun' : undefined);
   if (!policy.page && alert !== 'RedisLockSplitBrain')
     return {

@@ -18,6 +18,8 @@ interface Signs {
 /** The ways in which Redis is read now. */
 export interface Reading {
   readonly isSweeping: boolean;
+  /** False for a key that the settings have ruled out since it was seen. Default: true. */
+  readonly selects?: (key: string) => boolean;
   watches(key: string): boolean;
   traces(resource: string, key: string): readonly Source[];
 }
@@ -66,8 +68,9 @@ export class ResourceSources implements Reports {
       byName.set(name, sources);
       if (hasClient) sources.add('client');
       if (key !== undefined) for (const source of reading.traces(resource, key)) sources.add(source);
-      if (key !== undefined && reading.watches(key)) sources.add('watch');
-      if (key !== undefined && reading.isSweeping) sources.add('sweep');
+      if (key === undefined || reading.selects?.(key) === false) continue;
+      if (reading.watches(key)) sources.add('watch');
+      if (reading.isSweeping) sources.add('sweep');
     }
     return [...byName].flatMap(([name, sources]) =>
       [...sources].map((source): [string, Source] => [name, source]),

@@ -488,7 +488,8 @@ export class Store implements ReportPort {
     const mode = this.sampling?.tracing.state().mode ?? 'off';
     const traces = (resource: string, key: string) =>
       this.#coverage.sourcesOf(resource, mode, { isWatched: watches(key) });
-    const sources = this.#sources.list({ isSweeping, watches, traces }, metrics.nameOf);
+    const selects = (key: string) => this.sampling?.selects(key) ?? false;
+    const sources = this.#sources.list({ isSweeping, selects, watches, traces }, metrics.nameOf);
     metrics.publishSources(sources, (resource) => this.#sources.locksOf(resource).library);
     this.history.tick(clock.monoMs(), sources);
     this.#gaps.tick(clock.monoMs(), this.history.sources);

@@ -20,11 +20,12 @@ export function foundSection(answers: Pick<Answers, 'discoveries'>, view: View):
     const found = discovery.view();
     if (!found?.hasLooked || view.resource !== undefined) return undefined;
     const link = `${SETTINGS_PATH}?${new URLSearchParams({ store })}`;
-    const count = `${amount(found.resources.length, 'resource')}${all.size > 1 ? ` in store ${store}` : ''}`;
-    const body = html`${found.resources.length > 0 && resourcesTable(found, store)}
+    const count = `${amount(found.resources.length, found.listed > 0 ? 'further resource' : 'resource')}${all.size > 1 ? ` in store ${store}` : ''}`;
+    const body = html`${found.listed > 0 && html`<p>Your settings list ${amount(found.listed, 'resource')} already. Each is shown above once it is used.</p>`}
+${found.resources.length > 0 && resourcesTable(found, store)}
 ${found.otherDatabases.map(otherDatabase)}
 ${found.guesses.length > 0 && guessesTable(found.guesses)}
-<p class="note">The exporter keeps looking, but forgets its finds at a restart. To keep or correct them, save <a href="${link}">the settings file</a> and start with <code>--config locks.yml</code>.</p>`;
+<p class="note">The exporter keeps looking. <a href="${link}">This settings file</a> lists all locks that it knows; with <code>--config locks.yml</code> it need not find them again after a restart.</p>`;
     return all.size > 1
       ? html`<details><summary>Found in Redis <small>${count}</small></summary>${body}</details>`
       : html`<section><h2>Found in Redis <small>${count}</small></h2>${body}</section>`;
@@ -45,10 +46,10 @@ function resourcesTable({ resources }: DiscoveryView, store: string): Html {
     { title: 'Resource', kind: 'wide', cell: ({ name }) => placeLink({ store, resource: name }, 'one') },
     { title: 'Keys', cell: patterns },
     { title: 'Library', cell: libraryText },
-    { title: 'Taken for', cell: ({ policy }) => KINDS[policy.kind] },
     {
-      title: 'Alerts',
-      cell: ({ policy }) => (policy.page ? 'may page' : 'tickets only, until a file lists it'),
+      title: 'Kind',
+      cell: ({ policy }) =>
+        html`${KINDS[policy.kind]}${!policy.page && html`<small>opens only tickets</small>`}`,
     },
   ]);
 }

@@ -31,7 +31,7 @@ Scenarios wait for events, so a busy machine makes them slow. Leases run in real
 
 **Checked** values must match exactly in every run. **Measured** values are from one run, with several scenarios at a time, and are not judged. \`--jobs 1\` runs one at a time. A finding is written as kind, resource and cause.`;
 
-/** Text of `docs/experiments.md`. */
+/** Text of `docs/client/experiments.md`. */
 export function experimentsPage({ machine, seconds, scenarios }: LabResult): string {
   const overview = table(
     ['scenario', 'shows', 'firing (`RedisLock…`)', 'pending'],

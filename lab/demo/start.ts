@@ -121,7 +121,9 @@ async function main(): Promise<void> {
   console.log(`Status     ${addresses.local}/api/v1/status`);
   console.log(`Locks now  ${addresses.local}/api/v1/locks`);
   console.log(`Findings   ${addresses.local}/api/v1/findings`);
-  console.log(`${WORKERS} worker processes take locks; some overrun their lease. Ctrl-C stops everything.`);
+  console.log(
+    `${WORKERS} worker processes take locks; some work beyond their lease. Ctrl-C stops everything.`,
+  );
   console.log(
     `In /metrics a new counter shows 0 for its first ${FIRST_INCREMENT_HOLD_S} s, so that Prometheus sees it rise.`,
   );

@@ -1,12 +1,17 @@
 import { randomBytes, randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 
 const HOLDER = `${randomUUID()}:52`;
 const LONG_MS = 600_000;
+const dir = makeTempDir('discovering');
+const SETTINGS = join(dir.path, 'locks.yml');
 
 let server: RedisServer;
 let redis: ReturnType<RedisServer['client']>;
@@ -20,11 +25,13 @@ beforeAll(async () => {
   }
   await take('order:1');
   await server.client({ db: 3 }).hset('seat:1', HOLDER, 1);
-  exporter = await startExporterProcess([server.url, '--first-increment-hold=0s', '--ignore=tmp:*']);
+  writeFileSync(SETTINGS, 'ignore: ["tmp:*"]\n');
+  exporter = await startExporterProcess([server.url, '--first-increment-hold=0s', '--config', SETTINGS]);
 });
 afterAll(async () => {
   await exporter.process.stop();
   await server.stop();
+  dir.remove();
 });
 
 function take(key: string) {
@@ -81,4 +88,13 @@ it('names the locks of another database and the guesses, and offers all as a set
     { database: 0, 'key-pattern': ['order:*', 'settle:*'] },
     { database: 3, 'key-pattern': ['seat:*'] },
   ]);
+});
+
+it('a find that is ignored after a reload is no longer judged, and the others stay', async () => {
+  writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*"]\n');
+  process.kill(exporter.process.pid, 'SIGHUP');
+  const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });
+  await waitFor(async () => (await sources()) === undefined, { what: 'the end of its sources' });
+  await isWatched('order');
+  expect(await page('/api/v1/verdict')).not.toContain('only sampled');
 });

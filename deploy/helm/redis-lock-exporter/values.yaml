@@ -47,7 +47,7 @@ clients:
 #     order: { page-on: overruns }
 settings: {}
 
-# Several Redis servers or databases (docs/operations.md). An entry has the options of a store, and may name Secrets in
+# Several Redis servers or databases (docs/operations/settings.md). An entry has the options of a store, and may name Secrets in
 # passwordSecret and sentinelPasswordSecret. `redis` above is the default for all entries.
 #   - { store: jobs, database: 2 }
 #   - store: billing

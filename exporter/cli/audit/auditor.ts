@@ -67,7 +67,7 @@ async function readRedis(
 }
 
 function selectionOf(settings: Settings): TraceSelection {
-  const { matches } = lockKeys(selectedPatterns(settings));
+  const { matches } = lockKeys(selectedPatterns(settings), settings.ignore);
   const recognizer = new LockRecognizer(settings.locksOf);
   const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   return {

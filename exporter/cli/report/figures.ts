@@ -22,13 +22,15 @@ export interface ResourceNumbers {
   readonly holdsBeyondLease: number | null;
   /** Locks held at a time, on average. For a resource with one lock, this is its busy share. */
   readonly heldAtOnce: number | null;
-  /** Holds lost in mid-work, and locks of other libraries that ended by their expiry. Each counts once. */
+  /** Holds that were lost or expired. Each counts once. */
   readonly lost: number | null;
   readonly overlaps: number | null;
   /** Calls in the later half of the period, compared with the earlier one: 0.1 is a tenth more. */
   readonly growth: number | null;
-  /** The part of {@link lost} that Redis showed as expired: the holder died or overran. */
+  /** The part of {@link lost} that Redis showed as expired: the holder died, or worked on. */
   readonly expired: number | null;
+  /** The part of {@link lost} with evidence that the holder was alive. */
+  readonly lostWhileAlive: number | null;
   /** Releases that found the lock gone: "unlock returned 0". */
   readonly lateReleases: number | null;
   /** The sources that the resource had in the period, the best first. */
@@ -56,6 +58,8 @@ export function numbersOf(
   const expired = counted.largest('expired');
   // An expiry, the loss and the late release may be three signs of one hold.
   const lost = counted.largest('lost', 'notOwned', 'expired');
+  const whileAlive = counted.largest('lost', 'notOwned', 'overruns');
+  const showsLosses = ['lost_total', 'overruns_total', LATE].some((name) => counted.has(name));
   const holds = isMeasured ? counted.count('hold_seconds') : counted.sum('release_total');
   const { growth, ...calls } = callNumbers(counted, sources);
   return {
@@ -72,6 +76,7 @@ export function numbersOf(
     overlaps: countIf(from('client'), counted.sum('overlaps_total')),
     growth,
     expired: countIf(from('trace', 'watch') || expired > 0, expired),
+    lostWhileAlive: countIf(showsLosses, whileAlive),
     lateReleases: countIf(
       counted.has(LATE) && (from('client', 'trace_always', 'trace') || ofApplication(LATE)),
       counted.largest('notOwned'),

@@ -73,7 +73,7 @@ export function leaseAdvice(
   const unfinished = (numbers.expired ?? 0) + abandoned;
   const length =
     unfinished > 0
-      ? `the longest held its lock for ${time}, but ${unfinished} expired, so the time of the work is only a lower bound`
+      ? `${unfinished} expired, so the work may take longer than any hold that was measured`
       : `the longest took ${time}`;
   const basis = `${countText(numbers.holds ?? 0, 'hold')} in ${daysText(evidence.measuredMs)}`;
   return { suggestedLeaseMs: leaseMs, leaseAdvice: `${words}. Based on ${basis}; ${length}` };

@@ -59,7 +59,7 @@ function resourceReport(
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
   });
   // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
-  const { growth, expired, lateReleases, sources, periodMs: _, ...first } = numbers;
+  const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...first } = numbers;
   return {
     store: labels.store ?? '',
     resource: labels.resource ?? '',
@@ -71,6 +71,7 @@ function resourceReport(
     periodMs,
     expired,
     lateReleases,
+    lostWhileAlive,
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

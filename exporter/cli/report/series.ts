@@ -82,6 +82,7 @@ export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
   lease_peak_use_ratio_bucket: ['le'],
   renewals_total: [],
   lost_total: ['detected_by'],
+  overruns_total: [],
   overlaps_total: [],
   abandoned_total: [],
   split_brains_total: [],
@@ -146,6 +147,7 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
       const mayBeTraced = tracesExpiries && TRACED_LOSSES.includes(labels.detected_by ?? '');
       const isObserved =
         name.startsWith('observed_') ||
+        name === 'overruns_total' ||
         labels.mode === 'unknown' ||
         labels.detected_by === 'watch' ||
         mayBeTraced;

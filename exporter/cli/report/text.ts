@@ -32,10 +32,18 @@ const LEASES: readonly Column<ResourceReport>[] = [
   time('LEASE', ({ leaseMs }) => leaseMs),
   percent('USED P99', ({ leaseUseP99 }) => leaseUseP99),
   number('BEYOND', ({ holdsBeyondLease }) => holdsBeyondLease),
-  number('LOST', ({ lost }) => lost),
+  number('EXPIRED', ({ expired }) => expired),
+  number('LOST', ({ lostWhileAlive }) => lostWhileAlive),
   number('OVERLAPS', ({ overlaps }) => overlaps),
   time('SUGGESTED', ({ suggestedLeaseMs }) => suggestedLeaseMs),
 ];
+
+const MEANINGS: Readonly<Record<string, string>> = {
+  'USED P99': 'USED is the share of the lease, estimated from histogram buckets.',
+  BEYOND: 'BEYOND counts the holds that outlasted their lease.',
+  EXPIRED: 'EXPIRED counts the locks that ended without a release, also those of killed processes.',
+  LOST: 'LOST counts the locks that ended while their holder was alive.',
+};
 
 const HOT: readonly Column<ReportedHotLock>[] = [
   { title: 'LOCK', text: ({ lock }) => lock },
@@ -65,8 +73,7 @@ export function reportText(
     ...section('How much they are used', tableLines(reports, [...places, ...DEMAND], width)),
     ...section('Whether the leases fit', tableLines(reports, [...places, ...LEASES], width)),
     '',
-    'USED is the share of the lease, estimated from histogram buckets.',
-    'BEYOND counts the holds that outlasted their lease. LOST includes locks that expired.',
+    ...LEASES.filter(({ text }) => reports.some(text)).flatMap(({ title }) => MEANINGS[title] ?? []),
     'A dash or a missing column means not known, or no suggestion.',
     ...section(
       'Lease advice',

@@ -114,7 +114,7 @@ export const EXPORTER_FAMILIES = {
     ...COUNTER,
     labels: ['table'],
     seeds: [['holds'], ['ended'], ['producers'], ['timeline'], ['findings'], ['overruns'], ['trace']],
-    help: 'Entries evicted at a size limit, by table: running and ended holds, clients, timeline entries, findings, expiries and processes kept to find overruns, keys and holds of the trace. Findings may be missed.',
+    help: 'Entries evicted at a size limit, by table: running and ended holds, clients, timeline entries, findings, expiries and processes kept to find lost locks, keys and holds of the trace. Findings may be missed.',
   },
   exporter_values_refused_total: {
     ...COUNTER,

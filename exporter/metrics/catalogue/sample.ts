@@ -54,7 +54,7 @@ export const SAMPLE_FAMILIES = {
   foreign_keys: {
     ...RESOURCE_GAUGE,
     created: 'lazy',
-    help: 'Lock keys at the last sample about which nobody reports events: those of other libraries. Also those of older clients that post to another exporter.',
+    help: 'Lock keys at the last sample about which nobody reports events, because they do not use our lock client. Also those of older clients that post to another exporter.',
     value: { standings: ({ unreported }) => unreported },
   },
   reporting_keys_without_expiry: {

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
 import { type ObservedEvent, TRACE_MODES } from '../../model/events.js';
-import type { Log } from '../../model/log.js';
+import { type Log, MESSAGES } from '../../model/log.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
@@ -208,7 +208,7 @@ function logTracing(log: Log, clock: Clock): (state: NodeState) => void {
   return ({ mode, reason, message: hint }) => {
     if (reason === 'starting') return;
     if (reason === 'ok') {
-      if (!isFine) log.info('tracing works', { mode });
+      if (!isFine) log.info(MESSAGES.tracing, { mode });
       isFine = true;
       return;
     }

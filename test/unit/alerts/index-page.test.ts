@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { alertSpecs } from '../../../alerts/source/alert-rules.js';
+import { alertSpecs, starterRules } from '../../../alerts/source/alert-rules.js';
 import { type AlertSpec, DEFAULT_OPTIONS, type Need } from '../../../alerts/source/rule.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
@@ -20,18 +20,18 @@ const specs = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
   .toSorted((a, b) => rank(a) - rank(b))
   .filter((spec, at, all) => all.findIndex(({ name }) => name === spec.name) === at);
 
-const readme = readAlertsFile('README.md');
+const reference = readAlertsFile('../docs/reference/alerts.md');
 
 function rowsOf(text: string) {
-  return [...text.matchAll(/^\| \[(\w+)\]\(runbooks\/\1\.md\) \| (.+) \| (.+) \| (.+) \|$/gm)].map(
+  return [...text.matchAll(/^\| \[(\w+)\]\([./a-z]*runbooks\/\1\.md\) \| (.+) \| (.+) \| (.+) \|$/gm)].map(
     ([, alert = '', meaning, pages, step = '']) => ({ alert, meaning, pages, step }),
   );
 }
 
 it.each(Object.entries(HEADINGS))(
-  'alerts/README.md lists the alerts that need %s, the worst first',
+  'the reference lists the alerts that need %s, the worst first',
   (need, heading) => {
-    const section = readme.split(/^### /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
+    const section = reference.split(/^### /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
     expect(rowsOf(section).map(({ alert, meaning, pages }) => [alert, meaning, pages])).toEqual(
       specs
         .filter(({ needs }) => needs === need)
@@ -40,7 +40,15 @@ it.each(Object.entries(HEADINGS))(
   },
 );
 
-it('no alert that is listed for other libraries reads a metric that only our client has', () => {
+it('alerts/README.md has the rows of the starter alerts', () => {
+  const starters = new Set(starterRules(THRESHOLDS, DEFAULT_OPTIONS).rules.map(({ alert }) => alert));
+  const texts = (page: string) => rowsOf(page).map(({ alert, meaning, step }) => ({ alert, meaning, step }));
+  expect(new Set(texts(readAlertsFile('README.md')))).toEqual(
+    new Set(texts(reference).filter(({ alert }) => starters.has(alert))),
+  );
+});
+
+it('no alert that is listed for any library reads a metric that only our client has', () => {
   const ofClient = CATALOGUE.filter(({ sources }) => sources.join() === 'client');
   const misplaced = specs.filter(
     ({ needs, expr }) => needs !== 'client' && ofClient.some(({ name }) => expr.includes(name)),
@@ -48,7 +56,7 @@ it('no alert that is listed for other libraries reads a metric that only our cli
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });
 
-it.each(rowsOf(readme))('the first step of $alert is that of its runbook', ({ alert, step }) => {
+it.each(rowsOf(reference))('the first step of $alert is that of its runbook', ({ alert, step }) => {
   const [, first = ''] = readAlertsFile(`runbooks/${alert}.md`).split(/^## /m);
   for (const [, command = ''] of step.matchAll(/`([^`]+)`/g)) expect(first).toContain(command);
 });

@@ -48,12 +48,13 @@ it('every part can be switched on and off', async () => {
   expect(kinds(await render({ service: off }))).toEqual(['ConfigMap', 'Deployment']);
 });
 
-it('accepts every values file in docs/kubernetes.md', async () => {
-  const page = readFileSync(join(ROOT, 'docs/kubernetes.md'), 'utf8');
+it('accepts every values file in the manual', async () => {
+  const pages = ['kubernetes', 'reference/chart', 'client/deployment'];
+  const page = pages.map((name) => readFileSync(join(ROOT, `docs/${name}.md`), 'utf8')).join('');
   const examples = [...page.matchAll(/^( *)```yaml\n([\s\S]*?)^\1```$/gm)].map(([, , text = '']) =>
     parse(text),
   );
-  expect(examples).toHaveLength(9);
+  expect(examples).toHaveLength(10);
   const objects = await render(Object.assign({}, ...examples));
   expect(objects.flatMap(schemaFaults)).toEqual([]);
   // The files of the web configuration are the user's, so the exporter cannot check them here.

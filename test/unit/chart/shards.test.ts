@@ -64,7 +64,7 @@ describe('shards', () => {
     const [, notes = errors] = output.split('\nNOTES:\n');
     const addresses = Array.from({ length: 11 }, (_, index) => `${name}-${index}.${name}.shop.svc:9723`);
     const found = (pattern: RegExp) => [...notes.matchAll(pattern)].map(([, address]) => address);
-    expect(found(/http:\/\/([^\s']+)/g), notes).toEqual(addresses);
+    expect(found(/'http:\/\/([^\s']+)'/g), notes).toEqual(addresses);
     expect(found(/--exporter (\S+)/g)).toEqual(['127.0.0.1:9723', ...addresses]);
   });
 });

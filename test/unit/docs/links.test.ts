@@ -39,6 +39,6 @@ it.each(['README.md', 'README.zh.md', ...pages])('every link of %s leads somewhe
 
 it('a link to a missing file or heading is found', () => {
   const text =
-    '# A b\n[1](#a-b) [2](#c) [3](docs/none.md) [4](docs/client.md#install) [5](docs/client.md#none)';
-  expect(deadLinks('README.md', text)).toEqual(['#c', 'docs/none.md', 'docs/client.md#none']);
+    '# A b\n[1](#a-b) [2](#c) [3](docs/none.md) [4](docs/client/README.md#install) [5](docs/client/README.md#none)';
+  expect(deadLinks('README.md', text)).toEqual(['#c', 'docs/none.md', 'docs/client/README.md#none']);
 });

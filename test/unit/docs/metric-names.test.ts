@@ -8,8 +8,8 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const pages = [
   'README.md',
   'README.zh.md',
-  ...readdirSync(join(ROOT, 'docs'))
-    .filter((name) => name.endsWith('.md'))
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && !/^(generator|reference)\b/.test(name))
     .map((name) => `docs/${name}`),
 ];
 const families = new Map(CATALOGUE.map((family) => [family.name, family]));

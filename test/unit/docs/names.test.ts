@@ -46,7 +46,7 @@ const OTHERS = [
   '--sbom-format',
   '--omit',
   '--filename',
-  '--tail',
+  '--max-tasks-per-child',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
@@ -63,8 +63,8 @@ const variables = new Set<string>(rows.flatMap(({ env }): readonly string[] => e
 const pages = [
   'README.md',
   'README.zh.md',
-  ...readdirSync(join(ROOT, 'docs'))
-    .filter((name) => name.endsWith('.md'))
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && !/^(generator|reference)\b/.test(name))
     .map((name) => `docs/${name}`),
 ];
 

@@ -8,7 +8,9 @@ const chinese = readMarkdown(ROOT, 'README.zh.md');
 
 /** What a person types or copies: code blocks without their comments, and code within sentences. */
 function commandsIn(markdown: string): string[] {
-  const blocks = [...markdown.matchAll(/^```(?!text)\w+\n([\s\S]*?)^```$/gm)].map(([, text = '']) => text);
+  const blocks = [...markdown.matchAll(/^ *```(?!text)\w+\n([\s\S]*?)^ *```$/gm)].map(
+    ([, text = '']) => text,
+  );
   const lines = blocks.flatMap((text) => text.split('\n')).map((line) => line.replace(/ +(#|\/\/) .*/, ''));
   return [...lines, ...[...proseOf(markdown).matchAll(/`[^`]+`/g)].map(([text]) => text).toSorted()];
 }
@@ -24,7 +26,7 @@ function figuresIn(markdown: string): string[] {
     .toSorted();
 }
 
-const proseOf = (markdown: string) => markdown.replaceAll(/^```[\s\S]*?^```$/gm, '');
+const proseOf = (markdown: string) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '');
 const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].map(([, link]) => link);
 
 describe('README.zh.md has what README.md has:', () => {

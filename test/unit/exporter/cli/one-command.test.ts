@@ -75,8 +75,8 @@ describe('the output of the start', () => {
     const { out } = await runCli(['cache:6379'], { start, width: 80 });
     expect(out.split('\n')).toEqual([
       'Open http://127.0.0.1:9723/ to see your locks. Prometheus scrapes port 9722.',
-      'The address stands for --redis-url --discover --watch-connections --reveal-keys.',
-      'Cannot read cache:6379: connect ECONNREFUSED. Trying again.',
+      'An address alone means --redis-url --discover --watch-connections --reveal-keys.',
+      'Cannot read cache:6379: connect ECONNREFUSED; check the address, and that Redis runs. Trying again.',
       'Found order (Redisson). A loss would page.',
       'Found upload (no known library). A loss opens a ticket; it pages once a settings file lists it.',
       '',

@@ -118,12 +118,12 @@ describe('resources: in the settings file', () => {
     expect(policiesOf(printed)).toEqual(Object.fromEntries(reading.config.settings.policies));
   });
 
-  it('is read from the example of docs/operations.md without a problem', () => {
+  it('is read from the example of docs/operations/settings.md without a problem', () => {
     const page = readFileSync(
-      fileURLToPath(new URL('../../../../docs/operations.md', import.meta.url)),
+      fileURLToPath(new URL('../../../../docs/operations/settings.md', import.meta.url)),
       'utf8',
     );
-    const [example = ''] = codeBlocks(page, 'yaml');
+    const example = codeBlocks(page, 'yaml').find((text) => text.startsWith('resources:')) ?? '';
     expect(policiesOf(example)).toMatchObject({
       'nightly-report': { kind: 'cron', intervalMs: 90_000_000 },
       'bull-mail': { events: 'none' },

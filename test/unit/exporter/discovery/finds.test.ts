@@ -92,16 +92,18 @@ describe('policies', () => {
   });
 
   it('a lock without a release is a mutex only after a while, and only until it expires', () => {
-    const { see, state, policyOf } = start();
+    const { see, state, policyOf, discovery } = start();
     const kindAfter = (write: (story: Story) => void) => {
       see(write);
       return policyOf('settle')?.kind;
     };
     expect(kindAfter((story) => story.set('settle:1:lock', story.token(), 600_000))).toBe('unknown');
+    expect(discovery.wasMutex('settle')).toBe(false);
     state.nowMs += 30_000;
     expect(kindAfter(() => {})).toBe('mutex');
     state.hasExpired = true;
     expect(kindAfter(() => {})).toBe('unknown');
+    expect(discovery.wasMutex('settle')).toBe(true);
     expect(kindAfter(using('settle:2:lock'))).toBe('mutex');
     expect(kindAfter((story) => story.set('settle:3:lock', story.token(), 600_000))).toBe('mutex');
   });

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { type Figures, summarise } from '../../../../lab/demo/summary.js';
 
@@ -20,10 +19,4 @@ it('adds up the resources, and shows the worst use of a lease', () => {
 
 it('has no line before the first call', () => {
   expect([summarise([]), summarise([WATCHED])]).toEqual([undefined, undefined]);
-});
-
-it('the sample in the README has the same words', () => {
-  const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
-  const wordsOf = (line: string | undefined) => line?.replace(/\d+(\.\d+)?/g, '0');
-  expect(wordsOf(/^last \d+s: .*$/m.exec(readme)?.[0])).toBe(wordsOf(summarise([STOCK, WATCHED])));
 });

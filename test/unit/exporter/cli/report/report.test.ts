@@ -36,6 +36,16 @@ const serving = (page: string) => ({
 const tools = serving(PAGE);
 
 describe('a report of one exporter', () => {
+  it('counts a lock that expired under a living holder as lost', async () => {
+    const page = [
+      `redis_lock_resource_source_info{${AT},source="watch"} 1`,
+      `redis_lock_observed_unreported_expired_total{${AT}} 3`,
+      `redis_lock_overruns_total{${AT}} 2`,
+    ].join('\n');
+    const { out } = await runCli(['report', '--json'], serving(page));
+    expect(JSON.parse(out).resources).toMatchObject([{ expired: 3, lostWhileAlive: 2 }]);
+  });
+
   it.each([
     ['locks.example:9723', 'http://0.0.0.0:9722', 'http://locks.example:9722'],
     ['http://[2001:db8::1]:9723', 'http://[::]:9722', 'http://[2001:db8::1]:9722'],
@@ -179,7 +189,9 @@ it('of locks that only Redis shows, it claims neither 0 overlaps nor that a leas
   const holds = PAGE.split('\n').filter((line) => line.startsWith('redis_lock_hold_'));
   const page = [...holds, `redis_lock_observed_unreported_expired_total{${AT}} 90`].join('\n');
   const { out } = await runCli(['report'], serving(page));
-  expect(out).toContain('90 expired, so the time of the work is only a lower bound');
+  expect(out).toContain('90 expired, so the work may take longer than any hold that was measured');
+  expect(out).toMatch(/ EXPIRED\b/);
+  expect(out).not.toMatch(/LOST|BEYOND|lock for at most/);
   expect(out).not.toMatch(/CALLS|OVERLAPS|overlapped|would do/);
   const json = await runCli(['report', '--json'], serving(page));
   expect(JSON.parse(json.out).resources).toMatchObject([

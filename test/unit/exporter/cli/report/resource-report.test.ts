@@ -68,7 +68,7 @@ describe('lease advice', () => {
       'takes an expiry as a lower bound',
       [...held([500, 0.02, 2], [3, 2, 2]), expired(3)],
       5000,
-      'lower bound',
+      'may take longer',
     ],
     [
       'leaves a cron lock',
@@ -154,6 +154,17 @@ describe('sources', () => {
       'a client and another library lose different holds',
       [...WATCHED, ...from('client'), one('lost_total', 3)],
       { lost: 7 },
+    ],
+    ['an expiry alone says nothing of its holder', WATCHED, { expired: 4, lostWhileAlive: null }],
+    [
+      'a holder that was alive lost its lock',
+      [...WATCHED, one('overruns_total', 3)],
+      { expired: 4, lostWhileAlive: 3 },
+    ],
+    [
+      'two watchers see one loss, and their clients have their own',
+      twice([...WATCHED, ...from('client'), one('overruns_total', 1), one('lost_total', 2)]),
+      { lostWhileAlive: 5 },
     ],
     ['two watchers count once', twice(WATCHED), { holds: 100, lost: 4 }],
     ['shards are added', twice([...from('client'), ...held([100, 1, 5])]), { holds: 200 }],
