@@ -75,6 +75,11 @@ export class LiveSelection {
     return this.#now.classify;
   }
 
+  /** Whether this key is a lock without any find. */
+  isGiven(name: string): boolean {
+    return this.#givenKeys.matches(name);
+  }
+
   setFound(found: FoundSelection): void {
     this.#found = found;
     this.#now = this.#build();

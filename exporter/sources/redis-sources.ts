@@ -92,6 +92,7 @@ export function createSources(
     ...shared,
     duty: server.duty,
     maxKeys: () => keys.limit(),
+    isFound: settings.discover ? (name) => !selection.isGiven(name) : undefined,
     lastError,
     onSwept: () => watch.swept(),
     onChange: () => unused.check(),

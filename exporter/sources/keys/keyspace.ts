@@ -247,8 +247,10 @@ export class KeyspaceView {
    * Removes vanished keys after the sweeps of all parts, whose `end` must be set. After a complete round it removes
    * every key that the round did not see. During a round it removes a key that the last sweep did not see only if the
    * key has expired or there are more than `maxKeys`.
+   * @param isFound whether only `--discover` selects a key. Such keys do not count against the others
    */
-  endSweeps(nowMs: number, maxKeys: number): void {
+  endSweeps(nowMs: number, maxKeys: number, isFound?: (name: string) => boolean): void {
+    const isOverLimit = this.#limitOf(maxKeys, isFound);
     for (const key of this.#keys.values()) {
       const { part, sweep } = key;
       const { end } = part;
@@ -267,7 +269,7 @@ export class KeyspaceView {
           continue;
         }
       }
-      const isEvicted = sweep < part.sweep && (hasExpired || this.#keys.size > maxKeys);
+      const isEvicted = sweep < part.sweep && (hasExpired || isOverLimit(key.name));
       const isRemoved = hasVanished || isEvicted || end.kind === 'left';
       if (!isRemoved) continue;
       if (hasVanished && end.isExplained && !key.hold) this.#foundEnded(key, end.serverUs);
@@ -343,6 +345,13 @@ export class KeyspaceView {
     if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
     else this.#follower.ended(key, how, time);
     this.#remove(name);
+  }
+
+  #limitOf(maxKeys: number, isFound?: (name: string) => boolean): (name: string) => boolean {
+    const isOver = () => this.#keys.size > maxKeys;
+    if (isFound === undefined || !isOver()) return isOver;
+    const given = new Set([...this.#keys.keys()].filter((name) => !isFound(name)));
+    return given.size > maxKeys ? isOver : (name) => isOver() && !given.has(name);
   }
 
   #awaitsWatch({ name }: KnownKey, nowMs: number): boolean {

@@ -110,7 +110,7 @@ export class KeyspaceSource implements SampleSource {
     this.#unreadable = counts.unreadable;
     if (faults.length > 0 || isHidden)
       for (const sweeper of this.#sweepers.values()) sweeper.ignoreVanishedKeys();
-    this.view.endSweeps(clock.monoMs(), limits.maxKeys);
+    this.view.endSweeps(clock.monoMs(), limits.maxKeys, limits.isFound);
     if (failures.length === outcomes.length) return failedSample(failures);
     return {
       kind: 'good',

@@ -35,6 +35,7 @@ interface SweepContext {
   readonly duty: ServerShare['duty'];
   /** This store's current share of the process's limit on known keys. */
   readonly maxKeys: () => number;
+  readonly isFound?: SweepLimits['isFound'];
   /** Text of the last connection error. */
   readonly lastError: () => string | undefined;
   /** Called before each sample is published. */
@@ -66,6 +67,7 @@ export function makeSweep(settings: Settings, context: SweepContext): Sweeping {
   };
   const limits: SweepLimits = {
     deadlineMs: SWEEP_DEADLINE_MS,
+    isFound: context.isFound,
     get maxKeys() {
       return context.maxKeys();
     },

@@ -13,6 +13,8 @@ export interface SweepLimits {
   readonly deadlineMs: number;
   /** The sweep is cut when it reaches this many lock keys. Read at each step, because other stores may take a part. */
   readonly maxKeys: number;
+  /** Whether only `--discover` selects a key. Those are forgotten first when there are too many. */
+  readonly isFound?: ((name: string) => boolean) | undefined;
 }
 
 interface SweepOptions {

@@ -107,6 +107,21 @@ describe('what is known after a sweep', () => {
     expect(names()).toEqual(['lock:new']);
   });
 
+  it.each([
+    [2, ['lock:a', 'lock:b', 'found:2', 'found:3']],
+    [1, ['found:2', 'found:3']],
+  ])('with room for %d, finds take none from the keys that the user selected', (maxKeys, kept) => {
+    const { made, at, names, part, keyspace } = view();
+    made.begin(true);
+    for (const name of ['lock:a', 'lock:b', 'found:1']) made.see(key(name), at(0));
+    made.end(false, 1, NO_LIMIT);
+    made.begin(false);
+    for (const name of ['found:2', 'found:3']) made.see(key(name), at(2));
+    part.end = { kind: 'cut' };
+    keyspace.endSweeps(3, maxKeys, (name) => name.startsWith('found:'));
+    expect(names()).toEqual([...kept].sort());
+  });
+
   it('of a part that has other data than before: only what was seen since, and no ending of what went', () => {
     const { made, at, names, part } = view();
     made.begin(true);
