@@ -47,7 +47,8 @@ route:
           group_by: [cluster, namespace, job, store, resource, alertname]
         - matchers: ['severity="info"']
           receiver: lock-notes
-          repeat_interval: 7d
+          # Within the five days for which Alertmanager remembers a notification by default.
+          repeat_interval: 4d
 
 inhibit_rules:
   # One bad hold is seen by every detector; the worst finding speaks. Nothing mutes an overlap.
