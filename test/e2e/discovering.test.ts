@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { signalProcess } from '../support/signal-process.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 
@@ -92,7 +93,7 @@ it('names the locks of another database and the guesses, and offers all as a set
 
 it('a find that is ignored after a reload is no longer judged, and the others stay', async () => {
   writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*"]\n');
-  process.kill(exporter.process.pid, 'SIGHUP');
+  signalProcess(exporter.process.pid, 'SIGHUP');
   const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });
   await waitFor(async () => (await sources()) === undefined, { what: 'the end of its sources' });
   await isWatched('order');

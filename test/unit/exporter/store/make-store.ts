@@ -80,6 +80,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         watch,
         tracing,
         names,
+        selects: () => true,
         start() {},
         async stop() {},
         close() {},
