@@ -36,17 +36,25 @@ export class ResourceHistory {
     this.#marks = [{ atMs: nowMs, totals: new Map() }];
   }
 
-  /** The present sources of each resource that was ever seen. */
+  /** The present sources of each resource that was seen, and is still selected. */
   get sources(): ReadonlyMap<string, readonly Source[]> {
     return this.#sources;
   }
 
-  /** Call it every second, with the present sources of all resources. */
-  tick(nowMs: number, sources: readonly (readonly [resource: string, source: Source])[]): void {
+  /**
+   * Call it every second, with the present sources of all resources.
+   * @param isSweeping all selected keys are read, so a resource without a source is no longer selected, and is left out
+   */
+  tick(
+    nowMs: number,
+    sources: readonly (readonly [resource: string, source: Source])[],
+    { isSweeping = false } = {},
+  ): void {
     this.#sources = new Map([...this.#sources.keys()].map((resource) => [resource, []]));
     for (const [resource, source] of sources)
       this.#sources.set(resource, [...(this.#sources.get(resource) ?? []), source]);
     for (const [resource, own] of this.#sources) if (!followsHolds(own)) this.#blindAtMs.set(resource, nowMs);
+    if (isSweeping) this.#sources = new Map([...this.#sources].filter(([, own]) => own.length > 0));
     const lastMs = this.#marks.at(-1)?.atMs ?? nowMs;
     const due = Math.floor((nowMs - lastMs) / STEP_MS);
     if (due < 1) return;

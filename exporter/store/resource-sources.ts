@@ -67,8 +67,8 @@ export class ResourceSources implements Reports {
       const sources = byName.get(name) ?? new Set();
       byName.set(name, sources);
       if (hasClient) sources.add('client');
-      if (key !== undefined) for (const source of reading.traces(resource, key)) sources.add(source);
       if (key === undefined || reading.selects?.(key) === false) continue;
+      for (const source of reading.traces(resource, key)) sources.add(source);
       if (reading.watches(key)) sources.add('watch');
       if (reading.isSweeping) sources.add('sweep');
     }

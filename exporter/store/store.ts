@@ -491,7 +491,7 @@ export class Store implements ReportPort {
     const selects = (key: string) => this.sampling?.selects(key) ?? false;
     const sources = this.#sources.list({ isSweeping, selects, watches, traces }, metrics.nameOf);
     metrics.publishSources(sources, (resource) => this.#sources.locksOf(resource).library);
-    this.history.tick(clock.monoMs(), sources);
+    this.history.tick(clock.monoMs(), sources, { isSweeping });
     this.#gaps.tick(clock.monoMs(), this.history.sources);
   }
 

@@ -97,5 +97,7 @@ it('a find that is ignored after a reload is no longer judged, and the others st
   const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });
   await waitFor(async () => (await sources()) === undefined, { what: 'the end of its sources' });
   await isWatched('order');
-  expect(await page('/api/v1/verdict')).not.toContain('only sampled');
+  const judged = async () => JSON.parse(await page('/api/v1/verdict')).resources;
+  await waitFor(async () => (await judged()).length === 1, { what: 'a verdict without it' });
+  expect(await judged()).toMatchObject([{ resource: 'order' }]);
 });
