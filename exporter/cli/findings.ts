@@ -89,7 +89,7 @@ function findingText(finding: FindingAnswer, nowMs: number, shown: 'bars' | 'tim
   ].join('\n');
   if (entries.length === 0) return `${head}\nIts timeline was not saved.\n`;
   if (shown === 'bars')
-    return `${head}${barsText(holdsAround(entries, finding))}\n--timeline shows each grant, renewal and release around it.\n`;
+    return `${head}${barsText(holdsAround(entries, finding), finding)}\n--timeline shows each grant, renewal and release around it.\n`;
   return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries)}`;
 }
 
@@ -193,6 +193,8 @@ function listLines(
     { title: 'TRACE', text: ({ traceUrl }) => plainText(traceUrl ?? '') },
   ];
   const hints = [
+    findings.some(({ other }) => nameOf(other)) &&
+      'OTHER got the lock next, or had it at the same time. It may be the same process.',
     findings.some(({ id }) => id) &&
       '`redis-lock-exporter findings ID` shows all facts of one, and whether it pages.',
     keysRevealed === false && REVEAL_HINT,

@@ -1,7 +1,7 @@
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { isFinding, orderByServer } from './entries.js';
-import { type HoldBar, holdBars } from './hold-bars.js';
+import { barAbout, type HoldBar, holdBars } from './hold-bars.js';
 import type { ShownTimeline } from './timeline.js';
 
 /** A timeline of up to this many entries fits on a screen or two. */
@@ -38,16 +38,6 @@ export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFin
   );
   const kept = new Set([...around(bars, barAbout(bars, finding)), ...others].flatMap(entriesOf));
   return entries.filter((entry) => kept.has(entry));
-}
-
-/** The hold that a finding is about. The time decides, because some libraries use one token for many holds. */
-export function barAbout(
-  bars: readonly HoldBar[],
-  { holder, suspectFromUs }: ShownFinding,
-): HoldBar | undefined {
-  const own = bars.filter(({ grant }) => grant.owner === holder.owner);
-  if (holder.grantUs !== undefined && own.length === 1) return own[0];
-  return own.findLast(({ grantUs }) => grantUs < (suspectFromUs ?? Infinity));
 }
 
 function barsOf(entries: readonly TimelineEntry[]): HoldBar[] {

@@ -69,7 +69,7 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
       goneUs !== undefined && timeText(goneUs),
     'Next holder': other
       ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
-      : 'none was seen',
+      : `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
     Connections: finding.connections && CONNECTIONS[finding.connections],
   };

@@ -1,5 +1,6 @@
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
 import type { Party } from '../findings/finding.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
 import { isFinding, isGrant, type ServerEntries } from './entries.js';
@@ -51,6 +52,16 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
   }
   for (const [at, bar] of bars.entries()) endBefore(bar, bars[at + 1]);
   return bars;
+}
+
+/** The hold that a finding is about. The time decides, because some libraries use one token for many holds. */
+export function barAbout(
+  bars: readonly HoldBar[],
+  { holder, suspectFromUs }: ShownFinding,
+): HoldBar | undefined {
+  const own = bars.filter(({ grant }) => grant.owner === holder.owner);
+  if (holder.grantUs !== undefined && own.length === 1) return own[0];
+  return own.findLast(({ grantUs }) => grantUs < (suspectFromUs ?? Infinity));
 }
 
 /** The holder that entries are about. An entry that was seen in Redis has the library as its `app`. */

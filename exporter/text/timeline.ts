@@ -1,9 +1,10 @@
 import { causeRow } from '../findings/causes.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { groupBy, US_PER_MS } from '../model/basics.js';
 import type { ShownKey } from '../model/revealed.js';
 import { isFinding, isGrant, orderByServer, type ServerEntries, type TimedEntry } from './entries.js';
-import { type HoldBar, holdBars, holderOf, lastUsOf } from './hold-bars.js';
+import { barAbout, type HoldBar, holdBars, holderOf, lastUsOf } from './hold-bars.js';
 import { ownerInfoText, REVEAL_HINT, revealedKeyText, shortOwner, shortPartyText } from './names.js';
 import { plainText, shortTime } from './plain.js';
 
@@ -95,10 +96,10 @@ export function entriesText(entries: readonly TimelineEntry[]): string {
   );
 }
 
-/** Only the bars of {@link entriesText}. Empty without a grant. */
-export function barsText(entries: readonly TimelineEntry[]): string {
+/** Only the bars of {@link entriesText}, with the evidence of the finding that they are about. Empty without a grant. */
+export function barsText(entries: readonly TimelineEntry[], finding: ShownFinding): string {
   return orderByServer(entries)
-    .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries)))
+    .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries), finding))
     .map((line) => `${line}\n`)
     .join('');
 }
@@ -227,19 +228,29 @@ function shortMs(ms: number): number {
  * period in which the lock disappeared early, `!` work without the lock, `>` not known to have ended. None without a
  * grant.
  */
-function barLines(server: ServerEntries, startUs: number, labelOf: Labels): string[] {
+function barLines(server: ServerEntries, startUs: number, labelOf: Labels, finding?: ShownFinding): string[] {
   const bars = holdBars(server);
   if (bars.length === 0) return [];
+  const beyond = finding && extendByEvidence(bars, finding) ? 'alive' : 'work';
   const ends = bars.map(lastUsOf);
   const endUs = Math.max(...ends, ...server.timed.map(({ us }) => us ?? startUs), startUs + 1);
   const end = `${((endUs - startUs) / US_PER_MS).toFixed(3)} ms`;
   const doubt = bars.some(({ isGoneEarly }) => isGoneEarly) ? ' ? lock lost at an unknown moment,' : '';
   return [
     '',
-    `Holds on one scale: # work under the lease,${doubt} ! work without it, > not known to have ended`,
+    `Holds on one scale: # work under the lease,${doubt} ! ${beyond} without it, > not known to have ended`,
     `${' '.repeat(labelOf(bars[0]?.grant.owner).length + 3)}0${end.padStart(BAR_WIDTH - 1)}`,
     ...bars.map((bar) => `${labelOf(bar.grant.owner)}  ${barText(bar, startUs, endUs)}`),
   ];
+}
+
+/** Draws a holder that did not come back as far as it is known to have been alive. False without such evidence. */
+function extendByEvidence(bars: readonly HoldBar[], finding: ShownFinding): boolean {
+  const bar = barAbout(bars, finding);
+  const { holderAliveUs = 0 } = finding;
+  if (!bar?.hasExpired || bar.endUs !== undefined || holderAliveUs <= lastUsOf(bar)) return false;
+  bar.lateUs = holderAliveUs;
+  return true;
 }
 
 function barText(bar: HoldBar, startUs: number, lastUs: number): string {

@@ -39,7 +39,8 @@ const LEASES: readonly Column<ResourceReport>[] = [
 ];
 
 const MEANINGS: Readonly<Record<string, string>> = {
-  'USED P99': 'USED is the share of the lease, estimated from histogram buckets.',
+  'USED P99':
+    'USED is the share of the lease. Each P99 is estimated from histogram buckets, and may be above the longest hold.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   EXPIRED: 'EXPIRED counts the locks that ended without a release, also those of killed processes.',
   LOST: 'LOST counts the locks that ended while their holder was alive.',

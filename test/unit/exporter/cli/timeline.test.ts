@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { ExporterRequest } from '../../../../exporter/cli/ask.js';
+import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
 import { briefTimeline } from '../../../../exporter/text/excerpt.js';
-import { timelineText } from '../../../../exporter/text/timeline.js';
+import { barsText, timelineText } from '../../../../exporter/text/timeline.js';
 import { runCli } from './run-cli.js';
 
 const LOCK = '0123456789abcdef';
@@ -429,4 +430,17 @@ it('shortens a long timeline to whole holds: the latest, and those around an exp
   const brief = briefTimeline({ store: 'orders', lock: LOCK, entries });
   expect(brief.entries).toEqual([...entries.slice(38, 50), ...entries.slice(-6)]);
   expect(timelineText(brief)).toContain('102 entries are left out: `timeline --all` shows them.');
+});
+
+it('marks an expired hold for as long as its holder is known to have been alive', () => {
+  const watched = { ...A, source: 'watch', leaseMs: 1000 } as const;
+  const entries: TimelineEntry[] = [
+    { ...watched, kind: 'acquire', outcome: 'acquired', serverUs: START_US },
+    { ...watched, kind: 'expired', serverUs: START_US + 1e6 },
+  ];
+  const expired = { holder: { owner: A.owner }, suspectFromUs: START_US + 1e6 } as ShownFinding;
+  expect(barsText(entries, expired)).toContain(`|${'#'.repeat(60)}|>`);
+  const lost = barsText(entries, { ...expired, holderAliveUs: START_US + 4e6 });
+  expect(lost).toContain(`|${'#'.repeat(15)}${'!'.repeat(45)}|>`);
+  expect(lost).toContain('! alive without it');
 });
