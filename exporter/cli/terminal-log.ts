@@ -12,7 +12,7 @@ export function impliedFlags({ origins }: Config): string[] {
   return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
 }
 
-/** What a loss of a found resource would cause, by the shipped rules. */
+/** Says whether the shipped rules would page for a loss of a found resource. */
 function pagingText({ kind, page, overruns }: LogFields): string {
   if (kind === 'cron') return 'It is meant to expire, so it never pages.';
   if (!page) return 'A loss opens a ticket; it pages once a settings file lists it.';

@@ -62,7 +62,7 @@ export interface Library {
   readonly shows?: readonly (HolderText | 'start')[];
   /** How long its locks live, and who renews them. For the docs. */
   readonly expiry: string;
-  /** What to do about a lock that expired under its holder. Default: advice that fits any library. */
+  /** Advice for a lock that expired while its holder was working. The default fits any library. */
   readonly advice?: Advice;
   /** The field of a hash beside the lock that has a readable name for the holder's `process`. */
   readonly processName?: { readonly keyOf: (lockKey: string) => string; readonly field: string };
@@ -76,7 +76,7 @@ export interface Library {
   readonly note?: string;
 }
 
-/** What the trace knows of a library besides grants, renewals and hold times. */
+/** The trace's support for a library, beyond grants, renewals and hold times. */
 interface Traced {
   /** `run` with the real library, or only compared with the commands that were `read` in its source. */
   readonly checked: 'run' | 'read';

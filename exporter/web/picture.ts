@@ -22,7 +22,7 @@ const HOLDS_BEFORE = 1;
 /** Time around the hold that is shown, as a share of its length. */
 const MARGIN = 1;
 
-/** What a picture is about. Without an owner it shows the latest holds. */
+/** The hold that a picture highlights. Without an owner it shows the latest holds. */
 export interface Subject {
   readonly owner?: string | undefined;
   /** The finding about the owner's hold. */

@@ -38,7 +38,7 @@ const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
 
 /** No source of the resource measures the number. */
 interface Unmeasured {
-  /** What would measure it. Undefined if it does not apply. */
+  /** The setting or source that the figure needs. Undefined if the figure does not apply. */
   readonly needs: string | undefined;
 }
 
@@ -184,7 +184,7 @@ function notOwnedCell({ notOwned, sources }: ResourceFigures): Html | Unmeasured
   return lateCommands(sources);
 }
 
-/** What would show the holders that come back after their lock was gone. */
+/** Names the source needed to see holders that come back after their lock was gone. */
 function lateCommands(sources: readonly Source[]): Unmeasured {
   return { needs: sources.includes('trace_always') ? 'a library with tokens' : '--trace after-expiry' };
 }

@@ -24,7 +24,7 @@ import { auditText } from './text.js';
 
 const DEFAULT_LIMIT = { text: 10, json: 1000 };
 
-/** A file with at most so many holds is an excerpt, and each of them is told. */
+/** A file with at most this many holds is an excerpt, and the audit lists each hold. */
 const SMALL_FILE_HOLDS = 12;
 const DEFAULT_KEY_HOLDS = 50;
 

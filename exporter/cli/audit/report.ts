@@ -63,7 +63,7 @@ export interface AuditScope {
   readonly hasSelection: boolean;
   /** The most lost locks that are listed. */
   readonly limit: number;
-  /** Undefined: no hold is told by itself. */
+  /** Undefined if the audit lists no single holds. */
   readonly stories: Stories | undefined;
   readonly likelyKeys: readonly LikelyKey[];
 }
