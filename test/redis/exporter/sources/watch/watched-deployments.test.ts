@@ -91,10 +91,8 @@ it.each(['kill', 'command'] as const)(
     // The announcement of the Sentinels may interrupt the watch once more, and hide a hold.
     let holds = 0;
     const isHoldSeen = async () => {
-      const key = `lock:b${++holds}`;
-      await next.set(key, 'one', 'PX', 60_000);
-      await new Promise((resolve) => setTimeout(resolve, 200));
-      await next.del(key);
+      for (const { key } of [...seen.grants]) if (key?.startsWith('lock:b')) await next.del(key);
+      await next.set(`lock:b${++holds}`, 'one', 'PX', 60_000);
       return seen.ends.some((end) => seen.grants.some((grant) => grant.key === end.key));
     };
     await waitFor(isHoldSeen, { what: 'a grant and its release on the new master' });
