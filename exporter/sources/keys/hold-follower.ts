@@ -32,6 +32,8 @@ export class HoldFollower {
 
   /** A sweep found a key for the first time, or with another owner. */
   found(key: KnownKey, { isHandover }: { readonly isHandover: boolean }): void {
+    // The watch may still read this grant, and must not count the handover again.
+    if (isHandover) this.#lastOwners.delete(key.name);
     this.#emit({ kind: 'acquire', outcome: 'acquired', isHandover, ...observe(key, 'sweep') });
   }
 

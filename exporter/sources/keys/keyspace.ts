@@ -48,6 +48,7 @@ NOWHERE.end = { kind: 'left' };
  * passed without it, or until its expiry. A key that moves to another part is still the same key.
  *
  * Every hold that is reported as granted or found is later reported with exactly one end, so no key is removed silently.
+ * A hold is reported as both if a sweep reads its grant before the watch does.
  */
 export class KeyspaceView {
   readonly #classify: (key: Buffer) => string;
@@ -134,8 +135,10 @@ export class KeyspaceView {
       const isRelease = isRewritten(before, now, time);
       if (isRelease || isSameHold(before, now, time)) {
         this.#interrupted.delete(name);
+        const isGrant = isSweptGrant(before, now, time);
         if (!isValid(before)) Object.assign(before, { part, sweep: part.sweep });
         if (isRelease) this.#linger(before, now, time);
+        else if (isGrant) this.#followSwept(before, now, time);
         else this.#updateFollowed(before, now, time);
         return before;
       }
@@ -327,6 +330,14 @@ export class KeyspaceView {
     else if (time.mayBeForeign && time.writes > 0) this.#follower.mayBeRewritten(key);
   }
 
+  #followSwept(key: KnownKey, reading: LockReading, time: ChangeTime): void {
+    updateKey(key, reading);
+    key.heldSince = time;
+    this.#follower.granted(key, time);
+    // The hold may be older than the watch, and the write its release.
+    this.#follower.mayBeRewritten(key);
+  }
+
   #linger(key: KnownKey, reading: LockReading, time: ChangeTime): void {
     this.#follower.ended(key, 'released', time);
     updateKey(key, reading);
@@ -378,6 +389,12 @@ function hasMoved(known: KnownKey, { leftMs, time: lastSeen }: LockReading): boo
 function isSameHold(before: KnownKey, lock: ReadLock, time: ChangeTime): boolean {
   const isNextHold = time.writes > 0 && !hasCompanionExpiry(before) && hadExpired(before, time);
   return !isNextHold && lock.owner === before.owner;
+}
+
+/** Whether a write is the grant of a hold that a sweep has found while the write was waiting to be read. */
+function isSweptGrant(known: KnownKey, reading: LockReading, time: ChangeTime): boolean {
+  if (known.hold !== undefined || time.writes === 0 || !isOfSameData(known, time)) return false;
+  return known.firstSeen.serverUs > time.notBeforeUs && !hasMoved(known, reading);
 }
 
 /** Whether a lock was last read from the data that the server has now. A followed hold has missed no change, and may have moved. */

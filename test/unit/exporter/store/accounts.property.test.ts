@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import { runs } from '../../../support/properties.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { simulatedStore } from './simulated-store.js';
@@ -72,6 +73,16 @@ async function play({ holds, faults, evictions }: Story) {
   return result;
 }
 
+/** One for each hold. The watch reports again a grant that a sweep has read first. */
+function grantsOf(events: readonly ObservedEvent[]) {
+  return events.filter(({ kind, source, owner }, index) => {
+    const before = events.slice(0, index).findLast((earlier) => earlier.owner === owner);
+    return (
+      kind === 'acquire' && !(source === 'watch' && before?.kind === 'acquire' && before.source === 'sweep')
+    );
+  });
+}
+
 it('every hold is open or has one end, and locks are never safe after an end that was no release in time', async () => {
   const seen = { safe: 0, unsafe: 0, unknown: 0, trouble: 0, unjudged: 0 };
   await fc.assert(
@@ -82,7 +93,7 @@ it('every hold is open or has one end, and locks are never safe after an end tha
         ...events.of('unwatched').filter(({ hasEnded }) => hasEnded),
       ];
       // A hold that is over before its key is read has only an end.
-      const holds = events.of('acquire').length + ends.filter(({ owner }) => owner === undefined).length;
+      const holds = grantsOf(events.all).length + ends.filter(({ owner }) => owner === undefined).length;
       expect([holds, open]).toEqual([open + ends.length, 1]);
       const counters = [
         'observed_released',

@@ -126,6 +126,62 @@ it('a renewal that a sweep reads before the watch does still belongs to the watc
   expect(events.of('renew', 'release')).toMatchObject([{ source: 'watch' }, { holdMs: 1400, renewals: 1 }]);
 });
 
+describe('a grant that a sweep reads before the watch does', () => {
+  const grant = { ...between(-50, 8), span: { fromMs: -50, untilMs: 8 } };
+
+  it('is measured like any other', () => {
+    const { view, part, events } = follow();
+    view.see(part, 'k', held(), at(0));
+    view.follow(part, 'k', { ...held(), leftMs: 992 }, grant);
+    view.follow(part, 'k', GONE, at(408));
+    expect(events.all).toMatchObject([
+      { kind: 'acquire', source: 'sweep' },
+      { kind: 'acquire', source: 'watch', serverUs: 8000 },
+      { kind: 'release', holdMs: 400, sinceUs: 8000, leaseMs: 1000 },
+    ]);
+  });
+
+  it('has an expiry with a sign of its holder, although the next sweep comes first again', () => {
+    const { view, part, events } = follow();
+    view.see(part, 'k', held(), at(0));
+    view.follow(part, 'k', { ...held(), leftMs: 992 }, grant);
+    part.beginRound();
+    part.end = { kind: 'done', serverUs: 1_001_000, isExplained: true };
+    view.endSweeps(1001, 10);
+    view.follow(part, 'k', GONE, at(1020));
+    expect(events.of('expired', 'unwatched')).toMatchObject([{ kind: 'expired', sign: grant.span }]);
+  });
+
+  it('is one handover', () => {
+    const { view, part, events } = follow();
+    view.follow(part, 'k', shedLock(1000), at(-2000));
+    view.follow(part, 'k', shedLock(300), at(-1800));
+    view.see(part, 'k', shedLock(1000, '02'), at(0));
+    view.follow(part, 'k', shedLock(992, '02'), grant);
+    expect(events.counts().handovers).toBe(1);
+  });
+
+  it('may be the release of ShedLock, which can keep the expiry', () => {
+    const { view, part, events } = follow();
+    view.see(part, 'k', shedLock(1000), at(0));
+    view.follow(part, 'k', shedLock(992), grant);
+    view.follow(part, 'k', GONE, at(1020));
+    expect(events.of('expired')).toMatchObject([{ mayBeRelease: true }]);
+  });
+
+  it.each([
+    ['a write long after the sweep', { ...held(), leftMs: 700 }, between(250, 300)],
+    ['a renewal right after the sweep', { ...held(), leftMs: 2000 }, grant],
+    ['a reading without a write', { ...held(), leftMs: 992 }, { ...grant, writes: 0 }],
+  ])('is not seen in %s', (_, reading, time) => {
+    const { view, part, events } = follow();
+    view.see(part, 'k', held(), at(0));
+    view.follow(part, 'k', reading, time);
+    view.follow(part, 'k', GONE, at(400));
+    expect(events.of('acquire', 'release')).toMatchObject([{ source: 'sweep' }, { holdMs: undefined }]);
+  });
+});
+
 it('a hash that grows too large to read has an unknown end', () => {
   const { view, part, events } = follow();
   const hash = { ...held(), type: 'hash', reply: ['holder', '1'].map((text) => Buffer.from(text)) };

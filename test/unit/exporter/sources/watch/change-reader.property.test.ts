@@ -157,13 +157,19 @@ it('never finds an expiry that did not happen, whatever happens to the messages'
   expect(Math.min(seen.expired, seen.unknown)).toBeGreaterThan(0);
 });
 
-it('finds every expiry while nothing goes wrong, and no release twice', async () => {
+/** Sweeps right after a hold's grant and expiry, as when its lease is a multiple of their interval. */
+const sweepsBeside = ({ atMs, leaseMs }: Hold, afterMs: number): Trouble[] =>
+  [atMs, atMs + leaseMs].map((ms) => ({ kind: 'sweep', atMs: ms + afterMs, forMs: 0 }));
+
+it('finds every expiry while nothing goes wrong, whenever sweeps come, and no release twice', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(HOLD, { minLength: 8, maxLength: 25 }),
+      fc.array(ms(1, 30), { maxLength: 8 }),
       fc.boolean(),
-      async (holds, isNotified) => {
-        const { events, truly } = await play(holds, [], isNotified);
+      async (holds, delaysMs, isNotified) => {
+        const sweeps = holds.flatMap((hold, at) => (delaysMs[at] ? sweepsBeside(hold, delaysMs[at]) : []));
+        const { events, truly } = await play(holds, sweeps, isNotified);
         expect(
           events
             .of('expired')
