@@ -7,8 +7,8 @@ export const WORD_SEPARATOR = /([:/|#{}._\- =])/;
 
 /** Django puts the version of its cache before each key. It is no id. */
 const CACHE_VERSION = /^:\d+:/;
-/** An address of a person, or characters that a pattern, a rule or a comment cannot contain. */
-const UNWRITABLE = /@|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
+/** An e-mail address, also as in a URL, or characters that a pattern, a rule or a comment cannot contain. */
+const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
 const LONG_ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'gi');
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 const MAX_STARS = 4;

@@ -45,6 +45,8 @@ describe('names', () => {
     [['user:ann:lock', 'user:bob:lock', 'user:eve:lock'], 'user'],
     [['tenant:acme:order:1'], 'tenant:order'],
     [['login:ann@example.com'], 'login'],
+    [['login:ann%40example.com'], 'login'],
+    [['lock:ann%40example.com:cart'], 'default'],
     [[`import-${UUID}`], 'import'],
     [['scheduler'], 'scheduler'],
     [['lock:ann@example.com:cart'], 'default'],
