@@ -59,7 +59,10 @@ export const VERDICT_FIELDS: Fields<Verdict> = {
   ],
   reasons: ['list', 'Why the answer is not `safe`, the gravest first.'],
   troubles: ['list', 'What needs attention and is no loss, the most urgent first.'],
-  warnings: ['list', 'Settings of Redis that can lose locks, each with `store`, `statement` and `advice`.'],
+  warnings: [
+    'list',
+    'Settings of Redis that can lose locks, and reasons why `--discover` may miss some. Each has `store`, `statement` and `advice`.',
+  ],
   resources: ['list', '`store`, `resource` and `answer` of each resource.'],
 };
 
@@ -71,7 +74,11 @@ export const REASON_FIELDS: Fields<Reason> = {
   statement: STATEMENT,
   advice: ADVICE,
   store: STORE,
-  resource: ['text', 'Absent if the whole store is concerned.'],
+  resource: ['text', 'Absent if the whole store is concerned, or another database.'],
+  database: [
+    'number',
+    'Only if the reason is another database of the server, in which `--discover` has found locks.',
+  ],
   finding: [
     'object',
     '`id`, `kind` and `foundAtMs` of the latest finding with this reason, and their `count`. Absent without any.',

@@ -125,13 +125,7 @@ export class StoreDiscovery {
       }),
       guesses: this.#finds.guesses,
       otherDatabases,
-      problems: [
-        ...(this.#report?.gaps ?? []).flatMap((gap) => BLIND_SPOTS[gap] ?? []),
-        ...otherDatabases.map(({ db }) => ({
-          statement: `database ${db} has locks, which are not watched`,
-          advice: `Start the exporter with the settings file that the web UI offers, or with /${db} after the address.`,
-        })),
-      ],
+      problems: (this.#report?.gaps ?? []).flatMap((gap) => BLIND_SPOTS[gap] ?? []),
     };
   }
 

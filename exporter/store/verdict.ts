@@ -34,8 +34,10 @@ export interface Reason {
   readonly statement: string;
   readonly advice: string;
   readonly store: string;
-  /** Left out if the whole store is concerned. */
+  /** Left out if the whole store is concerned, or another database. */
   readonly resource?: string;
+  /** Another database of the store's server. It concerns none of the store's resources. */
+  readonly database?: number;
   /** The latest of the listed findings with this reason, and their number. */
   readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & { readonly count: number };
 }
@@ -52,7 +54,7 @@ export interface VerdictInput {
   readonly troubles: readonly Trouble[];
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Undefined without `--discover`. */
-  readonly discovery?: Pick<DiscoveryView, 'hasLooked' | 'problems'> | undefined;
+  readonly discovery?: Pick<DiscoveryView, 'hasLooked' | 'otherDatabases' | 'problems'> | undefined;
   readonly nowMs: number;
   /** Only this resource is judged. */
   readonly resource?: string | undefined;
@@ -70,7 +72,11 @@ export function judgeStore(all: VerdictInput): Verdict {
   );
   const blind = unread
     ? [unread]
-    : [...resources.flatMap((one) => sourceReason(one, input) ?? []), ...emptyReasons(input)];
+    : [
+        ...resources.flatMap((one) => sourceReason(one, input) ?? []),
+        ...otherDatabaseReasons(input),
+        ...emptyReasons(input),
+      ];
   const critical = troubles
     .filter((one) => one.critical)
     .map(
@@ -130,7 +136,9 @@ export function worstOf(parts: readonly { readonly answer: Answer }[]): Answer {
 
 /** A reason of a whole store concerns each of its resources. */
 export function concerns(reason: Reason, store: string, resource: string): boolean {
-  return reason.store === store && (reason.resource ?? resource) === resource;
+  return (
+    reason.store === store && reason.database === undefined && (reason.resource ?? resource) === resource
+  );
 }
 
 export function byAnswer(a: { readonly answer: Answer }, b: { readonly answer: Answer }): number {
@@ -217,6 +225,18 @@ function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreS
       ? 'Check the exporter’s Redis user, password and permissions. Its log has the details.'
       : 'Check that Redis is up and that --redis-url is right. The exporter’s log has the details.';
   return { store, ...unknown(`Redis cannot be read (${reason ?? status})`, advice) };
+}
+
+function otherDatabaseReasons({ status: { store }, resource, discovery }: VerdictInput): Reason[] {
+  if (resource !== undefined) return [];
+  return (discovery?.otherDatabases ?? []).map(({ db }) => ({
+    store,
+    database: db,
+    ...unknown(
+      `database ${db} has locks, which are not watched`,
+      `Start the exporter with the settings file that the web UI offers, or with /${db} after the address. If these locks are not yours, leave them out with --ignore.`,
+    ),
+  }));
 }
 
 function emptyReasons({ status: { store }, resources, resource, discovery }: VerdictInput): Reason[] {

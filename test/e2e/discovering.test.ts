@@ -91,8 +91,16 @@ it('names the locks of another database and the guesses, and offers all as a set
   ]);
 });
 
+const unwatchedDatabases = async (query = '') =>
+  JSON.parse(await page(`/api/v1/verdict${query}`)).reasons.filter((one: object) => 'database' in one);
+
+it('locks in another database are a reason for the whole verdict, and not for one resource', async () => {
+  expect(await unwatchedDatabases()).toMatchObject([{ answer: 'unknown', database: 3 }]);
+  expect(await unwatchedDatabases('?resource=order')).toEqual([]);
+});
+
 it('a find that is ignored after a reload is no longer judged, and the others stay', async () => {
-  writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*"]\n');
+  writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*", "seat:*"]\n');
   signalProcess(exporter.process.pid, 'SIGHUP');
   const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });
   await waitFor(async () => (await sources()) === undefined, { what: 'the end of its sources' });
@@ -100,4 +108,7 @@ it('a find that is ignored after a reload is no longer judged, and the others st
   const judged = async () => JSON.parse(await page('/api/v1/verdict')).resources;
   await waitFor(async () => (await judged()).length === 1, { what: 'a verdict without it' });
   expect(await judged()).toMatchObject([{ resource: 'order' }]);
+  await waitFor(async () => (await unwatchedDatabases()).length === 0, {
+    what: 'a verdict without database 3',
+  });
 });

@@ -51,9 +51,13 @@ interface Scene {
   readonly findings?: ShownFinding[];
   readonly locks?: ShownLock[];
   readonly view?: View;
+  /** Unwatched databases in which `--discover` has found locks. */
+  readonly databases?: readonly number[];
 }
 
-function pageOf({ stores = [STORE], resources = [WATCHED], findings = [], locks = [], view = {} }: Scene) {
+function pageOf(scene: Scene) {
+  const { stores = [STORE], resources = [WATCHED], findings = [], locks = [], view = {}, databases } = scene;
+  const otherDatabases = databases?.map((db) => ({ db, resources: [] }));
   const status = { store: stores.length > 1 ? null : 'orders', version: '1', uptimeS: 600, stores };
   const common = { store: status.store, keysRevealed: false };
   const window = { windowMs: 60_000, windowComplete: true, endedAtMs: NOW_MS, nextAtMs: NOW_MS };
@@ -67,6 +71,7 @@ function pageOf({ stores = [STORE], resources = [WATCHED], findings = [], locks 
     return judgeStore({
       ...{ status, resource, resources: own, troubles: [], kindOf: () => 'mutex', nowMs: NOW_MS },
       recent: { periodMs: 600_000, steps: new Map(counts) },
+      discovery: otherDatabases && { hasLooked: true, otherDatabases, problems: [] },
       findings: findings.filter(({ store }) => store === status.store),
     });
   };
@@ -117,12 +122,19 @@ describe('the verdict', () => {
     ['Not known', 'only sampled', only({ sources: ['client', 'sweep'] })],
     ['Not known', 'does not report', only({ reportsElsewhere: true })],
     ['Not known', 'released or lost', only({ unknownEnds: 1 })],
+    ['Not known', 'database 1 has locks', { databases: [1] }],
+    ['Not known', 'database 1 has locks', { databases: [1], resources: [] }],
+    ['Safe', 'no lost lock', { databases: [1], view: { resource: 'stock' } }],
     ['Safe', 'in the last 5 minutes', { findings: [found('overlap', { foundAtMs: NOW_MS - 960_000 })] }],
   ])('is %s: %s', (word, statement, scene) => {
     const page = pageOf(scene);
     expect(page).toContain(`<title>${word} · `);
     expect(/<h1>(.*)<\/h1>/.exec(page)?.[1]).toContain(statement);
     expect(page).toContain('Next step:');
+  });
+
+  it('of a resource stays safe beside the locks of another database', () => {
+    expect(pageOf({ databases: [1] })).toMatch(/class="badge safe".{0,200}>stock</s);
   });
 
   it('says what safe rests on', () => {
