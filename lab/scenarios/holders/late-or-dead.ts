@@ -21,6 +21,8 @@ export const scenario: Scenario = {
     await redis.config('SET', 'client-output-buffer-limit', 'normal 32mb 0 0');
     const { monitor } = await startSiteFor(lab, server.url, {
       trace: 'after-expiry',
+      // A sweep reads keys too, and could let them expire before the watch is back from such a stop.
+      'sample-schedule': '0 0 1 1 *',
       'key-pattern': ['invoice:*', 'export:*'],
       resources: { invoice: { kind: 'mutex' }, export: { kind: 'mutex' } },
     });
