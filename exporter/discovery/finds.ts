@@ -127,12 +127,14 @@ export class Finds {
     if (known === undefined && this.#locks.size >= MAX_LOCKS) return;
     const foundMs = known?.foundMs ?? nowMs;
     const libraries = [lock.library, known?.library].filter((library) => library !== undefined);
+    // A token that was seen reused outweighs any sample that is too small to show that.
+    const isLearning = nowMs - foundMs < LEARNING_MS && !known?.library?.isTokenReused;
     this.#locks.set(id, {
       ...lock,
       // The sample goes on changing, also in a flush that it does not report.
       family: { ...family, keys: family.keys.map((key) => Object.assign(new KeyHistory(key.name), key)) },
       foundMs,
-      library: libraries.at(nowMs - foundMs < LEARNING_MS ? 0 : -1),
+      library: libraries.at(isLearning ? 0 : -1),
       patterns: [...(known?.patterns ?? []), ...lock.patterns],
       wasReleased: known?.wasReleased || total(family.keys, 'released') > 0,
       hasExpired: known?.hasExpired || total(family.keys, 'expired') > 0,

@@ -37,6 +37,19 @@ const using =
     story.use(keys);
 const handWritten = (story: Story) => () => `worker-7/${story.token().slice(0, 9)}`;
 
+it('a library that was recognised by a reused token stays when a later sample shows no reuse', () => {
+  const { discovery, see } = start();
+  let draws = 0;
+  const fresh = () => UUID.slice(0, -2) + String(10 + draws++);
+  const librariesAfter = (value: () => string) => {
+    see((story) => story.use(['seat:1', 'seat:2'], value));
+    return discovery.selection.locksOf;
+  };
+  expect(librariesAfter(fresh)).toEqual(['redlock-rb']);
+  expect(librariesAfter(() => UUID)).toEqual(['spring-integration']);
+  expect(librariesAfter(fresh)).toEqual(['spring-integration']);
+});
+
 describe('names', () => {
   it.each([
     [['order:17'], 'order'],
