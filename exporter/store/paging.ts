@@ -23,6 +23,9 @@ export interface PagingFacts {
 /** Below this share of calm time, the inference is said to work only at times. */
 const CALM_ENOUGH = 0.9;
 
+const NEVER_RELEASED =
+  'it has not been seen released, so it may be meant to expire; if not, list it with kind: mutex';
+
 /** Whether a holder that outlives its lock would page now, by the shipped alerts. If not, what would change that. */
 export function judgePaging(facts: PagingFacts): Paging {
   const { policy, sources, library, hasUnfollowed } = facts;
@@ -65,6 +68,7 @@ export function judgeFindingPaging(
   if (alert) return { pages: true, text: alert };
   if (holderSeenAlive) return { pages: false, text: 'its resource is not listed with kind: mutex' };
   if (kind !== 'expired') return { pages: false, text: 'no loss is proven' };
+  if (policy.kind === 'unknown' && !isMutex) return { pages: false, text: NEVER_RELEASED };
   const text = pagesOnExpiries(facts)
     ? 'that takes three expiries in 15 minutes'
     : 'its holder was not seen alive, and may have been killed';
@@ -91,10 +95,7 @@ function judgeOverruns({
   const canTrace = !library?.trace?.releasesByDelete;
   const orTrace = canTrace ? ', or add --trace after-expiry' : '';
   if (!sources.includes('watch')) return no('its keys are not watched; the log says why');
-  if (isFound && policy.kind === 'unknown')
-    return no(
-      'it has not been seen released, so it may be meant to expire; if not, list it with kind: mutex',
-    );
+  if (isFound && policy.kind === 'unknown') return no(NEVER_RELEASED);
   if (!isListed || policy.kind !== 'mutex') return no(`list it under resources: with kind: mutex${orTrace}`);
   if (library?.hasRunId) return yes('when its process uses a lock again');
   if (library?.hasNoOwnConnection)

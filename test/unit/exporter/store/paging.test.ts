@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
+import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import { libraryById } from '../../../../exporter/libraries/all.js';
-import { judgePaging, type PagingFacts } from '../../../../exporter/store/paging.js';
+import { judgeFindingPaging, judgePaging, type PagingFacts } from '../../../../exporter/store/paging.js';
 import { ReleaseHabits } from '../../../../exporter/store/release-habits.js';
 
 const POLICY = { ...DEFAULT_POLICY, pageOn: 'overruns' } as const;
@@ -32,6 +33,18 @@ it.each<[string, Partial<PagingFacts>, string, RegExp]>([
 ])('says whether a lost lock would page, with %s', (_, facts, pages, text) => {
   expect(judgePaging({ ...AS_DISCOVERED, ...facts })).toMatchObject({
     pages,
+    text: expect.stringMatching(text),
+  });
+});
+
+it.each([
+  ['mutex', false, /not seen alive/],
+  ['unknown', true, /not seen alive/],
+  ['unknown', false, /not been seen released.*kind: mutex/],
+] as const)('says why an expiry of the kind %s does not page (was a mutex: %s)', (kind, wasMutex, text) => {
+  const facts = { ...AS_DISCOVERED, policy: { ...POLICY, kind }, isFound: true, wasMutex };
+  expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, facts)).toEqual({
+    pages: false,
     text: expect.stringMatching(text),
   });
 });
