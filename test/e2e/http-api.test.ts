@@ -24,6 +24,8 @@ import {
   SAMPLER_FIELDS,
   STATUS_FIELDS,
 } from '../../docs/generator/http-status-fields.js';
+import type { StoreStatus } from '../../exporter/store/status.js';
+import { judgeStore } from '../../exporter/store/verdict.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
@@ -137,8 +139,9 @@ describe('the fields of the JSON pages', () => {
       what: 'the trouble',
     });
     const verdict = await get('verdict');
+    const [status] = (await get('status')).stores as [StoreStatus];
     expectFields([verdict], VERDICT_FIELDS);
-    expectFields(verdict.reasons as Json[], REASON_FIELDS);
+    expectFields([...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)], REASON_FIELDS);
     expectFields(verdict.troubles as Json[], TROUBLE_FIELDS);
     expect(verdict).toMatchObject({
       answer: 'unsafe',
@@ -168,6 +171,17 @@ describe('the fields of the JSON pages', () => {
 function expectFields(answers: readonly Json[], fields: Readonly<Record<string, unknown>>): void {
   const met = new Set(answers.flatMap((answer) => Object.keys(answer)));
   expect([...met].sort()).toEqual(Object.keys(fields).sort());
+}
+
+/** The reasons of a store whose search has found locks in database 1. */
+function reasonsBesideOtherDatabase(status: StoreStatus): Json[] {
+  const { reasons } = judgeStore({
+    status,
+    ...{ resources: [], findings: [], troubles: [], kindOf: () => 'mutex', nowMs: 0 },
+    recent: { periodMs: 0, steps: new Map() },
+    discovery: { hasLooked: true, problems: [], otherDatabases: [{ db: 1, resources: [] }] },
+  });
+  return reasons.map((reason) => ({ ...reason }));
 }
 
 /** The finding of a late holder that the trace has seen. */
