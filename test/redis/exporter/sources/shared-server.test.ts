@@ -82,12 +82,16 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
   const grant = async (key: string, token = `owner-${db}`) => {
     const before = seen.grants.length;
     await redis.set(key, token, 'PX', LONG_MS);
-    await waitFor(() => seen.grants.length > before, { what: `the grant of ${key}` });
+    await waitFor(() => seen.grants.slice(before).some((one) => one.key === key), {
+      what: `the grant of ${key}`,
+    });
   };
   const release = async (key: string) => {
     const before = seen.ends.length;
     await redis.del(key);
-    await waitFor(() => seen.ends.length > before, { what: `the release of ${key}` });
+    await waitFor(() => seen.ends.slice(before).some((one) => one.key === key), {
+      what: `the release of ${key}`,
+    });
   };
   return { seen, samples, redis, grant, release, stop };
 }

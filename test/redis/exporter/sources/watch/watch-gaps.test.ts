@@ -46,7 +46,9 @@ async function watch(
 async function grant(seen: Seen, token: string, key = 'lock:a'): Promise<void> {
   const before = seen.grants.length;
   await redis.set(key, token, 'PX', LONG_MS);
-  await waitFor(() => seen.grants.length > before, { what: 'the grant' });
+  await waitFor(() => seen.grants.slice(before).some((one) => one.key === key), {
+    what: `the grant of ${key}`,
+  });
 }
 
 /** Returns the counts of all that has happened: a renewal of another lock is counted after it. */
