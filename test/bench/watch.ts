@@ -1,7 +1,10 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { CountedSeries } from '../../exporter/cli/report/series.js';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 import { busyLoad } from './busy-locks.js';
 import { cpuMsOf } from './cpu-time.js';
@@ -64,7 +67,7 @@ export async function runWatchBench(_plan: Omit<RoundPlan, 'callers'>): Promise<
   }
 }
 
-async function startWatching(redis: RedisServer) {
+async function startWatching(redis: RedisServer, ...further: string[]) {
   const flags = [
     '--redis-url',
     redis.url,
@@ -73,7 +76,7 @@ async function startWatching(redis: RedisServer) {
     '--sample-schedule',
     '0 0 * * * *',
   ];
-  const exporter = await startExporterProcess(flags);
+  const exporter = await startExporterProcess([...flags, ...further]);
   await waitFor(async () => (await exporter.value('redis_lock_watching', { reason: 'ok' })) === 1, {
     what: 'the watch',
   });
@@ -117,7 +120,11 @@ async function measure(redis: RedisServer, one: Case, aloneMs: number): Promise<
   const client = redis.client();
   await client.config('SET', 'notify-keyspace-events', one.notifications);
   if (one.notifications) await client.call('ACL', 'SETUSER', 'default', '-client|tracking');
-  const exporter = await startWatching(redis);
+  // An expired hold counts as hold time only if its holder is seen alive, which the connections show here.
+  const dir = makeTempDir('bench');
+  const settings = join(dir.path, 'locks.yml');
+  writeFileSync(settings, 'watch-connections: true\nresources: { bench: { kind: mutex } }\n');
+  const exporter = await startWatching(redis, '--config', settings).finally(dir.remove);
   try {
     const { truth, cpuMsPerChange } = await load(redis);
     await new Promise((resolve) => setTimeout(resolve, 2 * LEASE_MS + 1500));
