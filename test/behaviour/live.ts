@@ -78,7 +78,8 @@ export const REAL_TIME: Required<Mask> = {
       .replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:<port>')
       .replace(/\b[0-9a-f]{40}\b/g, '<server>')
       .replace(/(\d{4}-\d\d-\d\d[ T])?\d\d:\d\d:\d\d(\.\d+)?Z?( +-?\d+\.\d{3}\b)?/g, '<time>')
-      .replace(/(&lt;|<)?(?<![\w:-])(\d+(\.\d+)? ?(ms|s|min|m|h|d))+\b/g, '<duration>')
+      // A random id such as 4821d907315d is no number of days.
+      .replace(/(&lt;|<)?(?<![\w:-])(?![0-9a-f]{12}\b)(\d+(\.\d+)? ?(ms|s|min|m|h|d))+\b/g, '<duration>')
       .replace(/((&gt;|≤) \d+%|all of it)(?= +\d+ hold)|\d+% of|[\d.]+ per minute/g, '<rate>')
       .replace(/\|[#!> ]+\|/g, '|<bar>|')
       // Columns are as wide as their widest measured value.
