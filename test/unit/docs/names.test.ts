@@ -47,6 +47,7 @@ const OTHERS = [
   '--omit',
   '--filename',
   '--max-tasks-per-child',
+  '--alertmanager',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
