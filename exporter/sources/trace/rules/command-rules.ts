@@ -1,8 +1,16 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import type { Mistake } from '../events.js';
-import { SET_UP_US } from './holds.js';
+import { isGrantInDoubt, SET_UP_US } from './holds.js';
 import type { Operation, OperationOf } from './operations.js';
-import { copyOf, EDGE_US, follows, type InferredHold, type Lock, type Sighting } from './state.js';
+import {
+  copyOf,
+  EDGE_US,
+  FOLLOW_UP_US,
+  follows,
+  type InferredHold,
+  type Lock,
+  type Sighting,
+} from './state.js';
 import {
   applyUnknown,
   attempt,
@@ -17,6 +25,8 @@ import { isRandom } from './tokens.js';
 
 /** Commands that are closer together were sent in one transaction, whose MULTI a filter may have removed. */
 const ATOMIC_US = 30;
+/** On a busy host, the commands of one transaction are now and then this far apart. */
+const SLOW_ATOMIC_US = 2000;
 const REACTION_US = 5000;
 /** MONITOR gives all clients of a unix socket the same name. */
 const UNIX_SOCKET = 'unix:';
@@ -160,9 +170,7 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
   if (holder.leaseMs === undefined && holder.basis !== 'sampled' && holder.renewals === 0) {
     holds.setLease(holder, leaseMs, atUs);
     lock.group.setsExpiryApart = true;
-    lock.group.setsExpiryAtOnce ||= !step.isInTransaction && ageUs <= ATOMIC_US;
-    const isSeparate = !step.isInTransaction && !lock.group.setsExpiryAtOnce && ageUs < SET_UP_US;
-    if (isSeparate) holds.blame(lock, holder, 'separate_expire', step);
+    if (!step.isInTransaction && ageUs < SET_UP_US) judgePair(step, holder, ageUs);
   } else if (follows(lock.refusal, step) && (holder.client !== client || isAfterRefusal(lock, step))) {
     holder.expiresUs = atUs + leaseMs * US_PER_MS;
     holds.blame(lock, holder, 'refusal_prolongs', step);
@@ -174,6 +182,17 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
       leaseMs,
       isGuarded && holder.isRandom && holder.client === client ? 'token' : 'connection',
     );
+}
+
+/** SETNX and its EXPIRE, without a MULTI around them. An excerpt may lack the MULTI, so one quick pair proves nothing. */
+function judgePair(step: Step, holder: InferredHold, gapUs: number): void {
+  const { lock, holds } = step;
+  const { group } = lock;
+  group.setsExpiryAtOnce ||= gapUs <= ATOMIC_US;
+  if (group.setsExpiryAtOnce) return;
+  if (!step.isExcerpt || gapUs > SLOW_ATOMIC_US || group.hasSlowPair)
+    holds.blame(lock, holder, 'separate_expire', step);
+  group.hasSlowPair = true;
 }
 
 /** A guessed SETNX that no EXPIRE followed was refused, and the one that this EXPIRE follows was granted. */
@@ -195,9 +214,13 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const { lock, holds, client } = step;
   const { group, get, watch } = lock;
   const [holder] = lock.live;
+  // Where the grant is in doubt, so is the refusal.
+  if (holder && mayBeRefused(holder)) lock.refusal = undefined;
   const isGuarded = get?.client === client && !isAfterRefusal(lock, get);
   const isSafe = source === 'script' || (watch?.client === client && step.atUs - watch.atUs < SET_UP_US);
-  const mistake = isSafe ? undefined : isGuarded || group.releasesBy === 'get' ? 'get_then_del' : 'plain_del';
+  const mayLackGuard = holder !== undefined && mayFollowUnseenGuard(step, holder);
+  const unsafe = isGuarded || group.releasesBy === 'get' ? 'get_then_del' : 'plain_del';
+  const mistake = isSafe || mayLackGuard ? undefined : unsafe;
   // On a shared connection, a refusal shortly before is usually that of another thread.
   const wasRefused = holder?.client === client ? isAfterRefusal(lock, step) : follows(lock.refusal, step);
   Object.assign(lock, { get: undefined, watch: undefined, isKnown: true, staysUntilUs: 0 });
@@ -214,9 +237,8 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     return;
   }
   // The holder may be a caller that our copy has refused, or one whose GET came before the excerpt.
-  const mayLackGet = step.isExcerpt && step.streamAgeUs < REACTION_US;
-  if (holder && (mayBeRefused(holder) || mayLackGet) && mayReleaseByDelete(lock, holder)) {
-    releaseByDelete(step, holder, mayLackGet || group.releasesBy === 'get' ? undefined : mistake);
+  if (holder && (mayBeRefused(holder) || mayLackGuard) && mayReleaseByDelete(lock, holder)) {
+    releaseByDelete(step, holder, group.releasesBy === 'get' ? undefined : mistake);
     return;
   }
   const late = wasRefused ? undefined : lateHolderOf(lock, client);
@@ -233,6 +255,13 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     if (mayBeRelease) hold.deletedBy = copyOf(client);
     else holds.blame(lock, hold, 'del_of_another', step);
   }
+}
+
+/** Whether the GET or WATCH of this delete may have come before the excerpt, or before the first attempt on the key. */
+function mayFollowUnseenGuard({ isExcerpt, streamAgeUs, client, atUs }: Step, holder: InferredHold): boolean {
+  if (!isExcerpt || holder.client === client) return false;
+  const knownForUs = isGrantInDoubt(holder) ? atUs - (holder.grantedUs ?? 0) : streamAgeUs;
+  return knownForUs < FOLLOW_UP_US;
 }
 
 function releaseByDelete(step: Step, hold: InferredHold, mistake: Mistake | undefined): void {
@@ -259,8 +288,8 @@ function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
 }
 
 /** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
-function mayBeRefused({ basis, wasInDoubt = false, wasContended = false }: InferredHold): boolean {
-  return basis === 'guessed' && wasInDoubt && wasContended;
+function mayBeRefused(hold: InferredHold): boolean {
+  return isGrantInDoubt(hold) && hold.wasContended === true;
 }
 
 /** Another may have got the lock between the sample and the stream, and a delete may be that holder's release. */
@@ -291,7 +320,7 @@ export function judgeGet({ lock, holds }: Pick<Step, 'lock' | 'holds'>): void {
   if (get === undefined || !(get.isWatched || group.releasesBy === 'get')) return;
   if (isAfterRefusal(lock, get)) return;
   const late = lock.lapsed.find(
-    ({ client, lapse }) => client === get.client && (lapse?.atUs ?? 0) <= get.atUs,
+    (hold) => hold.client === get.client && (hold.lapse?.atUs ?? 0) <= get.atUs && !mayBeRefused(hold),
   );
   if (late) holds.comeBack(lock, late, 'release', get, 'connection');
 }

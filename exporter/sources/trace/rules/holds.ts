@@ -176,7 +176,7 @@ export class InferredHolds {
 
   release(lock: Lock, hold: InferredHold, { atUs, client }: Sighting, by: Proof): void {
     this.announce(lock, hold);
-    this.#judgeExpiry(lock, hold);
+    if (!isGrantInDoubt(hold) || hold.client === client) this.#judgeExpiry(lock, hold);
     noteUse(hold, atUs);
     if (by === 'token') lock.group.releasesBy = 'token';
     this.#groups.noteUse(lock, hold, by, client);
@@ -278,8 +278,8 @@ export class InferredHolds {
       nextUs = Math.min(nextUs, hold.expiresUs + US_PER_MS);
       if (hold.announceUs !== undefined && !isDue(hold.announceUs)) continue;
       this.announce(lock, hold);
-      if (hold.leaseMs === undefined && !hold.isExpiryJudged && isDue((hold.grantedUs ?? 0) + SET_UP_US))
-        this.#judgeExpiry(lock, hold);
+      const lacksExpiry = hold.leaseMs === undefined && !hold.isExpiryJudged && !isGrantInDoubt(hold);
+      if (lacksExpiry && isDue((hold.grantedUs ?? 0) + SET_UP_US)) this.#judgeExpiry(lock, hold);
     }
     for (const hold of lock.lapsed) {
       const { lapse } = hold;
@@ -375,6 +375,11 @@ export class InferredHolds {
 /** Whether only our copy says that the hold's SET NX succeeded. */
 export function isUnproven({ basis }: InferredHold): boolean {
   return basis === 'guessed' || basis === 'inferred';
+}
+
+/** Whether an excerpt leaves it open that the hold's SET NX was refused. */
+export function isGrantInDoubt({ basis, wasInDoubt = false }: InferredHold): boolean {
+  return basis === 'guessed' && wasInDoubt;
 }
 
 /** Makes a new list, so that a loop over the old one may end holds. */

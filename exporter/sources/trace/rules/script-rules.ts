@@ -123,7 +123,9 @@ function applyTake(step: ScriptStep, take: OperationOf<'take'>): Outcome {
     grant(step, { token, leaseMs });
   } else {
     learnt.setsExpiry = true;
-    if (holder && !isSurelyHeld && holder.basis !== 'guessed') grant(step, { token, leaseMs });
+    // A guess without a lease was refused, because a grant sets one.
+    const mayBeFree = !isSurelyHeld && (holder?.basis !== 'guessed' || holder.leaseMs === undefined);
+    if (holder && mayBeFree) grant(step, { token, leaseMs });
     else if (!attempt(step, { ...take, leaseMs }) && holder) {
       holder.expiresUs = atUs + leaseMs * US_PER_MS;
       holds.blame(lock, holder, 'refusal_prolongs', step);

@@ -23,6 +23,8 @@ export interface KeyGroup {
   setsExpiryApart?: boolean;
   /** SETNX and EXPIRE were seen in one step, as in a transaction whose MULTI a filter has removed. */
   setsExpiryAtOnce?: boolean;
+  /** SETNX and EXPIRE were seen as two steps. */
+  hasSlowPair?: boolean;
   /** The value counts the holders. */
   isCounter?: boolean;
   /** Waiters subscribe to a channel. */
@@ -76,7 +78,7 @@ export interface InferredHold extends Identity {
   /** The `granted` event is held back until this time, because the grant is in doubt. */
   announceUs?: number | undefined;
   wasContended?: boolean;
-  /** It is the first hold of an excerpt, so another may have held the lock at its grant. */
+  /** An excerpt has not shown that the lock was free at its grant. */
   wasInDoubt?: boolean;
   /** Its lease was set once more as a part of the grant. */
   isLeaseFinal?: boolean;

@@ -101,7 +101,9 @@ export function attempt(
     const isInDoubt = isAtEdge || (!isKnown && streamAgeUs < (leaseMs ?? Infinity) * US_PER_MS);
     lock.isKnown = isKnown;
     const hold = grant(step, { token, leaseMs, type, isInDoubt, basis: isKnown ? 'inferred' : 'guessed' });
-    if (hold && isInDoubt && step.isExcerpt) hold.wasInDoubt = true;
+    // After a wrong guess, any attempt within the last lease may have been the real grant.
+    const mayBeHeld = !isKnown && atUs - (lock.seenUs ?? -Infinity) < (leaseMs ?? Infinity) * US_PER_MS;
+    if (hold && step.isExcerpt && (isInDoubt || mayBeHeld)) hold.wasInDoubt = true;
     return hold;
   }
   if (holder?.token === token && holder.isRandom) {

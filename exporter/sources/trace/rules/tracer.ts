@@ -87,7 +87,10 @@ class StreamTracer implements Tracer {
   interrupt(): void {
     for (const lock of this.#table.all()) {
       this.#holds.advance(lock, this.#nowUs);
-      if (lock.get?.isWatched) judgeGet({ lock, holds: this.#holds });
+      // The DEL after a holder's own GET may be just beyond the end.
+      const { get } = lock;
+      if (get?.isWatched && !lock.live.some(({ client }) => client === get.client))
+        judgeGet({ lock, holds: this.#holds });
       this.#calls.advance(lock, this.#nowUs);
       this.#calls.finish(lock, this.#nowUs);
       this.#forget(lock);
