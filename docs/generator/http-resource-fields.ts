@@ -13,7 +13,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   library: ['text or null', 'The library of its last lock, if that is known.'],
   paging: [
     'object',
-    'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` that was free of churn; otherwise null.',
+    'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` in which no connection closed; otherwise null.',
   ],
   longestHold: [
     'object or null',

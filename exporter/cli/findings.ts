@@ -194,7 +194,7 @@ function listLines(
   ];
   const hints = [
     findings.some(({ other }) => nameOf(other)) &&
-      'OTHER got the lock next, or had it at the same time. It may be the same process.',
+      'OTHER is the next holder of the lock, and may be the same process. In an overlap, both had it at once.',
     findings.some(({ id }) => id) &&
       '`redis-lock-exporter findings ID` shows all facts of one, and whether it pages.',
     keysRevealed === false && REVEAL_HINT,

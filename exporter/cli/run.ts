@@ -95,7 +95,7 @@ async function serve(tools: CliTools, config: Config, warnings: readonly string[
     ? createTerminalLog(config, tools)
     : createLog(settings.logLevel, tools.writeOut, tools.clock);
   if (hasAddress)
-    log.info('the address stands for further options', { options: impliedFlags(config).join(' ') });
+    log.info('a Redis address turns on these options', { options: impliedFlags(config).join(' ') });
   const warn = (warning: string) => log.warn('a setting may not do what was meant', { warning });
   warnings.forEach(warn);
   // Subscribe first, because the signal may arrive as soon as the exporter logs that it is listening.

@@ -13,5 +13,6 @@ export function libraryAdvice(
   if (advice === undefined) return undefined;
   const { logs, fix, fixIfRenewed = fix } = advice;
   const change = hold?.renewals ? fixIfRenewed : fix;
-  return logs === undefined ? change : `${change} Search the application’s logs for \`${logs}\`.`;
+  const errors = logs?.map((error) => `\`${error}\``).join(' or ');
+  return errors === undefined ? change : `${change} Search the application’s logs for ${errors}.`;
 }

@@ -87,8 +87,8 @@ interface Traced {
 
 /** Advice in a library's own words. Its settings and methods are in backticks. */
 interface Advice {
-  /** Part of the error that a late holder gets, as its logs would show it. Left out if there is no distinct one. */
-  readonly logs?: string;
+  /** Parts of the error that a late holder gets, of which its logs would show one. Left out if there is no distinct one. */
+  readonly logs?: readonly string[];
   /** One sentence that names the setting to change. A library that always renews by itself is not told to renew. */
   readonly fix: string;
   /** Replaces `fix` for a hold that was renewed, which shows that the library's renewal is turned on. */

@@ -20,7 +20,7 @@ export interface Paging {
   readonly pages: 'yes' | 'at_times' | 'no';
   /** On what condition, or what would change it. */
   readonly text: string;
-  /** Share of the period that was free of churn; `null` unless the connections decide. */
+  /** Share of the period in which no connection closed; `null` unless the connections decide. */
   readonly calmShare: number | null;
 }
 

@@ -108,9 +108,10 @@ function judgeOverruns({
   const { state, calmShare } = connections;
   if (state !== 'ok') return no(CONNECTION_HINTS[state]);
   if (!isNormallyReleased) return no('it needs three releases first, and more releases than expiries');
-  const calm = `${Math.floor(calmShare * 100)}% of the time was free of churn`;
-  if (calmShare >= CALM_ENOUGH) return { ...yes(`if no client of Redis goes away; ${calm}`), calmShare };
-  const text = `connections come and go: ${calm}${canTrace ? '; add --trace after-expiry' : ''}`;
+  const calm = `${Math.floor(calmShare * 100)}% of the time`;
+  if (calmShare >= CALM_ENOUGH)
+    return { ...yes(`if all connections stay open, as they did ${calm}`), calmShare };
+  const text = `connections come and go: all stayed open ${calm}${canTrace ? '; add --trace after-expiry' : ''}`;
   return { pages: calmShare > 0 ? 'at_times' : 'no', text, calmShare };
 }
 

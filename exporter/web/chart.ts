@@ -54,7 +54,7 @@ ${groupMarks(marks, axis).map((group) => markLink(group, axis))}
   return html`<section>
 <h2>Holds against their lease <small>last ${periodText(nowMs - axis.fromMs)}, UTC</small></h2>
 <figure class="card chart">${picture}<figcaption class="note">${legend(picture, [
-    ['dots work', 'a hold'],
+    ['dots work', 'a hold, or several similar ones'],
     ['dots expiry', `over ${percent(TROUBLE_LIMITS.nearLease)} of its lease`],
     ['dots beyond', 'all of it, or more'],
     ['mark unsafe', 'lost: opens the finding', '✕'],

@@ -134,7 +134,7 @@ function beyondOf({ leaseEndUs, endUs, lateUs, alive }: Bar) {
   const untilUs = alive?.holderAliveUs;
   if (untilUs === undefined) return undefined;
   const kind = alive?.connections === 'open' ? 'beyond by-connections' : 'beyond by-lock';
-  return { kind, untilUs, text: `still alive ${length(untilUs)} after the expiry` };
+  return { kind, untilUs, text: `alive for at least ${length(untilUs)} after the expiry` };
 }
 
 function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {

@@ -95,7 +95,7 @@ export function resourcesSection(scene: Scene, view: View): Html {
 ${list}
 ${traceProblem && html`<p class="note warn">The trace is not running as asked (${traceProblem}). The exporter’s log says what to do.</p>`}
 ${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.join('; '))}.</p>`}
-${shown.some(({ paging }) => paging.calmShare !== null) && html`<p class="note">“Churn” is time in which connections to Redis close. A lock that expires then does not page, because its holder may have been killed.</p>`}
+${shown.some(({ paging }) => paging.calmShare !== null) && html`<p class="note">If any connection to Redis closes during a hold, its holder may have been killed, so the expiry of that hold does not page.</p>`}
 ${rows.length > shown.length && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
 </section>`;
 }

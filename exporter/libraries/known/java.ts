@@ -39,7 +39,7 @@ export const JAVA: readonly Library[] = [
     hasRunId: true,
     expiry: '60 s; renewed every 20 s only with a TaskScheduler',
     advice: {
-      logs: 'Lock was released in the store due to expiration',
+      logs: ['Lock was released in the store due to expiration'],
       fix: 'Raise `expireAfter` of the `RedisLockRegistry` above the slowest work, or call its `setRenewalTaskScheduler`.',
       fixIfRenewed:
         'The renewals stopped, so look for a long GC pause or a busy scheduler, and raise `expireAfter` of the `RedisLockRegistry`.',

@@ -26,7 +26,7 @@ export const NODE: readonly Library[] = [
     read: valueLike(new RegExp(`^${HEX_32}$`)),
     expiry: 'given by the caller; renewed shortly before its end with `using`',
     advice: {
-      fix: 'Raise the `duration` of `acquire` above the slowest work, or let `using` extend the lock and do not block the event loop.',
+      fix: 'Raise the `duration` of `acquire` above the slowest work, or extend the lock during the work, as `using` does in redlock 5, and do not block the event loop.',
       fixIfRenewed:
         'The extensions stopped, so look for a blocked event loop, and raise the `duration` of the lock.',
     },
@@ -48,7 +48,7 @@ export const NODE: readonly Library[] = [
     shows: ['name', 'start'],
     expiry: '10 s, renewed at four fifths of it',
     advice: {
-      logs: 'Lost mutex for key',
+      logs: ['Lost mutex for key'],
       fix: 'Raise `lockTimeout` above the longest time for which the event loop is blocked, because that stops the refresh.',
     },
     unlock: {
@@ -89,7 +89,7 @@ export const NODE: readonly Library[] = [
     hasRunId: true,
     expiry: '30 s, renewed every 15 s',
     advice: {
-      logs: 'Missing lock for job',
+      logs: ['Missing lock for job'],
       fix: 'Raise `lockDuration` of the worker, or move work that blocks the event loop into a sandboxed processor.',
     },
     // `processedBy` of the job, which is the option `name` of the worker.
@@ -114,7 +114,7 @@ export const NODE: readonly Library[] = [
     hasRunId: true,
     expiry: '30 s, renewed every 15 s',
     advice: {
-      logs: 'Missing lock for job',
+      logs: ['Missing lock for job'],
       fix: 'Raise `settings.lockDuration` of the queue, or move work that blocks the event loop into a sandboxed processor.',
     },
     note: 'The process is one Queue object. With another prefix, as for BullMQ.',

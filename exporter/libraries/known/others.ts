@@ -30,7 +30,7 @@ export const OTHERS: readonly Library[] = [
     read: valueLike(/^[A-Za-z0-9+/]{22}==$/),
     expiry: '8 s, extended by hand',
     advice: {
-      logs: 'failed to unlock, lock was already expired',
+      logs: ['failed to unlock, lock was already expired'],
       fix: 'Raise `WithExpiry` above the slowest work, or call `Extend` during the work.',
     },
     unlock: PLAIN,
@@ -48,7 +48,7 @@ export const OTHERS: readonly Library[] = [
     shows: ['name'],
     expiry: 'given by the caller, refreshed by hand',
     advice: {
-      logs: 'redislock: lock not held',
+      logs: ['redislock: lock not held'],
       fix: 'Raise the `ttl` of `Obtain` above the slowest work, or call `Refresh` during the work.',
     },
     note: 'The holder has a name when the application gives metadata.',
@@ -109,7 +109,7 @@ export const OTHERS: readonly Library[] = [
     trace: { retakesOnRenewal: true },
     expiry: 'given by the caller, renewed at half of it',
     advice: {
-      logs: 'Failed to extend lock',
+      logs: ['Failed to extend lock'],
       fix: 'Raise `expiryTime` of `CreateLockAsync`, and look for a starved thread pool or a pause, which delay the timer that extends the lock.',
     },
     unlock: PLAIN,

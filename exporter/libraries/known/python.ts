@@ -30,7 +30,7 @@ export const PYTHON: readonly Library[] = [
     read: redisPyToken,
     expiry: 'none unless the caller gives a timeout',
     advice: {
-      logs: "LockNotOwnedError: Cannot release a lock that's no longer owned",
+      logs: ['LockNotOwnedError', 'no longer owned'],
       fix: 'Raise `timeout` of the lock above the slowest work, or call `reacquire()` during the work.',
     },
     note: 'django-redis puts its key prefix and a version before the name, such as `:1:report`.',

@@ -121,7 +121,7 @@ export const REDISSON: readonly Library[] = [
     hasRunId: true,
     expiry: '30 s, renewed every 10 s by its watchdog unless the caller gave a lease',
     advice: {
-      logs: 'IllegalMonitorStateException: attempt to unlock lock, not locked by current thread',
+      logs: ['IllegalMonitorStateException', 'not locked by current thread'],
       fix: 'Raise `leaseTime` above the slowest work, or leave it out so that the watchdog renews the lock; if it is left out already, raise `lockWatchdogTimeout`.',
       fixIfRenewed:
         'The renewals stopped, so look for a long GC pause or a lost connection, and raise `lockWatchdogTimeout` above it.',

@@ -8,7 +8,7 @@ const HOLDER = fileURLToPath(new URL('../../fixtures/redlock-holder.mjs', import
 const LEASE_MS = 8000;
 
 export const scenario: Scenario = {
-  title: 'Of another library, a late holder pages and a killed one does not',
+  title: 'Without our client, a late holder pages and a killed one does not',
   story: `Two processes hold locks with the redlock package, which reports nothing. One is killed, and the other works
     beyond its lease. Both keys expire, and look the same in Redis. With \`--trace after-expiry\` the exporter sees the
     late holder's release, and pages only for that one.`,

@@ -13,7 +13,7 @@ const AS_DISCOVERED: PagingFacts = {
 const TRACED = { sources: ['trace', 'watch'], connections: undefined } as const;
 
 it.each<[string, Partial<PagingFacts>, string, RegExp]>([
-  ['calm connections', {}, 'yes', /100% of the time was free of churn/],
+  ['calm connections', {}, 'yes', /stay open, as they did 100% of the time/],
   ['churn', { connections: { state: 'ok', calmShare: 0.4 } }, 'at_times', /40% .*--trace after-expiry/],
   ['constant churn', { connections: { state: 'ok', calmShare: 0 } }, 'no', /0% .*--trace after-expiry/],
   ['no permission', { connections: { state: 'refused', calmShare: 0 } }, 'no', /\+client\|list/],

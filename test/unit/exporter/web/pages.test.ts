@@ -333,7 +333,7 @@ describe('the page of a lock', () => {
       const alive = { ...facts, ...evidence, holderSeenAlive: true, holderAliveUs: start + 4e6 } as const;
       const page = pageWith(expiry, [found('expired', alive)]);
       expect(rectanglesOf(page, 'beyond')).toEqual([{ x: 25, width: 75 }]);
-      expect(page).toContain('still alive 3s after the expiry');
+      expect(page).toContain('alive for at least 3s after the expiry');
       expect(page).toContain(text);
       expect(page).toMatch(/<text class="who"[^>]*><tspan class="">shop-1</);
       expect(page).toContain(`>${new Date(NOW_MS + 2000).toISOString().slice(11, 19)}</text>`);
