@@ -86,8 +86,8 @@ export function blindSpots(): readonly Answer[] {
 /** Facts that no source of some resource can know, although everything works as it is set up. */
 export function missingSources(): readonly Answer[] {
   return [
-    { when: resourcesWithout(KNOWS.losses), text: 'Late releases', meaning: 'unknown' },
-    { when: resourcesWithout(KNOWS.calls), text: 'Failed calls', meaning: 'unknown' },
-    { when: resourcesWithout(KNOWS.overlaps), text: 'Overlaps', meaning: 'unknown' },
+    { when: resourcesWithout(KNOWS.losses), text: 'Unlock = 0, for some locks', meaning: 'unknown' },
+    { when: resourcesWithout(KNOWS.calls), text: 'Failed calls, for some locks', meaning: 'unknown' },
+    { when: resourcesWithout(KNOWS.overlaps), text: 'Overlaps, for some locks', meaning: 'unknown' },
   ];
 }

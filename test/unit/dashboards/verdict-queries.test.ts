@@ -99,7 +99,7 @@ const CASES: Record<string, readonly [Series, Record<string, string | number>]> 
     { ...WATCHED, [`redis_lock_watching{${TARGET}, store="main", reason="learned"}`]: '0x40' },
     {
       [SAFE]: 'Safe: no lock expired',
-      [UNWATCHED]: 'Late releases',
+      [UNWATCHED]: 'Unlock = 0, for some locks',
       'Unlock = 0': 'Needs --trace',
       Failures: 'Needs --trace always',
       Expired: 0,
