@@ -30,6 +30,8 @@ const MAX_LAPSED_EACH = 32;
 const GUESS_US = 5_000_000;
 /** Time for a second command to set the expiry of a new lock. */
 export const SET_UP_US = 1_000_000;
+/** Time for an excerpt to show that a `SET … NX` without an expiry was refused, or is usually followed by EXPIRE. */
+const DOUBTED_SET_UP_US = 30_000_000;
 /** Longest wait for a holder whose key another connection has deleted, before that counts as its release. */
 const DELETED_US = 30_000_000;
 
@@ -278,8 +280,8 @@ export class InferredHolds {
       nextUs = Math.min(nextUs, hold.expiresUs + US_PER_MS);
       if (hold.announceUs !== undefined && !isDue(hold.announceUs)) continue;
       this.announce(lock, hold);
-      const lacksExpiry = hold.leaseMs === undefined && !hold.isExpiryJudged && !isGrantInDoubt(hold);
-      if (lacksExpiry && isDue((hold.grantedUs ?? 0) + SET_UP_US)) this.#judgeExpiry(lock, hold);
+      if (hold.leaseMs === undefined && !hold.isExpiryJudged && isDue(expiryDueUsOf(hold)))
+        this.#judgeExpiry(lock, hold);
     }
     for (const hold of lock.lapsed) {
       const { lapse } = hold;
@@ -380,6 +382,13 @@ export function isUnproven({ basis }: InferredHold): boolean {
 /** Whether an excerpt leaves it open that the hold's SET NX was refused. */
 export function isGrantInDoubt({ basis, wasInDoubt = false }: InferredHold): boolean {
   return basis === 'guessed' && wasInDoubt;
+}
+
+/** When a hold without a lease counts as a mistake. A refused SETNX has no EXPIRE either, so time alone proves nothing. */
+function expiryDueUsOf(hold: InferredHold): number {
+  const { grantedUs = 0, isBySetNx } = hold;
+  if (!isGrantInDoubt(hold)) return grantedUs + SET_UP_US;
+  return isBySetNx ? Infinity : grantedUs + DOUBTED_SET_UP_US;
 }
 
 /** Makes a new list, so that a loop over the old one may end holds. */

@@ -80,6 +80,8 @@ export interface InferredHold extends Identity {
   wasContended?: boolean;
   /** An excerpt has not shown that the lock was free at its grant. */
   wasInDoubt?: boolean;
+  /** Its command cannot set an expiry, unlike SET. Known only for a grant that was in doubt. */
+  isBySetNx?: boolean;
   /** Its lease was set once more as a part of the grant. */
   isLeaseFinal?: boolean;
   isExpiryJudged?: boolean;

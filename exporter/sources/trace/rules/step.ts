@@ -89,7 +89,7 @@ export function refuse(
 /** SET NX shows no result: it is granted if our copy is free. Returns the new hold. */
 export function attempt(
   step: Step,
-  { token, leaseMs }: OperationOf<'take'>,
+  { token, leaseMs, name }: OperationOf<'take'>,
   type: InferredHold['type'] = 'string',
 ): InferredHold | undefined {
   const { lock, holds, client, atUs, streamAgeUs } = step;
@@ -103,7 +103,8 @@ export function attempt(
     const hold = grant(step, { token, leaseMs, type, isInDoubt, basis: isKnown ? 'inferred' : 'guessed' });
     // After a wrong guess, any attempt within the last lease may have been the real grant.
     const mayBeHeld = !isKnown && atUs - (lock.seenUs ?? -Infinity) < (leaseMs ?? Infinity) * US_PER_MS;
-    if (hold && step.isExcerpt && (isInDoubt || mayBeHeld)) hold.wasInDoubt = true;
+    if (hold && step.isExcerpt && (isInDoubt || mayBeHeld))
+      Object.assign(hold, { wasInDoubt: true, isBySetNx: name !== 'set' });
     return hold;
   }
   if (holder?.token === token && holder.isRandom) {

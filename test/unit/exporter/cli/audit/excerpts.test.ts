@@ -130,6 +130,8 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
   ],
   ['a grant without an expiry', [`0 1 setnx ${KEY} ${A}`, `50 1 ${RELEASE(A)}`], ['no_expiry']],
   ['an attempt that set no expiry because it was refused', [`0 2 setnx ${KEY} ${B}`, `50 1 del ${KEY}`], []],
+  ['a SETNX that may have been refused', [`0 2 setnx ${KEY} ${B}`, '60000 1 ping'], []],
+  ['a SET that leaves out the expiry', [`0 2 set ${KEY} ${B} NX`, '60000 1 ping'], ['no_expiry']],
   ['one quick EXPIRE, which may be in a transaction', pair(0, 0.4, A), []],
   ['one slow EXPIRE', pair(0, 3, A), ['separate_expire']],
   ['two quick EXPIREs', [...pair(0, 0.4, A), ...pair(100, 0.4, B)], ['separate_expire']],
