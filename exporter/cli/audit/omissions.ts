@@ -27,6 +27,7 @@ const COPY_US = 5000;
 /** Most scripts take less time. */
 const SCRIPT_US = 1000;
 const ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'g');
+const WITHOUT_KEY = /^(?:ping|multi|exec|info|select|client|auth|hello|script)$/;
 const LEASE = /^\d{1,13}$/;
 
 /** Finds the signs of a filter in successive commands. */
@@ -72,6 +73,15 @@ export function mayLackWrites(
   // A filter by the names of commands may have removed every PEXPIRE, and each renewal then seems to fail.
   const hasExpiries = commands.some(setsExpiry);
   return (script) => script.inner.length > 0 && (isFiltered || (!hasExpiries && hasLease(script)));
+}
+
+/** The commands after which an excerpt may be cut. One that was put together from greps for keys has an end for each key. */
+export function lastOfEachKey(commands: readonly ClientCommand[]): Set<ClientCommand> {
+  if (commands.some(({ name }) => WITHOUT_KEY.test(name))) return new Set();
+  const byKey = new Map(commands.map((one) => [(one.inner[0] ?? one).args[0], one]));
+  return new Set(
+    [...byKey.values()].filter(({ name, inner }) => inner.length > 0 || name === 'setnx' || name === 'get'),
+  );
 }
 
 function lacksLines({ inner, isPartial, args: [, keyCount] }: ClientCommand): boolean {

@@ -1,6 +1,6 @@
 import type { ClientCommand } from '../../sources/trace/events.js';
 import { LineSplitter, readCommand, readHeader } from '../../sources/trace/parser.js';
-import { mayLackWrites, type Omission, omissionsOf } from './omissions.js';
+import { lastOfEachKey, mayLackWrites, type Omission, omissionsOf } from './omissions.js';
 import { IN_SCRIPT, type SavedLine, ScriptGrouping } from './script-grouping.js';
 
 export interface SavedLinesOptions {
@@ -78,10 +78,15 @@ export class SavedLines {
     omissions.forEach(this.#options.onOmission);
     const isPartial = mayLackWrites(commands, omissions);
     const isExcerpt = this.#isExcerpt;
-    for (const command of commands)
+    const cut = lastOfEachKey(isExcerpt && end === 'cut' ? commands : []);
+    for (const [at, command] of commands.entries()) {
+      // Where the time steps back, another file was appended.
+      const isBeforeStep = command.inner.length > 0 && (commands[at + 1]?.atUs ?? Infinity) < command.atUs;
+      const mayBeCut = cut.has(command) || isBeforeStep || isPartial(command);
       this.#options.onCommand(
-        Object.assign(command, { isExcerpt, isPartial: command.isPartial || isPartial(command) }),
+        Object.assign(command, { isExcerpt, isPartial: command.isPartial || mayBeCut }),
       );
+    }
   }
 }
 

@@ -143,7 +143,7 @@ function noteLines({ resources: rows, omissions }: AuditReport): string[] {
       (row) => row.lostByConnection > 0,
     ),
     those(
-      'Failed calls and waits are unknown where retries look like new calls, or refusals like other scripts',
+      'Failed calls and waits are unknown, because the commands do not show which attempts belong to one call, or which were refused',
       (row) => row.failedCalls === null && row.lossesKnown,
     ),
     omissions.length > 0 ? 'Failed calls, waits and losses are unknown, because the file is not whole.' : '',

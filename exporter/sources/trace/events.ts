@@ -18,7 +18,7 @@ export interface ClientCommand extends Command {
   /** Address of the connection. */
   readonly client: string;
   readonly inner: readonly Command[];
-  /** A saved file may lack lines of this script, so a missing write shows no failure. Default false. */
+  /** A saved file may lack lines of this script, or the write after this SETNX or GET, so its absence shows nothing. Default false. */
   readonly isPartial?: boolean;
   /** It is from a file without MONITOR's `OK`, which is probably cut out of the middle of other holds. Default false. */
   readonly isExcerpt?: boolean;

@@ -27,6 +27,8 @@ import { isRandom } from './tokens.js';
 const ATOMIC_US = 30;
 /** On a busy host, the commands of one transaction are now and then this far apart. */
 const SLOW_ATOMIC_US = 2000;
+/** Cuts explain only a few deletes without a GET. More come from a pool of connections. */
+const MAX_DOUBTED_DELETES = 4;
 const REACTION_US = 5000;
 /** MONITOR gives all clients of a unix socket the same name. */
 const UNIX_SOCKET = 'unix:';
@@ -219,8 +221,10 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const isGuarded = get?.client === client && !isAfterRefusal(lock, get);
   const isSafe = source === 'script' || (watch?.client === client && step.atUs - watch.atUs < SET_UP_US);
   const mayLackGuard = holder !== undefined && mayFollowUnseenGuard(step, holder);
+  if (mayLackGuard) group.doubtedDeletes = (group.doubtedDeletes ?? 0) + 1;
+  const isHabit = (group.doubtedDeletes ?? 0) > MAX_DOUBTED_DELETES && group.releasesBy !== 'get';
   const unsafe = isGuarded || group.releasesBy === 'get' ? 'get_then_del' : 'plain_del';
-  const mistake = isSafe || mayLackGuard ? undefined : unsafe;
+  const mistake = isSafe || (mayLackGuard && !isHabit) ? undefined : unsafe;
   // On a shared connection, a refusal shortly before is usually that of another thread.
   const wasRefused = holder?.client === client ? isAfterRefusal(lock, step) : follows(lock.refusal, step);
   Object.assign(lock, { get: undefined, watch: undefined, isKnown: true, staysUntilUs: 0 });
@@ -237,11 +241,11 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     return;
   }
   // The holder may be a caller that our copy has refused, or one whose GET came before the excerpt.
-  if (holder && (mayBeRefused(holder) || mayLackGuard) && mayReleaseByDelete(lock, holder)) {
+  const late = wasRefused ? undefined : lateHolderOf(lock, client);
+  if (holder && !late && (mayBeRefused(holder) || mayLackGuard) && mayReleaseByDelete(lock, holder)) {
     releaseByDelete(step, holder, group.releasesBy === 'get' ? undefined : mistake);
     return;
   }
-  const late = wasRefused ? undefined : lateHolderOf(lock, client);
   if (late && mistake) holds.blame(lock, late, mistake, step);
   if (late) holds.comeBack(lock, late, 'release', step, 'connection');
   for (const hold of lock.live) {
@@ -280,7 +284,7 @@ function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
       hold.deletedBy === undefined &&
       mayReleaseByDelete(lock, hold) &&
       !mayHideSuccessor(hold) &&
-      !mayBeRefused(hold),
+      wasGranted(lock, hold, client),
   );
   return (
     waiting.find((hold) => hold.client === client) ?? (lock.live.length === 0 ? waiting.at(-1) : undefined)
@@ -290,6 +294,11 @@ function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
 /** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
 function mayBeRefused(hold: InferredHold): boolean {
   return isGrantInDoubt(hold) && hold.wasContended === true;
+}
+
+/** Whether a release by this connection can be that of the hold. A refused caller does not release after a whole lease. */
+function wasGranted({ group }: Lock, hold: InferredHold, client: string): boolean {
+  return !mayBeRefused(hold) || (hold.client === client && !hold.hasTriedAgain && !group.isPooled);
 }
 
 /** Another may have got the lock between the sample and the stream, and a delete may be that holder's release. */
@@ -309,6 +318,8 @@ function read(step: Step, { name, token }: OperationOf<'read'>): void {
     if (late) comeBackUnseen(step, late, 'check');
   } else if (name === 'get') {
     judgeGet(step);
+    // The holder's DEL may be cut off.
+    if (step.isPartial && lock.live.length > 0) return;
     lock.get = { client: copyOf(client), atUs, isWatched: follows(lock.watch, step) };
   }
 }
@@ -320,7 +331,8 @@ export function judgeGet({ lock, holds }: Pick<Step, 'lock' | 'holds'>): void {
   if (get === undefined || !(get.isWatched || group.releasesBy === 'get')) return;
   if (isAfterRefusal(lock, get)) return;
   const late = lock.lapsed.find(
-    (hold) => hold.client === get.client && (hold.lapse?.atUs ?? 0) <= get.atUs && !mayBeRefused(hold),
+    (hold) =>
+      hold.client === get.client && (hold.lapse?.atUs ?? 0) <= get.atUs && wasGranted(lock, hold, get.client),
   );
   if (late) holds.comeBack(lock, late, 'release', get, 'connection');
 }

@@ -181,6 +181,7 @@ export class InferredHolds {
     if (!isGrantInDoubt(hold) || hold.client === client) this.#judgeExpiry(lock, hold);
     noteUse(hold, atUs);
     if (by === 'token') lock.group.releasesBy = 'token';
+    lock.group.isPooled ||= hold.client !== client && !isGrantInDoubt(hold);
     this.#groups.noteUse(lock, hold, by, client);
     if (hold.client !== client) hold.client = copyOf(client);
     this.#end(lock, hold, { kind: 'released', atUs, hold: describe(lock, hold) });

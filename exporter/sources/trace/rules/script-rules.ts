@@ -39,8 +39,6 @@ export interface ScriptStep extends Step {
   readonly scripts: Scripts;
   readonly learnt: Learnt;
   readonly operations: readonly Operation[];
-  /** Lines of it may be missing. */
-  readonly isPartial: boolean;
   /** Tokens that this run has granted or refused so far, on any key. */
   readonly granted: string[];
   readonly refused: string[];
@@ -111,7 +109,9 @@ function applyTake(step: ScriptStep, take: OperationOf<'take'>): Outcome {
   const leaseMs = leaseOf(step);
   const [holder] = lock.live;
   const isSurelyHeld = holder !== undefined && lock.isKnown && holder.expiresUs - atUs > EDGE_US;
-  if (leaseMs !== undefined && holder?.token === token && holder.isRandom)
+  // A guess without a lease was refused, if a grant sets one.
+  const wasRefused = holder?.basis === 'guessed' && holder.leaseMs === undefined;
+  if (leaseMs !== undefined && holder?.token === token && holder.isRandom && !wasRefused)
     holds.renew(lock, holder, leaseMs, step, 'token');
   else if (take.leaseMs !== undefined) attempt(step, take);
   else if (leaseMs === undefined) {
@@ -123,9 +123,8 @@ function applyTake(step: ScriptStep, take: OperationOf<'take'>): Outcome {
     grant(step, { token, leaseMs });
   } else {
     learnt.setsExpiry = true;
-    // A guess without a lease was refused, because a grant sets one.
-    const mayBeFree = !isSurelyHeld && (holder?.basis !== 'guessed' || holder.leaseMs === undefined);
-    if (holder && mayBeFree) grant(step, { token, leaseMs });
+    if (holder && !isSurelyHeld && (holder.basis !== 'guessed' || wasRefused))
+      grant(step, { token, leaseMs });
     else if (!attempt(step, { ...take, leaseMs }) && holder) {
       holder.expiresUs = atUs + leaseMs * US_PER_MS;
       holds.blame(lock, holder, 'refusal_prolongs', step);

@@ -25,6 +25,10 @@ export interface KeyGroup {
   setsExpiryAtOnce?: boolean;
   /** SETNX and EXPIRE were seen as two steps. */
   hasSlowPair?: boolean;
+  /** A holder has released through another connection than that of its grant. */
+  isPooled?: boolean;
+  /** Deletes whose GET or WATCH may have been cut off. */
+  doubtedDeletes?: number;
   /** The value counts the holders. */
   isCounter?: boolean;
   /** Waiters subscribe to a channel. */
@@ -80,6 +84,8 @@ export interface InferredHold extends Identity {
   wasContended?: boolean;
   /** An excerpt has not shown that the lock was free at its grant. */
   wasInDoubt?: boolean;
+  /** Its connection has made another attempt since. Known only in an excerpt. */
+  hasTriedAgain?: boolean;
   /** Its command cannot set an expiry, unlike SET. Known only for a grant that was in doubt. */
   isBySetNx?: boolean;
   /** Its lease was set once more as a part of the grant. */

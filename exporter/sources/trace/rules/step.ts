@@ -17,6 +17,8 @@ export interface Step extends Sighting {
   /** Time since the first command of this stream. */
   readonly streamAgeUs: number;
   readonly isExcerpt: boolean;
+  /** Lines of this script may be missing, or the command that follows this SETNX or GET. */
+  readonly isPartial: boolean;
 }
 
 type Traits = Partial<NewHold> & Pick<NewHold, 'token'> & { readonly value?: string };
@@ -66,7 +68,9 @@ export function grant(step: Step, traits: Traits): InferredHold | undefined {
     else holds.lapse(lock, old, described.isConditional ? 'vanished' : 'replaced', atUs);
   }
   lock.staysUntilUs = 0;
-  return holds.grant(lock, described);
+  const hold = holds.grant(lock, described);
+  hold.isExpiryJudged ||= step.isPartial;
+  return hold;
 }
 
 export function refuse(
@@ -94,16 +98,18 @@ export function attempt(
 ): InferredHold | undefined {
   const { lock, holds, client, atUs, streamAgeUs } = step;
   const [holder] = lock.live;
+  if (step.isExcerpt)
+    for (const old of [...lock.lapsed, ...lock.live]) old.hasTriedAgain ||= old.client === client;
   if (holder === undefined && lock.staysUntilUs < atUs) {
     const isAtEdge = atUs - (lock.lapsed.at(-1)?.expiresUs ?? 0) < EDGE_US;
     const isKnown = lock.isKnown && !isAtEdge;
-    // Once the stream is older than a lease, it would have shown the grant or a renewal of another holder.
-    const isInDoubt = isAtEdge || (!isKnown && streamAgeUs < (leaseMs ?? Infinity) * US_PER_MS);
+    // Once the stream is older than a lease, it would have shown the grant or a renewal of another holder. An excerpt
+    // may begin later for this key, and after a wrong guess any attempt within the last lease may be the real grant.
+    const quietUs = step.isExcerpt ? atUs - (lock.seenUs ?? atUs) : streamAgeUs;
+    const isInDoubt = isAtEdge || (!isKnown && quietUs < (leaseMs ?? Infinity) * US_PER_MS);
     lock.isKnown = isKnown;
     const hold = grant(step, { token, leaseMs, type, isInDoubt, basis: isKnown ? 'inferred' : 'guessed' });
-    // After a wrong guess, any attempt within the last lease may have been the real grant.
-    const mayBeHeld = !isKnown && atUs - (lock.seenUs ?? -Infinity) < (leaseMs ?? Infinity) * US_PER_MS;
-    if (hold && step.isExcerpt && (isInDoubt || mayBeHeld))
+    if (hold && isInDoubt && step.isExcerpt)
       Object.assign(hold, { wasInDoubt: true, isBySetNx: name !== 'set' });
     return hold;
   }

@@ -131,9 +131,8 @@ class StreamTracer implements Tracer {
   }
 
   #applyScript(command: ClientCommand, script: Script): void {
-    const { isPartial = false } = command;
-    if (isPartial && command.inner.length === 0) this.#applyUnseenScript(command, script);
-    const run = { script, scripts: this.#scripts, isPartial, granted: [], refused: [] };
+    if (command.isPartial && command.inner.length === 0) this.#applyUnseenScript(command, script);
+    const run = { script, scripts: this.#scripts, granted: [], refused: [] };
     for (const { id, db, key, operations } of operationsByKey(command)) {
       if (script.keys.some((other) => nameOf(other) === key)) continue;
       const mayGrant = operations.some(({ does }) => does !== 'unknown');
@@ -188,11 +187,21 @@ class StreamTracer implements Tracer {
     return group && this.#table.add(copyOf(id), db, copyOf(key), group);
   }
 
-  #begin(lock: Lock, { client, atUs, isExcerpt = false }: ClientCommand): Step {
+  #begin(lock: Lock, { client, atUs, isExcerpt = false, isPartial = false }: ClientCommand): Step {
     const holds = this.#holds;
     holds.expire(lock, atUs);
     const streamAgeUs = atUs - (this.#startUs ?? atUs);
-    return { lock, client, atUs, streamAgeUs, isExcerpt, holds, calls: this.#calls, groups: this.#groups };
+    return {
+      lock,
+      client,
+      atUs,
+      streamAgeUs,
+      isExcerpt,
+      isPartial,
+      holds,
+      calls: this.#calls,
+      groups: this.#groups,
+    };
   }
 
   #finish(lock: Lock): void {

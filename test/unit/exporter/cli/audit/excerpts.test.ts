@@ -4,6 +4,7 @@ import { runs } from '../../../../support/properties.js';
 import { A, B } from '../../sources/trace/rules/stream.js';
 import { auditJson, monitorLines } from './audit-files.js';
 
+const C = `${A.slice(1)}c`;
 const KEY = 'lock:order:1';
 const LEASE_MS = 1000;
 const SET = (token: string) => `set ${KEY} ${token} NX PX ${LEASE_MS}`;
@@ -122,6 +123,34 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
     [`0 1 ${SET(A)}`, `1200 2 ${SET(B)}`, `1500 1 del ${KEY}`],
     ['lost', 'del_of_another', 'plain_del'],
   ],
+  [
+    'a late DEL after a refusal',
+    [`0 1 ${SET(A)}`, `900 2 ${SET(B)}`, `1100 2 ${SET(B)}`, `1200 3 ${SET(C)}`, `1500 1 del ${KEY}`],
+    ['lost', 'del_of_another', 'plain_del'],
+  ],
+  [
+    'a late GET after a refusal',
+    [
+      ...[`0 1 ${SET(A)}`, `900 2 ${SET(B)}`, `1100 2 ${SET(B)}`],
+      ...[`1300 2 get ${KEY}`, `1301 2 del ${KEY}`, `1500 1 get ${KEY}`, '2000 1 ping'],
+    ],
+    ['lost', 'get_then_del'],
+  ],
+  [
+    'a script that is cut before the lines of another key',
+    [...pair(0, 0, A), `100 1 ${SET(B)}`, `300 1 evalsha r 1 ${KEY} ${B} | get ${KEY}`, '900 2 get other'],
+    [],
+  ],
+  [
+    'a script that is cut before an appended file',
+    [...pair(0, 0, A), `100 1 ${SET(B)}`, `300 1 evalsha r 1 ${KEY} ${B} | get ${KEY}`, '50 2 ping'],
+    [],
+  ],
+  [
+    'a SETNX that is cut before the lines of another key',
+    [...pair(0, 0, A), `100 1 setnx ${KEY} ${B}`, '5000 2 get other'],
+    [],
+  ],
   ['a DEL by the connection of the grant', [`0 1 ${SET(A)}`, `9 1 del ${KEY}`], ['plain_del']],
   [
     'a GET before the first attempt',
@@ -152,4 +181,23 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
 ])('an excerpt with %s shows only what it proves', async (_, commands, claims) => {
   const { lostLocks, mistakes } = await auditJson(monitorLines(...commands), '--key', KEY);
   expect([...lostLocks.map(() => 'lost'), ...mistakes.map(({ mistake }) => mistake)]).toEqual(claims);
+});
+
+it('takes the retry of a script for the grant, and not for a renewal', async () => {
+  const take = `evalsha t 1 ${KEY} ${A} 1000 | setnx ${KEY} ${A}`;
+  const lines = monitorLines(`0 1 ${take}`, `80 1 ${take} | ${EXPIRE}`, `200 1 ${RELEASE(A)}`);
+  expect((await auditJson(lines)).resources).toMatchObject([{ grants: 1, renewals: 0, holdP50Ms: 120 }]);
+});
+
+it('does not count the retries of a waiter as holds', async () => {
+  const retries = [0, 400, 800, 1200, 1600, 2000, 2400, 2800].map((atMs) => `${atMs} 1 ${SET(A)}`);
+  expect((await auditJson(monitorLines(...retries), '--key', KEY)).stories).toEqual([]);
+});
+
+it('names the plain DEL of a pool of connections, although each key is used only once', async () => {
+  const holds = [1, 2, 3, 4, 5].flatMap((id) => [
+    `${id * 100} 1 set lock:order:${id} ${A}${id} NX PX 60000`,
+    `${id * 100 + 9} 2 del lock:order:${id}`,
+  ]);
+  expect((await auditJson(monitorLines(...holds))).mistakes).toMatchObject([{ mistake: 'plain_del' }]);
 });
