@@ -1,9 +1,10 @@
 # docker compose --profile demo up --build        a Redis, workers whose locks now and then are lost, and all the rest
-# REDIS_URL=redis://host:6379 docker compose --profile own-redis up --build      the same on a Redis of your own
+# REDIS_URL=redis://host:6379 TRACE=auto docker compose --profile own-redis up --build      the same on a Redis of your own
 #
 # Then: the web UI http://127.0.0.1:9723, Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090,
 # Alertmanager http://127.0.0.1:9093. Every port is published on loopback only.
 # On your own Redis the web UI shows digests. With REVEAL_KEYS=true it shows keys and holders in full.
+# TRACE=auto sends all commands and values of that Redis to the exporter, so that lost locks page (docs/trace.md).
 name: redis-lock
 
 x-hardened: &hardened
@@ -54,8 +55,7 @@ services:
     image: redis:8.8.3-trixie
     profiles: [demo]
     user: '999:999'
-    # The trace requires the limit, so that a frozen exporter cannot fill the memory.
-    command: [redis-server, --save, '', --appendonly, 'no', --client-output-buffer-limit, normal, 32mb, '0', '0']
+    command: [redis-server, --save, '', --appendonly, 'no']
     tmpfs: [/data]
     healthcheck:
       test: [CMD, redis-cli, ping]
@@ -71,7 +71,7 @@ services:
     command:
       - --locks-of=redlock,redis-semaphore
       - --key-pattern=invoice:*
-      - --trace=always
+      - --trace=auto
       - --reveal-keys
       # The demo's losses show sooner; keep the defaults beside a Prometheus that scrapes less often.
       - --sample-schedule=*/5 * * * * *
@@ -105,6 +105,7 @@ services:
       REDIS_LOCK_REDIS_URL: ${REDIS_URL:-redis://host.docker.internal:6379}
       REDIS_LOCK_DISCOVER: 'true'
       REDIS_LOCK_WATCH_CONNECTIONS: 'true'
+      REDIS_LOCK_TRACE: ${TRACE:-off}
       REDIS_LOCK_REVEAL_KEYS: ${REVEAL_KEYS:-false}
     extra_hosts: ['host.docker.internal:host-gateway']
 

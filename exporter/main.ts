@@ -64,6 +64,8 @@ export interface RunningExporter {
 /** How long clients are asked to come back later before nobody answers them: one round of their retries. */
 const REFUSE_MS = 1000;
 const CLOSE_GRACE_MS = 1000;
+const WHAT_THE_TRACE_ADDS =
+  'With --trace auto, late holders also page where connections come and go, and failed calls and "unlock returned 0" are counted.';
 
 /**
  * Builds an exporter from its parts and starts it.
@@ -145,6 +147,9 @@ class Exporter implements RunningExporter {
     const { metricsAddress: metrics, localAddress: local } = this;
     const names = stores.length > 0 ? { stores: stores.length } : { store };
     this.#context.log.info(MESSAGES.listening, { metrics, local, ...names });
+    const watched = storesOf(this.#settings).filter(({ sampleMode }) => sampleMode === 'watch');
+    if (watched.length > 0 && watched.every(({ trace }) => trace === 'off'))
+      this.#context.log.info(MESSAGES.notTracing, { hint: WHAT_THE_TRACE_ADDS });
   }
 
   reload(reading: ConfigReading): Promise<void> {

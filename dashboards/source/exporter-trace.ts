@@ -49,7 +49,7 @@ export function tracing(): Section {
         ...graph,
         title: 'Time with MONITOR open',
         description:
-          'Good: on average below --trace-share (10 %) with after-expiry, and 100 % with always. The masters of a cluster add up.',
+          'Good: on average below --trace-share (10 %) in the mode after-expiry, and 100 % in the mode always. The masters of a cluster add up.',
         unit: 'percentunit',
         softMax: 0.1,
         queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_open_seconds_total') }],
@@ -58,7 +58,7 @@ export function tracing(): Section {
         ...graph,
         title: 'Stream of MONITOR',
         description:
-          'Good: well below --trace-budget (1 MB a second), above which the trace stops. The cost for Redis grows with these bytes.',
+          'Good: well below --trace-budget (1 MB a second), which only the windows of --trace auto may exceed. The cost for Redis grows with these bytes.',
         unit: 'Bps',
         queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_bytes_total') }],
       }),

@@ -26,6 +26,10 @@ export const STORE_FIELDS: Fields<StatusAnswer['stores'][number]> = {
   store: STORE,
   sampler: ['object', 'As above.'],
   watchesAll: ['true or false', 'Every change of every selected lock is seen now.'],
+  trace: [
+    'object',
+    '`setting` is the value of `--trace`. `mode` and `reason` say what the trace does now, as in `redis_lock_tracing`.',
+  ],
   producers: ['number', 'As above.'],
   ledger: ['object', 'As above.'],
 };

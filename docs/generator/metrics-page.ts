@@ -20,8 +20,8 @@ const FIRST: Readonly<Record<string, string>> = {
 const SOURCES: Readonly<Record<Source, string>> = {
   sweep: 'periodic scans of the lock keys. Any library, on by default',
   watch: 'Redis reports each change of a lock key. Any library, on by default',
-  trace: '[`--trace`](../trace.md) in either mode. Any library, with MONITOR',
-  trace_always: '`--trace always`',
+  trace: '[`--trace`](../trace.md) in any mode. Any library, with MONITOR',
+  trace_always: '`--trace always`, or `--trace auto` on a quiet Redis',
   client: 'events of the [Node.js lock client](../client/README.md)',
 };
 

@@ -20,8 +20,9 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
     'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values. With `--trace` and `--reveal-keys` it also names late holders',
   trace:
     'reads all commands for a trace, and measures the trace’s own output buffer. Without the two `client` permissions, the trace stops when the buffer of any client is large',
-  traceLimit:
-    'shows that Redis would disconnect a stalled trace. Without it `--trace` needs `--trace-accept-risk`',
+  traceLease:
+    'lets Redis end the stream by itself when the exporter freezes. Without `+wait`, or on Redis 6.2 without `+reset`, the trace needs [a limit on the server](limits.md#a-server-that-does-not-end-the-stream). Without `+client|reply`, a stream with a login breaks now and then',
+  traceLimit: 'reads that limit. Needed only for a server that does not end the stream by itself',
   cluster: 'finds the nodes of a cluster. Always needed there',
   replica: 'reads from the replicas of a cluster (`--sample-from replica`)',
 };
@@ -58,6 +59,7 @@ const USERS: readonly (readonly [title: string, ...Purpose[]])[] = [
     'watch',
     'connections',
   ],
+  ['Watch and trace', 'database', 'scan', 'script', 'watch', 'trace', 'traceLease'],
 ];
 
 /** `docs/reference/redis-rights.md`: the least permissions of the exporter's user in Redis. */
@@ -70,7 +72,7 @@ export function rightsPage(): string {
     '## Finding locks',
     `For ${code('--discover')}, an address alone and the command ${code('discover')}, add ${code(DISCOVER_RIGHTS)} to one of the lines above. The user can then read every key. The exporter reads the values of small keys only.`,
     '## Trace',
-    `**MONITOR shows every command with all its values, whatever the key patterns of the user.** For ${code('--trace')}, add ${code(`${COMMANDS.trace} ${COMMANDS.traceLimit}`)} to one of the lines above. A trace never starts without ${code('+info')} and ${code('+time')}.`,
+    `**MONITOR shows every command with all its values, whatever the key patterns of the user.** For ${code('--trace')}, add ${code(`${COMMANDS.trace} ${COMMANDS.traceLease}`)} to one of the lines above. A trace never starts without ${code('+info')} and ${code('+time')}.`,
     '## What each command is for',
     table(
       ['commands', 'what they do'],

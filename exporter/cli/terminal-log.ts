@@ -40,7 +40,11 @@ export function createTerminalLog(
     [MESSAGES.sampling]: () => `Connected to ${redis}. Use your application, and its locks appear here.`,
     [MESSAGES.notSampling]: ({ error, reason, hint }) =>
       `Cannot read ${redis}: ${[error ?? reason, hint ?? 'check the address, and that Redis runs'].filter(Boolean).join('; ')}. Trying again.`,
-    [MESSAGES.tracing]: ({ mode }) => `The trace is on (${mode}).`,
+    [MESSAGES.tracing]: ({ mode }) =>
+      mode === 'always'
+        ? 'The trace runs all the time.'
+        : `${config.settings.trace === 'auto' ? 'Redis is busy, so the' : 'The'} trace opens only when a lock expires.`,
+    [MESSAGES.notTracing]: ({ hint }) => String(hint),
     [MESSAGES.awaitingScrape]: () => 'Ending after a last scrape by Prometheus.',
     [MESSAGES.found]: (fields) => {
       const library = libraryById(String(fields.library))?.title ?? 'no known library';

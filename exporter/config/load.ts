@@ -79,10 +79,16 @@ export function loadWithFlags(
   const given: Given = { ...file.given, ...variables, ...flags };
   const sources: Sources = { ...DEFAULTS, ...impliedByAddress({ ...DEFAULTS, ...given }), ...given };
   // A value with a problem is undefined, and then the settings are not returned.
-  const top = { ...readOptions(sources, diagnostics), ...splitPolicies(file.policies), stores: [] };
+  const top = {
+    ...readOptions(sources, diagnostics),
+    ...splitPolicies(file.policies),
+    isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
+    stores: [],
+  };
   const stores = file.stores.map((entry) => {
     const policies = splitPolicies(new Map([...file.policies, ...entry.policies]));
-    const own = { ...readOptions(entry.given, diagnostics), ...policies };
+    const isTraceBudgetSet = top.isTraceBudgetSet || 'traceBudgetBytesPerS' in entry.given;
+    const own = { ...readOptions(entry.given, diagnostics), ...policies, isTraceBudgetSet };
     return {
       entry,
       settings: completeStore(top, own, entry, problems),

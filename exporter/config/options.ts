@@ -421,7 +421,7 @@ function readRule(rule: string): ResourceRule {
   }
 }
 
-const MODE = choice(...TRACE_MODES);
+const MODE = choice(...TRACE_MODES, 'auto');
 /** Helm and Ansible read a bare `off` as a boolean, and pass it on as `false`. */
 const readMode: typeof MODE.read = (text, warn) => MODE.read(/^false$/i.test(text) ? 'off' : text, warn);
 
@@ -432,7 +432,8 @@ export const TRACE_OPTIONS = {
     {
       default: 'off',
       description:
-        'Read the commands of your applications with MONITOR, which shows every value and slows Redis down: read docs/trace.md first. ' +
+        'Read the commands of your applications with MONITOR, which sends every value to the exporter and costs Redis CPU time: see docs/trace.md. ' +
+        'auto: always on a quiet Redis, after-expiry on a busy one, and off near its limit. ' +
         'after-expiry: only from the end of a lease until its holder shows up, to find lost locks and late releases. ' +
         'always: all the time, to count failed calls and waits too.',
     },
@@ -440,22 +441,24 @@ export const TRACE_OPTIONS = {
   traceAcceptRisk: option('--trace-accept-risk', SWITCH, {
     default: 'false',
     description:
-      'Trace a server that has no limit on a client’s output buffer, or does not show it. If the exporter then freezes, ' +
+      'Trace a server that does not end MONITOR by itself, and shows no limit on a client’s output buffer. If the exporter then freezes, ' +
       'the stream fills Redis’s memory, and Redis may evict locks or refuse writes.',
   }),
   traceBudgetBytesPerS: option('--trace-budget', BYTES_PER_SECOND, {
     default: '1MB',
     description:
-      'The most bytes a second that MONITOR may send from one server. Beyond it the stream is closed, and tried again later.',
+      'The most bytes a second that MONITOR may send from one server. Beyond it the stream is closed, and tried again later. ' +
+      'auto traces all the time below half of it, and its windows keep to it only if you set it.',
   }),
   traceWindowMs: option('--trace-window', duration(1000, 3_600_000), {
     default: '150s',
-    description: 'How long the trace waits for the holder of an expired lock. A later holder is not found.',
+    description:
+      'How long a window waits for the holder of an expired lock. A trace that runs all the time still recognises a token for an hour.',
   }),
   traceShare: option('--trace-share', percentage(0.1, 100), {
     default: '10%',
     description:
-      'The largest share of the time for which after-expiry keeps MONITOR open on a server. Unused time is saved for an hour. When it runs short, windows get shorter.',
+      'The largest share of the time for which windows keep MONITOR open on a server. Unused time is saved for an hour, and half of it is kept for the first 30 s after each expiry.',
   }),
 };
 

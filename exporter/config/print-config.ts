@@ -2,7 +2,7 @@ import { STORES_KEY } from './file.js';
 import type { Config, Origins } from './load.js';
 import { OPTION_ROWS } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, writePolicy } from './policy.js';
-import type { Settings } from './settings.js';
+import { changedOptions, type Settings } from './settings.js';
 
 /**
  * Formats the effective settings as YAML, with their origins as comments. Secrets are masked, also inside URLs. Unset
@@ -13,8 +13,11 @@ export function printConfig({ settings, origins, storeOrigins }: Config): string
   if (settings.stores.length > 0) lines.push(`${STORES_KEY}:`);
   for (const [at, store] of settings.stores.entries()) {
     const ownOrigins = storeOrigins[at] ?? origins;
+    const changed = changedOptions(settings, store);
     const rows = OPTION_ROWS.filter(
-      ([option]) => option !== 'store' && (option === 'redisUrl' || store[option] !== settings[option]),
+      ([option]) =>
+        option !== 'store' &&
+        (option === 'redisUrl' || store[option] !== settings[option] || changed.includes(option)),
     );
     const own = [...rows.map((row) => optionLine(row, store, ownOrigins)), ...policyLines(store)];
     lines.push(
@@ -39,7 +42,9 @@ function optionLine(
     type.form === 'switch' ? type.write(one) : JSON.stringify(type.write(one)),
   );
   const text = count === 'many' ? `[${texts.join(', ')}]` : texts[0];
-  return `${flag === null ? '# ' : ''}${name}: ${text} # ${origins[option]}`;
+  // Read back from a file, the default budget would count as set.
+  const isComment = flag === null || (option === 'traceBudgetBytesPerS' && !settings.isTraceBudgetSet);
+  return `${isComment ? '# ' : ''}${name}: ${text} # ${origins[option]}`;
 }
 
 function policyLines({ policies, commonPolicy }: Settings): string[] {

@@ -8,6 +8,8 @@ import { Secret } from './values.js';
  * fractions.
  */
 export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[N]> } & {
+  /** Whether the user gave `--trace-budget`, which then binds the windows of `--trace auto` too. */
+  readonly isTraceBudgetSet: boolean;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
   /** Applies to every resource without a policy of its own. */
   readonly commonPolicy: ResourcePolicy;
@@ -41,7 +43,9 @@ export function sampledBy({ sampleMode }: Settings): 'sweep' | 'held' | 'off' {
 /** The options whose values differ. */
 export function changedOptions(before: Settings, after: Settings): OptionName[] {
   return OPTION_ROWS.map(([option]) => option).filter(
-    (option) => comparable(before[option]) !== comparable(after[option]),
+    (option) =>
+      comparable(before[option]) !== comparable(after[option]) ||
+      (option === 'traceBudgetBytesPerS' && before.isTraceBudgetSet !== after.isTraceBudgetSet),
   );
 }
 

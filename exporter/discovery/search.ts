@@ -5,7 +5,9 @@ import { type DataSet, wasFlushed } from '../redis/data-set.js';
 import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
 import { Allowance } from './allowance.js';
+import { ReadPace } from './read-pace.js';
 import type { KeyFamily } from './seen-keys.js';
+import type { SearchLimits } from './server-watch.js';
 import { databaseOpener, type Gap, Survey } from './survey.js';
 
 /** The first burst is as long as the search of the command. */
@@ -38,6 +40,13 @@ export interface SearchContext extends ConnectionContext {
   readonly onInternalError: (error: unknown) => void;
 }
 
+/** The stores that a search serves. */
+interface SearchedStores {
+  readonly onReport: (report: SearchReport) => void;
+  /** The smallest `--trace-budget` of those whose trace runs all the time now; undefined if none does. */
+  readonly traceBudget: () => number | undefined;
+}
+
 /**
  * Looks for locks in all databases of one Redis, for as long as the exporter runs. It has connections of its own, and
  * alternates between two states:
@@ -50,17 +59,17 @@ export interface SearchContext extends ConnectionContext {
 export class Search {
   readonly #settings: Settings;
   readonly #context: SearchContext;
-  readonly #onReport: (report: SearchReport) => void;
+  readonly #stores: SearchedStores;
   readonly #deployment: Deployment;
-  readonly #allowances = new Map<string, Allowance>();
+  readonly #limits = new Map<string, SearchLimits>();
   readonly #running: Promise<void>;
   #burstMs = BURST_MS.first;
   #isStopped = false;
 
-  constructor(settings: Settings, context: SearchContext, onReport: (report: SearchReport) => void) {
+  constructor(settings: Settings, context: SearchContext, stores: SearchedStores) {
     this.#settings = settings;
     this.#context = context;
-    this.#onReport = onReport;
+    this.#stores = stores;
     this.#deployment = connectRedis(settings, context).deployment;
     this.#running = this.#run();
   }
@@ -85,14 +94,14 @@ export class Search {
     const { clock, random } = this.#context;
     const nodes = await this.#deployment.nodes();
     const openDatabase = databaseOpener(this.#settings, this.#context);
-    const survey = new Survey({ nodes, clock, openDatabase, allowanceOf: (node) => this.#allowanceOf(node) });
+    const survey = new Survey({ nodes, clock, openDatabase, limitsOf: (node) => this.#limitsOf(node) });
     const sample = new Sample(
       survey,
       nodes,
       this.#context,
-      (report) => this.#isStopped || this.#onReport(report),
+      (report) => this.#isStopped || this.#stores.onReport(report),
     );
-    const allowances = nodes.sweep.map((node) => this.#allowanceOf(node));
+    const allowances = nodes.sweep.map((node) => this.#limitsOf(node).allowance);
     const runUntil = (isOver: (tookMs: number) => boolean) => {
       const startMs = clock.monoMs();
       const hasEnded = () => this.#isStopped || sample.isSpoilt || isOver(clock.monoMs() - startMs);
@@ -124,10 +133,14 @@ export class Search {
     return now.length === sweep.length && now.every((node) => sweep.includes(node));
   }
 
-  #allowanceOf({ name }: SampledNode): Allowance {
-    const allowance = this.#allowances.get(name) ?? new Allowance(() => this.#context.clock.monoMs());
-    this.#allowances.set(name, allowance);
-    return allowance;
+  #limitsOf({ name }: SampledNode): SearchLimits {
+    const monoMs = () => this.#context.clock.monoMs();
+    const limits = this.#limits.get(name) ?? {
+      allowance: new Allowance(monoMs),
+      pace: new ReadPace(monoMs, this.#stores.traceBudget),
+    };
+    this.#limits.set(name, limits);
+    return limits;
   }
 
   async #wait(ms: number, onTick = async () => {}): Promise<void> {

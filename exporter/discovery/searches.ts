@@ -3,12 +3,14 @@ import { discovers, type Settings } from '../config/settings.js';
 import { groupBy } from '../model/basics.js';
 import { createLog } from '../model/log.js';
 import { accessKey } from '../sources/shared-servers.js';
-import { Search, type SearchContext } from './search.js';
+import type { Tracing } from '../sources/trace/events.js';
+import { Search, type SearchContext, type SearchReport } from './search.js';
 import type { StoreDiscovery } from './store-discovery.js';
 
 interface Member {
   readonly settings: Settings;
   readonly discovery: StoreDiscovery;
+  readonly sampling?: { readonly tracing: Pick<Tracing, 'state'> } | undefined;
 }
 
 /** Runs one search for each Redis of the stores with `--discover`. Its databases share it, because it sees all of them. */
@@ -41,11 +43,21 @@ export class Searches {
   /** The first store of a server also reports the locks in databases that no store has. */
   #start(key: string, settings: Settings): Search {
     const server = serverKey(settings.redisUrl);
-    return new Search(settings, this.#context, (report) => {
+    const onReport = (report: SearchReport) => {
       const urls = this.#members.map((member) => member.settings.redisUrl);
       const hasStore = (db: number) => urls.some((url) => url.db === db && serverKey(url) === server);
       for (const [at, { discovery }] of (this.#searchers().get(key) ?? []).entries())
         discovery.apply(report, (db) => at === 0 && !hasStore(db));
-    });
+    };
+    const traceBudget = () => {
+      const budgets = this.#members
+        .filter(
+          (one) =>
+            one.sampling?.tracing.state().mode === 'always' && serverKey(one.settings.redisUrl) === server,
+        )
+        .map((one) => one.settings.traceBudgetBytesPerS);
+      return budgets.length > 0 ? Math.min(...budgets) : undefined;
+    };
+    return new Search(settings, this.#context, { onReport, traceBudget });
   }
 }

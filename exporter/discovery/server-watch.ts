@@ -1,6 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { saysLock } from '../libraries/key-shape.js';
 import { ALL_KEYS } from '../libraries/patterns.js';
+import { sumBy } from '../model/basics.js';
 import { sleep } from '../model/sleep.js';
 import type { SampledNode } from '../redis/deployment.js';
 import { COMMAND_DUTY_SHARE, DutyBudget } from '../redis/duty-budget.js';
@@ -9,6 +10,7 @@ import { KEYS_PER_QUERY } from '../redis/queries.js';
 import { Scan } from '../redis/scan.js';
 import { channelsOf, type Subscription, subscribe, unsubscribe } from '../redis/subscription.js';
 import type { Allowance } from './allowance.js';
+import type { ReadPace } from './read-pace.js';
 import type { SeenKeys } from './seen-keys.js';
 
 /** Pause between two passes through the keys, with and without reports of changes, between two bursts, and after a refusal. */
@@ -21,6 +23,12 @@ const REQUEST_US = 100;
 const MAX_CHANGES_PER_SECOND = 20_000;
 /** A change that waits longer is of little use, so further ones are dropped, and left to the passes. */
 const MAX_UNREAD_CHANGES = 500;
+
+/** The limits of a search that runs for good, on one server. */
+export interface SearchLimits {
+  readonly allowance: Allowance;
+  readonly pace: ReadPace;
+}
 
 /**
  * Watches the databases of one server. It passes through all keys again and again, and in between reads each key that
@@ -36,18 +44,20 @@ export class ServerWatch {
   readonly #clock: Clock;
   readonly #duty = new DutyBudget(COMMAND_DUTY_SHARE);
   readonly #allowance: Allowance | undefined;
+  readonly #pace: ReadPace | undefined;
   readonly #changed = new Set<string>();
   #subscription: Subscription | undefined;
   #isResting = false;
   #second = { startMs: 0, changes: 0 };
   #wake = () => {};
 
-  /** @param allowance undefined for the command, whose user is waiting */
-  constructor(home: DatabaseReader, clock: Clock, allowance?: Allowance) {
+  /** @param limits undefined for the command, whose user is waiting */
+  constructor(home: DatabaseReader, clock: Clock, limits?: SearchLimits) {
     this.readers = [home];
     this.#home = home;
     this.#clock = clock;
-    this.#allowance = allowance;
+    this.#allowance = limits?.allowance;
+    this.#pace = limits?.pace;
   }
 
   /** Has the server report every changed key, until {@link rest}. @throws StepFailure when the server cannot be read */
@@ -67,12 +77,14 @@ export class ServerWatch {
   /** Reads until `isOver`. A failed request is tried again. */
   async run(isOver: () => boolean): Promise<void> {
     while (!isOver()) {
-      if (this.#allowance?.isSpent) {
+      if (this.#allowance?.isSpent || this.#pace?.isSpent) {
         await sleep(this.#clock, IDLE_MS);
         continue;
       }
       const startMs = this.#clock.monoMs();
+      const readings = this.#readings();
       const costUs = await this.#round(startMs).catch(ignoreFailure);
+      this.#pace?.spend(this.#readings() - readings);
       this.hasFailed ||= costUs === undefined;
       this.#duty.spend(startMs, costUs ?? IDLE_MS * 1000);
       if (costUs) this.#allowance?.spend(costUs + REQUEST_US);
@@ -92,7 +104,11 @@ export class ServerWatch {
   }
 
   #mayPass(): boolean {
-    return this.#allowance?.hasSpare ?? true;
+    return (this.#allowance?.hasSpare ?? true) && (this.#pace?.hasSpare ?? true);
+  }
+
+  #readings(): number {
+    return sumBy(this.readers, ({ readings }) => readings);
   }
 
   async #round(nowMs: number): Promise<number> {
@@ -166,6 +182,8 @@ export class DatabaseReader {
   /** Keys read in the first pass. */
   keys = 0;
   passes = 0;
+  /** Keys read so far, in any way. */
+  readings = 0;
   readonly #scan: Scan;
   #nextPassMs = 0;
   #nextPollMs = 0;
@@ -196,6 +214,7 @@ export class DatabaseReader {
     names: readonly string[],
   ): Promise<{ readonly costUs: number; readonly found: readonly string[] }> {
     if (names.length === 0) return { costUs: 0, found: [] };
+    this.readings += names.length;
     const { readings, serverUs, costUs } = await this.node.query(
       names.map((name) => Buffer.from(name, 'latin1')),
     );
@@ -207,6 +226,7 @@ export class DatabaseReader {
   async #scanOnce(nextPassMs: number): Promise<number> {
     const step = await this.#scan.step(({ name, reading }, serverUs) => {
       if (this.passes === 0) this.keys += 1;
+      this.readings += 1;
       this.seen.add(name, reading, serverUs / 1000, 'scan');
     });
     if (step.isLast) {

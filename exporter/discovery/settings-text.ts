@@ -65,7 +65,7 @@ const MUTEX_REMARKS: Readonly<Record<Resource['overruns'], string>> = {
   seen: 'pages when a holder outlives its lock; other expiries open a ticket',
   inferred: 'pages when it expires and no client of Redis has gone away; other expiries open a ticket',
   traced:
-    'a late holder looks like a dead one: only repeated expiries open a ticket, unless you add --trace after-expiry',
+    'a late holder looks like a dead one: only repeated expiries open a ticket, unless you add --trace auto',
   hidden: 'a late holder looks like a dead one: only repeated expiries open a ticket',
 };
 

@@ -8,9 +8,8 @@ import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
 import { Info } from '../redis/info.js';
 import { countKeys, type KeysRead } from '../redis/scan.js';
-import type { Allowance } from './allowance.js';
 import { type KeyFamily, SeenKeys } from './seen-keys.js';
-import { DatabaseReader, ServerWatch } from './server-watch.js';
+import { DatabaseReader, type SearchLimits, ServerWatch } from './server-watch.js';
 
 /** A reason why locks may have been missed. */
 export type Gap =
@@ -29,8 +28,8 @@ interface SurveyOptions {
   /** Connects to another database of the same server. Undefined for a cluster. */
   readonly openDatabase: OpenDatabase | undefined;
   readonly clock: Clock;
-  /** The time that each server may give. Default: as much as a command may take. */
-  readonly allowanceOf?: (node: SampledNode) => Allowance;
+  /** Default: a search takes from each server as much as a command may. */
+  readonly limitsOf?: (node: SampledNode) => SearchLimits;
 }
 
 /** A database that has only short locks is empty most of the time, so the command looks for such often. */
@@ -51,11 +50,11 @@ export class Survey {
   #homeKeys = 0;
 
   constructor(options: SurveyOptions) {
-    const { nodes, clock, openDatabase, allowanceOf } = options;
+    const { nodes, clock, openDatabase, limitsOf } = options;
     const seen = new SeenKeys();
     this.#options = options;
     this.#watches = nodes.sweep.map(
-      (node) => new ServerWatch(new DatabaseReader(node, seen), clock, allowanceOf?.(node)),
+      (node) => new ServerWatch(new DatabaseReader(node, seen), clock, limitsOf?.(node)),
     );
     const [first] = this.#watches;
     this.#others = openDatabase && first && new OtherDatabases(first.readers, openDatabase);

@@ -229,7 +229,7 @@ function adviceOf(row: KindRow, { cause, trace, library, hold }: JudgedFacts): s
   const own = byCause === LONGER_LEASE ? libraryAdvice(library, hold) : undefined;
   if (row === FINDING_KINDS.expired) {
     const advice = own ? `${WAS_KILLED} If it was alive: ${own}` : row.advice;
-    return trace ? advice : `${advice} --trace after-expiry shows whether a holder comes back.`;
+    return trace ? advice : `${advice} --trace auto shows whether a holder comes back.`;
   }
   if (own && (row === OVERRUN || row === FINDING_KINDS.lost)) return `${own} ${CHECK_WRITES}`;
   if (own && row === FINDING_KINDS.likely_lost) return `${own} ${row.advice}`;

@@ -49,7 +49,12 @@ export class LiveSelection {
   readonly #cap = new ResourceCap(MAX_FOUND_RESOURCES);
   #given: GivenSelection;
   #found = NOTHING_FOUND;
-  #now: { readonly keys: LockKeys; readonly recognizer: LockRecognizer; readonly classify: Classify };
+  #now: {
+    readonly patterns: readonly KeyPattern[];
+    readonly keys: LockKeys;
+    readonly recognizer: LockRecognizer;
+    readonly classify: Classify;
+  };
 
   constructor(given: GivenSelection, found = NOTHING_FOUND) {
     const keyPrefixes = given.keyPrefixes.filter((prefix) => prefix !== DEFAULT_KEY_PREFIX);
@@ -68,6 +73,11 @@ export class LiveSelection {
 
   get foundPatterns(): readonly KeyPattern[] {
     return selectedPatterns({ ...this.#found, keyPrefixes: [] });
+  }
+
+  /** The user's patterns and the found ones. The list is replaced only when the settings change. */
+  get allPatterns(): readonly KeyPattern[] {
+    return this.#now.patterns;
   }
 
   /** Maps a key to its resource, by the settings as they are now. */
@@ -94,13 +104,14 @@ export class LiveSelection {
   #build() {
     const [given, found, givenKeys] = [this.#given, this.#found, this.#givenKeys];
     const isFound = lockMatcher(this.foundPatterns, [...given.ignore, ...found.ignore]);
+    const patterns = [...this.patterns, ...this.foundPatterns];
     const keys: LockKeys = {
-      ...lockKeys([...this.patterns, ...this.foundPatterns]),
+      ...lockKeys(patterns),
       matches: (name) => givenKeys.matches(name) || isFound(name),
     };
     const locksOf = [...given.locksOf, ...found.locksOf];
     const classify = given.discover ? this.#classifierWith(locksOf) : createLockClassifier(given);
-    return { keys, recognizer: new LockRecognizer(locksOf), classify };
+    return { patterns, keys, recognizer: new LockRecognizer(locksOf), classify };
   }
 
   /** Nobody has checked the names that come from a library's keys or from the default prefix, so their ids are removed. */

@@ -112,6 +112,11 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     recordObserved: (event: ObservedEvent) => observed.record(event),
     /** Counts the length of a traced hold that was not released in time. It needs no series that the watch lacks. */
     recordLength: (end: ObservedEnd) => bySource.watch.record({ ...end, kind: 'length' }),
+    /** Counts a traced event in the series that the watch has too, because the others would cover only some masters. */
+    recordAsWatched: (event: ObservedEvent) => bySource.watch.record(event),
+    /** Removes the series of holds that only a trace which runs all the time can count. */
+    withdrawTracedHolds: (resource: string) =>
+      bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
     tracedLosses: tracedRecorderOf('trace'),
     tracedCalls: tracedRecorderOf('trace_always'),
     /** @param state undefined with `--trace off` */

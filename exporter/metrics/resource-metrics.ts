@@ -65,9 +65,10 @@ export class ResourceMetrics {
   }
 
   /** Removes the series of a resource, because this source turned out not to know them. Series with other label values stay. */
-  withdraw(resource: string): void {
+  withdraw(resource: string, applies: (spec: FamilySpec) => boolean = () => true): void {
     if (!this.#series.delete(resource)) return;
-    for (const family of this.#families) family.remove(resource, this.#seedsOf(family.spec));
+    for (const family of this.#families)
+      if (applies(family.spec)) family.remove(resource, this.#seedsOf(family.spec));
   }
 
   #create(resource: string): ResourceSeries[] {

@@ -9,6 +9,7 @@ export const MESSAGES = {
   sampling: 'sampling works',
   notSampling: 'sampling does not work; sampled metrics are withdrawn',
   tracing: 'tracing works',
+  notTracing: 'the trace is off',
   awaitingScrape: 'waiting for a scrape of the last counts',
   found: 'locks were found, and are watched',
 } as const;

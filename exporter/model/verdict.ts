@@ -91,7 +91,7 @@ export const SIGNS: readonly Sign[] = [
     answer: 'unknown',
     statement: 'a lock expired, and its holder may have kept working',
     brief: 'locks expired',
-    advice: 'Find out whether the holders were killed. --trace after-expiry shows whether they come back.',
+    advice: 'Find out whether the holders were killed. --trace auto shows whether they come back.',
   },
   {
     count: 'abandoned',

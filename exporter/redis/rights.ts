@@ -13,6 +13,7 @@ export const COMMANDS = {
   watch: '+client|id +client|tracking +subscribe +ping',
   connections: '+client|list',
   trace: '+monitor +client|id +client|list',
+  traceLease: '+wait +reset +client|reply',
   traceLimit: '+config|get',
   cluster: '+cluster|slots',
   replica: '+readonly',

@@ -1,7 +1,6 @@
 import { type Settings, selectionOf } from '../config/settings.js';
 import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
-import { ANY_KEY } from '../libraries/patterns.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
@@ -105,8 +104,7 @@ export function createSources(
   });
   const tracing = makeTracing(settings, {
     ...shared,
-    // An open stream cannot change its filter.
-    patterns: settings.discover ? [ANY_KEY] : patterns,
+    patterns: () => selection.allPatterns,
     port: context.trace,
     recognizer,
     watches: (key) => watch.watches(key),

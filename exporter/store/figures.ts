@@ -136,7 +136,9 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   const has = (...wanted: Source[]) => wanted.some((source) => sources.includes(source));
   const exists = (name: CountName) => steps.at(-1)?.[name] !== undefined;
   const count = (name: CountName | 'holds', isSeen: boolean) => sumOf(steps, name) || (isSeen ? 0 : null);
-  const calls = count('calls', exists('calls') && has('client', 'trace_always'));
+  const seesCalls = exists('calls') && has('client', 'trace_always');
+  // Calls from an earlier part of the period would make it look as if none had failed since.
+  const calls = seesCalls || sumOf(steps, 'failedCalls') > 0 ? count('calls', seesCalls) : null;
   return {
     calls,
     failedCalls: count('failedCalls', calls !== null),

@@ -102,8 +102,9 @@ export class ObservedHolds {
   }
 
   #count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
-    const { clock, metrics, hotKeys, leaseUse, note } = this.#context;
-    metrics.recordEvent(event);
+    const { clock, metrics, coverage, hotKeys, leaseUse, note } = this.#context;
+    if (event.source === 'trace' && coverage.isPartial) metrics.recordAsWatched(event);
+    else metrics.recordEvent(event);
     if (event.kind === 'release') leaseUse.add(event, clock.wallMs());
     // A sweep knows neither when holds began nor how many it missed. Only the end of a watched hold has a lease.
     if (event.source === 'sweep' && event.leaseMs === undefined) return;

@@ -16,6 +16,8 @@ export interface PagingFacts {
   readonly isNormallyReleased: boolean;
   /** The trace has lately given up on one of its holders. */
   readonly hasUnfollowed: boolean;
+  /** `--trace` is not off, so it is no advice. Default false. */
+  readonly isTraceAsked?: boolean;
   /** Undefined without `--watch-connections`. */
   readonly connections: { readonly state: ConnectionWatch['state']; readonly calmShare: number } | undefined;
 }
@@ -91,19 +93,19 @@ function judgeOverruns({
   library,
   isNormallyReleased,
   connections,
+  isTraceAsked = false,
 }: PagingFacts): Paging {
-  const canTrace = !library?.trace?.releasesByDelete;
-  const orTrace = canTrace ? ', or add --trace after-expiry' : '';
+  const hasToken = !library?.trace?.releasesByDelete;
+  const canTrace = hasToken && !isTraceAsked;
+  const orTrace = canTrace ? ', or add --trace auto' : '';
   if (!sources.includes('watch')) return no('its keys are not watched; the log says why');
   if (isFound && policy.kind === 'unknown') return no(NEVER_RELEASED);
   if (!isListed || policy.kind !== 'mutex') return no(`list it under resources: with kind: mutex${orTrace}`);
   if (library?.hasRunId) return yes('when its process uses a lock again');
+  if (library?.hasNoOwnConnection && !hasToken)
+    return no('its library shows no late holder; count losses in the application');
   if (library?.hasNoOwnConnection)
-    return no(
-      canTrace
-        ? 'add --trace after-expiry'
-        : 'its library shows no late holder; count losses in the application',
-    );
+    return no(canTrace ? 'add --trace auto' : 'only the trace can show its late holders, and it cannot now');
   if (connections === undefined) return no(`add --watch-connections${orTrace}`);
   const { state, calmShare } = connections;
   if (state !== 'ok') return no(CONNECTION_HINTS[state]);
@@ -111,7 +113,7 @@ function judgeOverruns({
   const calm = `${Math.floor(calmShare * 100)}% of the time`;
   if (calmShare >= CALM_ENOUGH)
     return { ...yes(`if all connections stay open, as they did ${calm}`), calmShare };
-  const text = `connections come and go: all stayed open ${calm}${canTrace ? '; add --trace after-expiry' : ''}`;
+  const text = `connections come and go: all stayed open ${calm}${canTrace ? '; add --trace auto' : ''}`;
   return { pages: calmShare > 0 ? 'at_times' : 'no', text, calmShare };
 }
 

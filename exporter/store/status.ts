@@ -37,6 +37,10 @@ function statusOf({ settings, sampling, ledger }: Store, producers: ReadonlyMap<
     store: settings.store,
     sampler: { mode: sampledBy(settings), ...sampling?.sampler.state() },
     watchesAll: sampling?.watch.isComplete ?? false,
+    trace: {
+      setting: settings.trace,
+      ...(sampling?.tracing.state() ?? ({ mode: 'off', reason: 'ok' } as const)),
+    },
     producers: producers.get(settings.store) ?? 0,
     ledger: ledger.size(),
   };

@@ -322,7 +322,12 @@ export class Store implements ReportPort {
       library: library ?? null,
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
       paging: judgePaging({
-        ...{ sources, hasUnfollowed, library: libraryById(library) },
+        ...{
+          sources,
+          hasUnfollowed,
+          library: libraryById(library),
+          isTraceAsked: this.settings.trace !== 'off',
+        },
         ...this.policyFacts(resource),
         isNormallyReleased: this.#observed.habits.isNormallyReleased(resource),
         connections: connections && {
@@ -374,7 +379,10 @@ export class Store implements ReportPort {
       heldKeys: ledger.heldKeys,
       trace: {
         emit: (event) => this.applyObserved(event),
-        traceChanged: metrics.publishTracing,
+        traceChanged: (state) => {
+          metrics.publishTracing(state);
+          this.#coverage.modeIs(state.mode);
+        },
         countStream: metrics.countTraceStream,
         countUnfollowed: (reason, resource) => {
           this.#coverage.unfollowed(resource);
@@ -486,6 +494,7 @@ export class Store implements ReportPort {
     const isSweeping = this.settings.sampleMode !== 'held' && this.sampling?.sampler.state().status === 'ok';
     const watches = (key: string) => this.sampling?.watch.watches(key) ?? false;
     const mode = this.sampling?.tracing.state().mode ?? 'off';
+    this.#coverage.modeIs(mode);
     const traces = (resource: string, key: string) =>
       this.#coverage.sourcesOf(resource, mode, { isWatched: watches(key) });
     const selects = (key: string) => this.sampling?.selects(key) ?? false;

@@ -9,6 +9,8 @@ const MAX_MISSED_GRANTS = 5;
 const MAX_LAG_MS = 3000;
 /** A person may delete a key by hand, so a release without a token, or an unknown write, counts only for this long. */
 const BLIND_MS = 3_600_000;
+/** A new stream opens within this time after a lost connection, and counters need not start again for that. */
+const RECONNECT_MS = 5000;
 
 interface Coverage {
   missedGrants: number;
@@ -22,7 +24,7 @@ interface Coverage {
 }
 
 export interface CoverageContext {
-  readonly metrics: Pick<StoreMetrics, 'tracedCalls' | 'tracedLosses'>;
+  readonly metrics: Pick<StoreMetrics, 'tracedCalls' | 'tracedLosses' | 'withdrawTracedHolds'>;
   readonly monoMs: () => number;
   readonly hasClient: (resource: string) => boolean;
   readonly needsNoWindow: (resource: string) => boolean;
@@ -34,9 +36,31 @@ export class TraceCoverage {
   readonly #resources = new Map<string, Coverage>();
   /** Redis's clock at the last event of an unbroken stream, by server. */
   readonly #tracedUntilUs = new Map<string | undefined, number>();
+  #offSinceMs: number | undefined;
+  #isPartial = false;
 
   constructor(context: CoverageContext) {
     this.#context = context;
+  }
+
+  /** Whether some or all masters are not traced all the time, so that calls and releases are not counted. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** Withdraws the series that the trace does not measure in this mode. Call it at each change, and every second. */
+  modeIs(mode: TraceMode): void {
+    const { metrics, monoMs, hasClient } = this.#context;
+    this.#offSinceMs = mode === 'off' ? (this.#offSinceMs ?? monoMs()) : undefined;
+    const isLongOff = monoMs() - (this.#offSinceMs ?? Infinity) >= RECONNECT_MS;
+    if (mode !== 'off' || isLongOff) this.#isPartial = mode !== 'always';
+    if (!this.#isPartial) return;
+    for (const [resource, { hasLoss }] of this.#resources) {
+      if (hasClient(resource)) continue;
+      metrics.tracedCalls.withdraw(resource);
+      metrics.withdrawTracedHolds(resource);
+      if (isLongOff && !hasLoss) metrics.tracedLosses.withdraw(resource);
+    }
   }
 
   /**
@@ -99,7 +123,7 @@ export class TraceCoverage {
 
   knowsCalls(resource: string): boolean {
     const coverage = this.#of(resource);
-    return !coverage.areCallsUnknown && !this.#isMissed(coverage);
+    return !this.#isPartial && !coverage.areCallsUnknown && !this.#isMissed(coverage);
   }
 
   callsUnknown(resource: string): void {

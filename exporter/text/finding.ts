@@ -41,7 +41,7 @@ export function findingFacts(
 }
 
 const NAMELESS =
-  ', the digest of its token. The lock stores no name; --trace after-expiry shows the address and name of a late holder’s connection';
+  ', the digest of its token. The lock stores no name; --trace auto shows the address and name of a late holder’s connection';
 
 function isNameless(finding: ShownFinding): boolean {
   const { source, trace, holder } = finding;

@@ -11,6 +11,7 @@ import { heldSection, hotSection, SEARCHED_HOT } from './locks.js';
 import { ANSWER_TEXTS, header, overviewUrl, type Scene, storesOf, type View, withCode } from './parts.js';
 import { holdsFigure } from './picture.js';
 import { resourcesSection } from './resources.js';
+import { traceNotes } from './trace.js';
 import { verdictSection } from './verdict.js';
 
 /** Lines of each kind of finding. */
@@ -49,7 +50,7 @@ export function overviewPage(
 ${verdictSection(scene)}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
-${resources.length > 0 && resourcesSection(scene, view)}
+${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
 ${worstId !== undefined && worstSection(answers.finding(worstId))}
 ${findings.length > 0 && findingsSection(scene, listingOf(view))}
 ${resources.length > 0 && hotSection({ ...hot, locks: chosen(hot.locks) }, stores, nowMs)}

@@ -73,7 +73,7 @@ export function badge(answer: Answer): Html {
 /** Sets flags and the commands in backticks as code. Only for the exporter's own texts. */
 export function withCode(text: string): Part {
   return text
-    .split(/(`[^`]+`|--[a-z-]+(?: (?:after-expiry|always|watch|off)\b)?)/)
+    .split(/(`[^`]+`|--[a-z-]+(?: (?:after-expiry|always|auto|watch|off)\b)?)/)
     .map((piece, at) => (at % 2 === 0 ? piece : html`<code>${piece.replaceAll('`', '')}</code>`));
 }
 

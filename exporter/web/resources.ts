@@ -16,6 +16,7 @@ import {
   type View,
   withCode,
 } from './parts.js';
+import { traceNotes } from './trace.js';
 
 const SHOWN_RESOURCES = 10;
 /** Beside more numbers there is no space to explain a plain “Yes”. */
@@ -40,10 +41,14 @@ const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
 interface Unmeasured {
   /** The setting or source that the figure needs. Undefined if the figure does not apply. */
   readonly needs: string | undefined;
+  /** Replaces `needs` where `--trace` is set already. */
+  readonly ifTraced?: string;
 }
 
 const WATCH: Unmeasured = { needs: '--sample-mode watch' };
 const CLIENT: Unmeasured = { needs: 'the lock client' };
+const FULL_TRACE: Unmeasured = { needs: '--trace auto', ifTraced: 'a trace that runs all the time' };
+const TRACE: Unmeasured = { needs: '--trace auto', ifTraced: 'a running trace, and random tokens' };
 
 const NUMBERS: readonly (readonly [title: string, cell: (row: ResourceFigures) => Html | Unmeasured])[] = [
   ['Lost', lostCell],
@@ -59,8 +64,11 @@ const NUMBERS: readonly (readonly [title: string, cell: (row: ResourceFigures) =
 export function resourcesSection(scene: Scene, view: View): Html {
   const rows = rankedRows(scene);
   const shown = view.all ? rows : rows.slice(0, SHOWN_RESOURCES);
+  const isTraced = scene.stores.every(({ trace }) => trace.setting !== 'off');
   const numbers = NUMBERS.map(([title, cell]) => {
-    const needs = shown.map(cell).flatMap((one) => ('needs' in one ? [one.needs] : []));
+    const needs = shown
+      .map(cell)
+      .flatMap((one) => ('needs' in one ? [(isTraced && one.ifTraced) || one.needs] : []));
     return { title, cell, needs: needs.find(Boolean), isEmpty: needs.length === shown.length };
   });
   const isCrowded = numbers.filter(({ isEmpty }) => !isEmpty).length > ROOMY_NUMBERS;
@@ -89,11 +97,10 @@ export function resourcesSection(scene: Scene, view: View): Html {
       ? `${some.map(({ title }) => `“${title}”`).join(', ')} ${some.length > 1 ? 'need' : 'needs'} ${needs}`
       : [],
   );
-  const traceProblem = rows.find((one) => one.traceProblem !== null)?.traceProblem;
   return html`<section>
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
-${traceProblem && html`<p class="note warn">The trace is not running as asked (${traceProblem}). The exporter’s log says what to do.</p>`}
+${traceNotes(scene.stores)}
 ${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.join('; '))}.</p>`}
 ${shown.some(({ paging }) => paging.calmShare !== null) && html`<p class="note">If any connection to Redis closes during a hold, its holder may have been killed, so the expiry of that hold does not page.</p>`}
 ${rows.length > shown.length && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
@@ -173,7 +180,7 @@ function renewalsCell({ renewals, periodMs }: ResourceFigures): Html | Unmeasure
 }
 
 function failedCell({ calls, failedCalls, sources }: ResourceFigures): Html | Unmeasured {
-  if (calls === null) return sources.includes('trace_always') ? CLIENT : { needs: '--trace always' };
+  if (calls === null) return sources.includes('trace_always') ? CLIENT : FULL_TRACE;
   if (calls === 0) return dash('no calls');
   return figure(percentText((failedCalls ?? 0) / calls), `of ${amount(calls, 'call')}`);
 }
@@ -186,7 +193,7 @@ function notOwnedCell({ notOwned, sources }: ResourceFigures): Html | Unmeasured
 
 /** Names the source needed to see holders that come back after their lock was gone. */
 function lateCommands(sources: readonly Source[]): Unmeasured {
-  return { needs: sources.includes('trace_always') ? 'a library with tokens' : '--trace after-expiry' };
+  return sources.includes('trace_always') ? { needs: 'a library with tokens' } : TRACE;
 }
 
 function pagingCell({ pages, text }: Paging): Html {

@@ -14,7 +14,7 @@ export const LIBRARY_FLAGS = [
   '--key-pattern',
   'invoice:*',
   '--trace',
-  'always',
+  'auto',
 ];
 
 const INVOICE_LEASE_MS = 1500;

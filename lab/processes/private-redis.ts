@@ -40,8 +40,6 @@ function launch(port: number, lines: string[]): { part: Part; ready: Promise<boo
     'no',
     '--dir',
     tmpdir(),
-    // The trace requires a limit, so that a frozen exporter cannot fill the memory.
-    ...['--client-output-buffer-limit', 'normal', '32mb', '0', '0'],
     // Its own title would overwrite the command line and the environment by which the process is known.
     '--set-proc-title',
     'no',

@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TraceMode } from '../../exporter/model/events.js';
+import { Info } from '../../exporter/redis/info.js';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
 import { type BenchResult, judge } from './result.js';
+import { runAutoBench } from './trace-auto.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
 
 const ROUNDS = 3;
@@ -25,35 +27,37 @@ export async function runTraceBench(): Promise<(BenchResult | ValueResult)[]> {
   const target = { bench: 'trace', direction: 'at_most' } as const;
   const ratios = rounds.map(({ off, always }) => always.redisUs / off.redisUs);
   return [
-    judge('trace', 'always: server time, against no trace', ratios, 2, {}, 'at_most'),
+    judge('trace', 'always: server time, against no trace', ratios, 1.5, {}, 'at_most'),
     judgeValue(
-      { ...target, case: 'always: exporter time for a line, beyond watching', unit: 'µs', bar: 10 },
+      { ...target, case: 'always: exporter time for a line, beyond watching', unit: 'µs', bar: 3 },
       rounds.map(({ off, always }) => always.exporterUs - off.exporterUs),
       { withWatchingUs: rounds.map(({ always }) => tenths(always.exporterUs)) },
     ),
     judgeValue({ ...target, case: 'after-expiry, no expiry: MONITOR', unit: 'calls', bar: 0 }, [monitors]),
+    ...(await runAutoBench()),
   ];
 }
 
-/** CPU times for each line that MONITOR prints or would print. */
+/** CPU times for each line that MONITOR prints or would print, and the calls of MONITOR after the start. */
 async function measure(mode: TraceMode): Promise<{ redisUs: number; exporterUs: number; monitors: number }> {
-  const redis = await startRedis({ args: ['--client-output-buffer-limit', 'normal', '32mb', '0', '0'] });
+  const redis = await startRedis();
   const admin = redis.client();
-  const isTraced = async () => String(await admin.client('LIST')).includes('flags=O');
-  const exporter = await startExporterProcess(['--redis-url', redis.url, '--trace', mode]);
+  const streamId = async () => /^id=(\d+).* flags=\w*O/m.exec(String(await admin.client('LIST')))?.[1];
+  const countMonitors = async () => new Info(await admin.info('commandstats')).calls('monitor');
+  const exporter = await startExporterProcess([redis.url, '--trace', mode]);
   try {
-    const isWatching = async () => (await exporter.value('redis_lock_watching', { reason: 'ok' })) === 1;
-    await waitFor(isWatching, { what: 'the watch' });
-    if (mode === 'always') await waitFor(isTraced, { what: 'the trace' });
+    await waitFor(() => exporter.value('redis_lock_watching', { reason: 'ok' }), { what: 'the watch' });
+    if (mode !== 'off')
+      await waitFor(() => exporter.value('redis_lock_tracing', { reason: 'ok' }), { what: 'the trace' });
+    const [stream, probes] = [await streamId(), await countMonitors()];
     await load(redis, WARM_UP_MS);
     const [redisMs, exporterMs] = [cpuMsOf(redis.pid), cpuMsOf(exporter.process.pid)];
     const lines = await load(redis, LOAD_MS);
     const redisUs = ((cpuMsOf(redis.pid) - redisMs) * 1000) / lines;
     const exporterUs = ((cpuMsOf(exporter.process.pid) - exporterMs) * 1000) / lines;
-    const monitors = Number(/cmdstat_monitor:calls=(\d+)/.exec(await admin.info('commandstats'))?.[1] ?? 0);
-    if (mode === 'always' && (monitors !== 1 || !(await isTraced())))
+    if (mode === 'always' && (stream === undefined || stream !== (await streamId())))
       throw new Error(`the trace was interrupted:\n${exporter.process.stdout.text()}`);
-    return { redisUs, exporterUs, monitors };
+    return { redisUs, exporterUs, monitors: (await countMonitors()) - probes };
   } finally {
     await exporter.process.kill('SIGKILL');
     await redis.stop();

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
+import { DISCOVER_RIGHTS } from '../../exporter/redis/rights.js';
 import { fenceKey } from '../../lua/fence-key.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { httpPost } from '../support/http.js';
@@ -45,6 +46,7 @@ const [
   CLUSTER_REPLICA = '',
   CONNECTIONS = '',
   CLUSTER_CONNECTIONS = '',
+  TRACE = '',
 ] = ACL_LINES;
 const KEY = 'lock:stock:1';
 
@@ -64,6 +66,15 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
       await expectWhole(exporter);
       if (mode === 'watch') await expectWatched(exporter);
     });
+  });
+
+  it('for the trace of a server with default settings, and for the README with the rights to find locks', async () => {
+    const { url } = await startAlone(`${TRACE} ${DISCOVER_RIGHTS}`);
+    const exporter = await start(url, '--trace', 'auto');
+    const state = { mode: 'always', reason: 'ok' };
+    await waitFor(() => exporter.value('redis_lock_tracing', state), { what: 'the trace' });
+    await expect.poll(() => exporter.process.stdout.text()).toContain('connections are watched');
+    expect(exporter.process.stdout.text()).not.toContain('"level":"warn"');
   });
 
   it('for the connections of a server', async () => {

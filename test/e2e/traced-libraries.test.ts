@@ -11,12 +11,12 @@ import { waitFor } from '../support/wait-for.js';
 const SECRET = 'a-value-of-another-key';
 const SERVER = ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru'];
 
-async function tracedRedis(...flags: string[]) {
+async function tracedRedis(mode: string, ...flags: string[]) {
   const server = await startRedis({ args: SERVER });
   onTestFinished(() => server.stop());
   const redis = server.client();
   const exporter = await startExporterProcess([
-    ...['--redis-url', server.url, '--trace', 'always', '--first-increment-hold', '0s'],
+    ...['--redis-url', server.url, '--trace', mode, '--first-increment-hold', '0s'],
     ...flags,
   ]);
   onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
@@ -24,8 +24,6 @@ async function tracedRedis(...flags: string[]) {
     waitFor(async () => (await exporter.value('redis_lock_tracing', { reason })) !== undefined, {
       what: reason,
     });
-  await isTracing('no_server_limit');
-  await redis.config('SET', 'client-output-buffer-limit', 'normal 8mb 0 0');
   await isTracing('ok');
   return { redis, exporter, isTracing };
 }
@@ -34,6 +32,7 @@ it('the late release of another library is a lost lock, and no value or token le
   const state = makeTempDir('state');
   onTestFinished(state.remove);
   const { redis, exporter } = await tracedRedis(
+    'auto',
     '--locks-of',
     'redis-semaphore',
     '--reveal-keys',
@@ -63,15 +62,20 @@ it('the late release of another library is a lost lock, and no value or token le
   for (const secret of [SECRET, mutex.identifier]) expect(all).not.toContain(secret);
 });
 
-it('a frozen exporter evicts no key of a Redis with the required limit, and traces again afterwards', async () => {
-  const { redis, exporter, isTracing } = await tracedRedis();
+it('a frozen exporter evicts no key of a Redis with default settings, and traces again afterwards', async () => {
+  const { redis, exporter, isTracing } = await tracedRedis('always');
   await Promise.all(Array.from({ length: 100 }, (_, at) => redis.set(`lock:${at}`, 'token', 'EX', 3600)));
   await exporter.process.pause();
+  await waitFor(async () => !String(await redis.client('LIST')).includes('flags=O'), {
+    what: 'the end of the lease',
+  });
   // MONITOR prints a zero byte as four, so this is twice maxmemory.
   for (let turn = 0; turn < 256; turn += 1) await redis.set('other', Buffer.alloc(64 * 1024));
   expect(await redis.keys('lock:*')).toHaveLength(100);
   expect(await redis.info('stats')).toContain('evicted_keys:0');
-  expect(await redis.client('LIST')).not.toContain('flags=O');
+  await waitFor(async () => /instantaneous_input_kbps:\d{1,2}\./.test(await redis.info('stats')), {
+    what: 'the traffic to be over',
+  });
   await exporter.process.resume();
   await waitFor(async () => String(await redis.client('LIST')).includes('flags=O'), { what: 'a new stream' });
   await isTracing('ok');

@@ -41,7 +41,7 @@ clients:
 # Any other option by its name without the leading --, and the policies of resources (docs/reference/options.md):
 #   store: shop
 #   key-prefix: [lock:, 'app:lock:']
-#   trace: after-expiry
+#   trace: auto
 #   resources:
 #     nightly-report: { kind: cron, interval: 25h }
 #     order: { page-on: overruns }

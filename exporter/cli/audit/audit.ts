@@ -2,9 +2,10 @@ import type { Clock } from '../../../contract/clock.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import type { ClientCommand, TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
-import type { Stopped } from '../../sources/trace/guards.js';
+import { LeaseProbe } from '../../sources/trace/lease-probe.js';
 import { openMonitor } from '../../sources/trace/monitor.js';
 import { createTracer } from '../../sources/trace/rules/tracer.js';
+import type { Stopped } from '../../sources/trace/stopped.js';
 import type { Omission } from './omissions.js';
 
 /** The receiver of one audit. */
@@ -139,6 +140,7 @@ async function openStream(
     node,
     clock: options.clock,
     budgetBytesPerS: options.budgetBytesPerS,
+    leaseProbe: new LeaseProbe(),
     needsServerLimit: false,
     onCommand: (command) => {
       coverage.commands += 1;

@@ -6,8 +6,10 @@ import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import type { TraceSelection } from '../../sources/trace/events.js';
-import { Guards, type Stopped } from '../../sources/trace/guards.js';
+import { LeaseProbe } from '../../sources/trace/lease-probe.js';
+import { checkServer } from '../../sources/trace/monitor.js';
 import { inferResource } from '../../sources/trace/rules/key-groups.js';
+import type { Stopped } from '../../sources/trace/stopped.js';
 import {
   type AuditOptions,
   type Auditor,
@@ -58,7 +60,7 @@ async function readRedis(
     const message =
       'some masters of the cluster were not traced: use a redis+cluster:// URL, and check its nodes';
     if (isPartial) result.stopped ??= { reason: 'other_nodes', message };
-    return { ...result, obstacles: await obstaclesOf(nodes.masters) };
+    return { ...result, obstacles: await obstaclesOf(nodes.masters, context) };
   } catch (error) {
     return { problem: explain(error) };
   } finally {
@@ -77,10 +79,19 @@ function selectionOf(settings: Settings): TraceSelection {
   };
 }
 
-/** Why the exporter would not trace these masters. Unlike an audit, it needs a limit on the server. */
-async function obstaclesOf(masters: readonly SampledNode[]): Promise<Stopped[]> {
+/** Why the exporter would not trace these masters. Unlike an audit, it must not rely on its own health. */
+async function obstaclesOf(
+  masters: readonly SampledNode[],
+  { clock }: ConnectionContext,
+): Promise<Stopped[]> {
   const check = (node: SampledNode) =>
-    new Guards({ node, budgetBytesPerS: Infinity, needsServerLimit: true }).beforeStart();
+    checkServer({
+      node,
+      clock,
+      leaseProbe: new LeaseProbe(),
+      budgetBytesPerS: Infinity,
+      needsServerLimit: true,
+    });
   return (await Promise.all(masters.map(check))).filter((stop) => stop !== undefined);
 }
 

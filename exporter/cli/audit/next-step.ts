@@ -3,7 +3,7 @@ import { shapeOf } from '../../libraries/key-shape.js';
 import { lockKeys } from '../../libraries/patterns.js';
 import { type KeySelection, selectedPatterns } from '../../libraries/selection.js';
 import type { TracedKey } from '../../sources/trace/events.js';
-import { LIMIT_RISK, limitCommand, type Stopped } from '../../sources/trace/guards.js';
+import type { Stopped } from '../../sources/trace/stopped.js';
 import { plainText, shellWord } from '../../text/plain.js';
 import { type Line, listText } from './lines.js';
 
@@ -23,17 +23,17 @@ export interface NextStep {
 
 type Flag = readonly [flag: string, value: string];
 
-const START = 'redis-lock-exporter --trace after-expiry';
+const START = 'redis-lock-exporter --trace auto';
 /** With more flags, each gets a line of its own. */
 const FLAGS_IN_LINE = 4;
 
-/** The steps from an audit to alerts: the limit that the trace needs, and an exporter that selects the same keys. */
+/** The steps from an audit to alerts: what the trace lacks, and an exporter that selects the same keys. */
 export function nextLines(step: NextStep): Line[] {
   const databases = [...new Set(step.keys.map(({ db }) => db))].sort((a, b) => a - b);
   const unnamed = step.keys.filter((key) => shapeOf(key.key) === '*' && !selects(step.settings, key));
   return [
     'Next, be alerted to every lost lock.',
-    ...limitLines(step.obstacles),
+    ...(step.obstacles ?? []).slice(0, 1).map(({ message }) => `  ${message}`),
     ...databases.flatMap((db) => [
       `  Run this with your --redis-url${databases.some(Boolean) ? `, which must end in /${db}` : ''}:`,
       ...commandLines(flagsFor({ ...step, keys: step.keys.filter((key) => key.db === db) })),
@@ -46,21 +46,6 @@ export function nextLines(step: NextStep): Line[] {
           `  No pattern selects keys that are only an id, so give them a prefix: ${listText([...new Set(unnamed.map(({ resource }) => resource))])}`,
         ]
       : []),
-  ];
-}
-
-function limitLines(obstacles: NextStep['obstacles']): Line[] {
-  if (obstacles === undefined)
-    return [
-      `  The trace starts only if Redis has a client-output-buffer-limit. The exporter logs the CONFIG SET that fits your server. ${LIMIT_RISK}`,
-    ];
-  const other = obstacles.find(({ advisedLimitMb }) => advisedLimitMb === undefined);
-  if (other) return [`  ${other.message}`];
-  if (obstacles.length === 0) return [];
-  const limitMb = Math.min(...obstacles.map(({ advisedLimitMb = Infinity }) => advisedLimitMb));
-  return [
-    `  The trace needs a limit that fits Redis’s free memory. ${LIMIT_RISK} Send this to each master:`,
-    { text: `    ${limitCommand(limitMb)}` },
   ];
 }
 

@@ -131,7 +131,7 @@ function resourceRow(resource: string, tally: ResourceTally, { isWhole }: { read
     libraries: [...new Set([...tally.examples.values()].flatMap(({ library }) => library ?? []))],
     databases: [...tally.databases].sort((a, b) => a - b),
     ...counts,
-    lossesKnown: isWhole && blindSpots.size === 0,
+    lossesKnown: isWhole && blindSpots.size === 0 && !tally.hasConstantToken,
     blindSpots: [...blindSpots].map(([cause, command]) => ({ cause, command })),
     failedCalls: ifKnown(calls.failed),
     failedRatio: ifKnown(allCalls > 0 ? calls.failed / allCalls : null),

@@ -41,6 +41,8 @@ export class ResourceTally {
   readonly blindSpots = new Map<BlindSpot, string>();
   readonly databases = new Set<number>();
   readonly examples = new Map<string, TracedKey>();
+  /** Any caller can then release the lock, and nothing shows that it was another's. */
+  hasConstantToken = false;
 }
 
 /** A holder that came back after its hold had lapsed. */
@@ -113,6 +115,7 @@ export class Tally {
         return;
       case 'mistake': {
         const seen = this.mistakes.get(event.mistake) ?? { count: 0, example: event, resources: new Set() };
+        resource.hasConstantToken ||= event.mistake === 'constant_token';
         seen.count += 1;
         seen.resources.add(name);
         this.mistakes.set(event.mistake, seen);

@@ -118,6 +118,7 @@ function nothingLines({ hasSelection, database, likelyKeys }: AuditReport): stri
 }
 
 function noteLines({ resources: rows, omissions }: AuditReport): string[] {
+  const isAllRead = ({ blindSpots }: ResourceRow) => omissions.length + blindSpots.length === 0;
   const those = (text: string, applies: (row: ResourceRow) => boolean) => {
     const names = rows.filter(applies).map(({ resource }) => resource);
     return names.length > 0 ? `${text}: ${listText(names)}` : '';
@@ -144,7 +145,11 @@ function noteLines({ resources: rows, omissions }: AuditReport): string[] {
     ),
     those(
       'Failed calls and waits are unknown, because the commands do not show which attempts belong to one call, or which were refused',
-      (row) => row.failedCalls === null && row.lossesKnown,
+      (row) => row.failedCalls === null && isAllRead(row),
+    ),
+    those(
+      'Losses are unknown, because with a constant token any caller may have released another’s lock',
+      (row) => !row.lossesKnown && isAllRead(row),
     ),
     omissions.length > 0 ? 'Failed calls, waits and losses are unknown, because the file is not whole.' : '',
     ...causes.map(({ cause, command }) =>

@@ -220,7 +220,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" or "connection". Absent with --trace off.',
+    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" on a quiet server and "after-expiry" on a busy one. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU) or "connection". Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',
@@ -249,6 +249,6 @@ export const TRACE_FAMILIES = {
       'no_server_limit',
       'low_memory',
     ].map((reason) => [reason]),
-    help: 'Expiries whose holder was not waited for until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent or short, or the resource is never released; not counted for the kind unknown. "moved": the slot of the key went to another master. Other reasons as in redis_lock_tracing.',
+    help: 'Expiries whose holder was not waited for, without a gap, until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent or short, or the resource is never released; not counted for the kind unknown. "moved": the slot of the key went to another master. Other reasons as in redis_lock_tracing.',
   },
 } as const satisfies FamilyTable;

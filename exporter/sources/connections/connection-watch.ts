@@ -34,8 +34,8 @@ const MAX_QUESTIONS = 1000;
 
 export const CONNECTION_HINTS: Readonly<Record<Exclude<ConnectionsState, 'ok'>, string>> = {
   starting: 'wait until Redis answers',
-  refused: `give the Redis user ${COMMANDS.info} ${COMMANDS.connections}, or use --trace after-expiry`,
-  too_many_clients: `Redis has more than ${MAX_CLIENTS} clients, so use --trace after-expiry`,
+  refused: `give the Redis user ${COMMANDS.info} ${COMMANDS.connections}, or use --trace auto`,
+  too_many_clients: `Redis has more than ${MAX_CLIENTS} clients, so use --trace auto`,
 };
 
 /**

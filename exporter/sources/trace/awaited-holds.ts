@@ -1,11 +1,12 @@
 import type { Clock } from '../../../contract/clock.js';
 import { type ExpiredEvent, isSameExpiry, type ObservedEvent } from '../../model/events.js';
-import type { KnownHold, TracedHold, TraceEvent } from './events.js';
+import type { KnownHold, Lapse, TracedHold, TraceEvent, UnfollowedReason } from './events.js';
 import type { KeyHolders } from './seeding.js';
+import { FIRST_WAIT_MS, type WindowNeed } from './time-share.js';
 
 const MAX_HOLDS = 10_000;
 const MAX_WITHHELD_EACH = 8;
-/** The watch and the stream report the same end within this time of each other. */
+/** The watch and the stream report the same end within this time of each other. A new stream gets as long to open. */
 const LAG_MS = 5000;
 /** A holder that has shown up without a release keeps the window open for this long, because a release often follows. */
 const RELEASE_WAIT_MS = 5000;
@@ -16,8 +17,17 @@ interface Awaited {
   readonly sinceMs: number;
   certainty: 'expected' | 'suspected' | 'confirmed' | 'expired';
   progress: 'unread' | 'following' | 'lapsed' | 'ended' | 'given_up';
+  unreadSinceMs: number;
+  /** Undefined until a stream has shown it. */
+  lapse: Lapse | undefined;
   /** The events of a hold that is not confirmed yet. */
   readonly withheld: TraceEvent[];
+  /** The events that the store has had, because each new stream repeats them. `last` is the end of the wait. */
+  readonly sent: Set<'lapsed' | 'lost' | 'last'>;
+  /** Why no stream covered a part of the wait, in which the holder may have come back unseen. */
+  gap: UnfollowedReason | undefined;
+  /** The event with which the last stream gave it up. */
+  cutShort: TraceEvent | undefined;
   /** A holder that a reading found in its place. */
   next: TracedHold | undefined;
   /** The hold needs a window until then, unless it is only suspected or is done. */
@@ -25,34 +35,44 @@ interface Awaited {
   keepUntilMs: number;
 }
 
+/** The stream from which an event comes. */
+export interface StreamFacts {
+  readonly sinceUs: number;
+  /** Why it follows the hold no further; undefined if it goes on. */
+  readonly endsBy: UnfollowedReason | undefined;
+}
+
 export interface AwaitedHoldsOptions {
   readonly clock: Clock;
+  /** After this time a holder counts as not seen. */
   readonly windowMs: number;
-  /** How long the next holder keeps a window open. It is followed for `windowMs` while others do. */
-  readonly waitMs: () => number;
+  /** For this time, which is at least `windowMs`, its token still proves a loss. */
+  readonly waitForTokenMs: number;
   readonly emit: (event: TraceEvent) => void;
+  readonly onUnfollowed: (reason: UnfollowedReason, resource: string) => void;
   readonly onEvicted: () => void;
 }
 
 /**
  * The holds of one server whose leases end, and whose holders are looked for. It picks their events from a stream that
- * may have begun in the middle of other holds, and so may be wrong about those.
+ * may have begun in the middle of other holds, and so may be wrong about those. A hold that has expired outlives its
+ * stream: the next one looks for its token too, also on another master.
  *
  * `certainty` says whether the hold was real, and was not released or renewed before the stream. Its events are withheld
  * in the first two states:
  * - `expected`: the watch knows the hold, and its lease is about to end.
- * - `suspected`: only the stream has shown its lapse. It keeps no window open.
+ * - `suspected`: only a window has shown its lapse. It keeps no window open.
  * - `confirmed`: by a reading within the stream, by a grant that the stream has seen for sure, or, if it was suspected,
  *   by the watch's report of an unknown end.
  * - `expired`: the watch has reported the expiry, from any other state. The store waits for a last event.
  *
- * `progress` says how far the stream has shown the hold. In the last two states the hold is done, and is kept only until
- * the watch has caught up:
- * - `unread`: its key has yet to be read within the stream.
+ * `progress` says how far the present stream has shown the hold. In the last two states the hold is done, and is kept only
+ * until the watch has caught up:
+ * - `unread`: its key has yet to be read within a stream.
  * - `following`: the tracer has the hold from that reading.
  * - `lapsed`: the stream has shown the lapse, from either state before.
- * - `ended`: the wait for the holder is over, after the lapse.
- * - `given_up`: the stream will show no lapse, because it has ended or has shown a renewal or a release.
+ * - `ended`: its holder has released it, or cannot be recognised any more.
+ * - `given_up`: the stream will show no lapse, because it has shown a renewal or a release.
  */
 export class AwaitedHolds {
   readonly #options: AwaitedHoldsOptions;
@@ -63,13 +83,26 @@ export class AwaitedHolds {
     this.#options = options;
   }
 
-  get needsWindow(): boolean {
-    for (const awaited of this.#all) if (this.#isWaiting(awaited)) return true;
-    return false;
+  /** Undefined if no holder needs a window. */
+  get need(): WindowNeed | undefined {
+    const nowMs = this.#options.clock.monoMs();
+    let need: WindowNeed | undefined;
+    for (const awaited of this.#all) {
+      if (!isWaiting(awaited, nowMs)) continue;
+      if (nowMs < awaited.sinceMs + FIRST_WAIT_MS) return 'first';
+      need = 'longer';
+    }
+    return need;
   }
 
-  keysToSeed(): string[] {
-    return [...this.#all].filter(({ progress }) => progress === 'unread').map(({ hold }) => hold.key);
+  /** The keys that a new stream must read: at once for holders that are awaited, and in time for older expiries. */
+  unreadKeys(): { readonly urgent: string[]; readonly later: string[] } {
+    const nowMs = this.#options.clock.monoMs();
+    const keys = { urgent: [] as string[], later: [] as string[] };
+    for (const awaited of this.#all)
+      if (awaited.progress === 'unread')
+        keys[isWaiting(awaited, nowMs) ? 'urgent' : 'later'].push(awaited.hold.key);
+    return keys;
   }
 
   /** A lease is about to end. */
@@ -92,12 +125,15 @@ export class AwaitedHolds {
   }
 
   /** The watch has reported a release, a renewal, or an end of unknown kind. */
-  observed({ kind, key, owner }: ObservedEvent): void {
+  observed({ kind, key, owner, serverUs }: ObservedEvent): void {
     const isUnknown = kind === 'unwatched' || kind === 'dropped';
     for (const awaited of this.#ofOwner(key, owner)) {
       // The watch knew this holder, so it is no guess of the stream. Only a seed could be outdated.
       if (isUnknown && awaited.certainty === 'suspected') this.#confirm(awaited);
       else if (!isUnknown && !isReported(awaited)) this.#remove(awaited);
+      // The token has had the lock again between two streams, so its later commands refer to that hold.
+      else if (!isUnknown && awaited.progress === 'unread' && serverUs > (awaited.hold.expiresUs ?? 0))
+        this.#giveUp(awaited);
     }
   }
 
@@ -111,7 +147,7 @@ export class AwaitedHolds {
       const [first] = reading?.holds ?? [];
       const same = reading?.holds.find(({ owner }) => owner === hold.owner);
       if (same === undefined) {
-        awaited.next = first && tracedOf(first);
+        awaited.next ??= first && tracedOf(first);
         over.push(hold);
       } else if (isSameExpiry(same.expiresUs, hold.expiresUs)) this.#confirm(awaited);
       else this.#giveUp(awaited);
@@ -119,106 +155,184 @@ export class AwaitedHolds {
     return over;
   }
 
+  /** The holds that had certainly expired at this reading, and of which the stream has shown nothing so far. */
+  expiredAt({ key, atUs }: KeyHolders): KnownHold[] {
+    return (this.#byKey.get(key) ?? [])
+      .filter((awaited) => awaited.progress === 'following' && hasExpired(awaited))
+      .map(({ hold }) => hold)
+      .filter(({ expiresUs = Infinity }) => expiresUs < atUs);
+  }
+
   /** Takes an event of the tracer. Returns false if it concerns no hold of the table. */
-  take(event: TraceEvent, streamSinceUs: number): boolean {
+  take(event: TraceEvent, stream: StreamFacts): boolean {
     if (!('hold' in event) || event.kind === 'granted') return false;
     const { key, owner } = event.hold;
     const lapse = 'lapse' in event ? event.lapse : undefined;
     const open = this.#ofOwner(key, owner).filter((awaited) => !isDone(awaited));
+    const isCutShort = event.kind === 'unfollowed' && stream.endsBy !== undefined;
     if (lapse === undefined) {
-      for (const awaited of open) if (awaited.progress === 'following') this.#giveUp(awaited);
+      for (const awaited of open) if (awaited.progress === 'following' && !isCutShort) this.#giveUp(awaited);
       return false;
     }
     const awaited =
-      open.find(({ hold }) => isSameExpiry(hold.expiresUs, lapse.atUs)) ??
-      open.findLast(() => lapse.by !== 'expired');
+      open.find((one) => isSameExpiry(one.lapse?.atUs ?? one.hold.expiresUs, lapse.atUs)) ??
+      open.findLast((one) => lapse.by !== 'expired' && one.lapse === undefined && !one.sent.has('last'));
     if (awaited === undefined) return false;
-    this.#advance(awaited, event, streamSinceUs);
+    awaited.lapse = lapse;
+    if (isCutShort) awaited.cutShort = event;
+    else this.#advance(awaited, event, stream);
     return true;
   }
 
-  /** Keeps the events of a lapse that only the stream has shown so far, in case the watch reports it late. */
-  suspect(event: TraceEvent, streamSinceUs: number): void {
-    if (event.kind !== 'lapsed' || this.#all.size >= MAX_HOLDS / 2) return;
+  /**
+   * Takes a lapse that the watch has not reported so far. Returns false if the table is too full.
+   * @param certainty `suspected` keeps its events back, in case the watch reports it late
+   */
+  lapsed(
+    event: TraceEvent & { readonly kind: 'lapsed' },
+    certainty: 'suspected' | 'confirmed',
+    stream: StreamFacts,
+  ): boolean {
+    if (this.#all.size >= MAX_HOLDS / 2 && !this.#evictOverdue()) return false;
     const awaited = this.#add({ ...event.hold, token: undefined, expiresUs: event.lapse.atUs });
-    if (awaited === undefined) return;
-    awaited.certainty = 'suspected';
-    this.#advance(awaited, event, streamSinceUs);
+    if (awaited === undefined) return false;
+    Object.assign(awaited, { certainty: 'suspected', lapse: event.lapse });
+    if (certainty === 'confirmed') this.#confirm(awaited);
+    this.#advance(awaited, event, stream);
+    return true;
   }
 
-  tick(): void {
-    const nowMs = this.#options.clock.monoMs();
-    for (const awaited of this.#all) if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
+  /** @param whyNoStream undefined if a stream is open, or can open now */
+  tick(whyNoStream: UnfollowedReason | undefined): void {
+    const { clock, windowMs } = this.#options;
+    const nowMs = clock.monoMs();
+    for (const awaited of this.#all) {
+      const isUnread = awaited.progress === 'unread';
+      const isLongUnread = isUnread && nowMs >= awaited.unreadSinceMs + LAG_MS;
+      if (isUnread) awaited.gap ??= whyNoStream ?? (isLongUnread ? 'starting' : undefined);
+      // The tracer normally ends the wait earlier, with `silent`.
+      if (isLongUnread || nowMs >= awaited.sinceMs + windowMs + LAG_MS) this.#endWait(awaited);
+      if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
+    }
   }
 
-  /** There is no stream any more. */
-  interrupt(): void {
-    for (const awaited of this.#all) if (!isDone(awaited)) this.#drop(awaited);
+  /** The stream has ended, or shows this key no more. Holds that have expired wait for the next one. */
+  interrupt(reason: UnfollowedReason, key?: string): void {
+    for (const awaited of key === undefined ? this.#all : (this.#byKey.get(key) ?? [])) {
+      if (isDone(awaited)) continue;
+      awaited.gap ??= reason;
+      if (!hasExpired(awaited)) this.#drop(awaited);
+      else if (awaited.progress !== 'unread')
+        Object.assign(awaited, { progress: 'unread', unreadSinceMs: this.#options.clock.monoMs() });
+    }
+  }
+
+  keys(): string[] {
+    return [...this.#byKey.keys()];
+  }
+
+  /** Passes the holds of a key to the table of its new master. */
+  moveTo(other: AwaitedHolds, key: string): void {
+    this.interrupt('moved', key);
+    for (const awaited of this.#byKey.get(key) ?? []) {
+      const { owner, expiresUs } = awaited.hold;
+      this.#remove(awaited);
+      if (other.#ofExpiry(key, owner, expiresUs) === undefined) other.#keep(awaited);
+    }
+  }
+
+  /** No stream will follow. */
+  end(): void {
+    for (const awaited of this.#all) this.#drop(awaited);
   }
 
   #add(hold: KnownHold): Awaited | undefined {
-    if (this.#all.size >= MAX_HOLDS) return void this.#options.onEvicted();
+    if (this.#all.size >= MAX_HOLDS && !this.#evictOverdue()) return void this.#options.onEvicted();
     const sinceMs = this.#options.clock.monoMs();
-    const awaited: Awaited = {
-      hold,
-      sinceMs,
-      certainty: 'expected',
-      progress: 'unread',
-      withheld: [],
-      next: undefined,
-      openUntilMs: sinceMs + LAG_MS,
-      keepUntilMs: sinceMs + LAG_MS,
-    };
+    return this.#keep({
+      ...{ hold, sinceMs, certainty: 'expected', progress: 'unread', unreadSinceMs: sinceMs },
+      ...{ lapse: undefined, gap: undefined, cutShort: undefined, next: undefined },
+      ...{ withheld: [], sent: new Set(), openUntilMs: sinceMs + LAG_MS, keepUntilMs: sinceMs + LAG_MS },
+    });
+  }
+
+  #keep(awaited: Awaited): Awaited {
+    const { key } = awaited.hold;
     this.#all.add(awaited);
-    this.#byKey.set(hold.key, [...(this.#byKey.get(hold.key) ?? []), awaited]);
+    this.#byKey.set(key, [...(this.#byKey.get(key) ?? []), awaited]);
     return awaited;
+  }
+
+  /** Removes the oldest hold, if its wait is over. */
+  #evictOverdue(): boolean {
+    const [oldest] = this.#all;
+    if (!oldest?.sent.has('last')) return false;
+    this.#remove(oldest);
+    return true;
   }
 
   #confirm(awaited: Awaited): void {
     if (isConfirmed(awaited)) return;
+    const { windowMs, waitForTokenMs } = this.#options;
     awaited.certainty = 'confirmed';
-    // The tracer normally ends the wait earlier, with `silent`.
     if (!isDone(awaited)) {
-      awaited.keepUntilMs = awaited.sinceMs + this.#options.windowMs + LAG_MS;
-      const waitMs = this.#options.waitMs();
-      awaited.openUntilMs = waitMs < this.#options.windowMs ? awaited.sinceMs + waitMs : awaited.keepUntilMs;
+      awaited.openUntilMs = awaited.sinceMs + windowMs + LAG_MS;
+      awaited.keepUntilMs = awaited.sinceMs + waitForTokenMs + LAG_MS;
     }
     for (const event of awaited.withheld.splice(0)) this.#pass(awaited, event);
   }
 
-  #advance(awaited: Awaited, event: TraceEvent, streamSinceUs: number): void {
+  #advance(awaited: Awaited, event: TraceEvent, { sinceUs }: StreamFacts): void {
     // A watch that lags cannot confirm anything, but the stream alone is enough for a grant that it has seen for sure.
-    if (event.kind === 'lapsed' && isGrantSure(event.hold, streamSinceUs)) this.#confirm(awaited);
+    if (event.kind === 'lapsed' && isGrantSure(event.hold, sinceUs)) this.#confirm(awaited);
     awaited.progress = 'lapsed';
-    if (event.kind === 'late_release' || event.kind === 'silent' || event.kind === 'unfollowed')
-      this.#finish(awaited);
+    const isLast = event.kind === 'late_release' || event.kind === 'unfollowed';
+    if (isLast || (event.kind === 'silent' && !hasExpired(awaited))) this.#finish(awaited);
     if (isConfirmed(awaited)) this.#pass(awaited, event);
     else if (isDone(awaited) || awaited.withheld.length < MAX_WITHHELD_EACH) awaited.withheld.push(event);
   }
 
   #pass(awaited: Awaited, event: TraceEvent): void {
-    const { clock, emit } = this.#options;
+    const { clock, emit, onUnfollowed } = this.#options;
+    const { sent, gap, hold } = awaited;
+    if (event.kind === 'silent') awaited.openUntilMs = Number.NEGATIVE_INFINITY;
+    if (event.kind === 'silent' || event.kind === 'unfollowed') {
+      if (sent.has('last')) return;
+      sent.add('last');
+      if (gap && !sent.has('lost')) onUnfollowed(gap, hold.resource);
+      emit(gap ? { ...event, kind: 'unfollowed' } : event);
+      return;
+    }
+    if (event.kind === 'lapsed' || event.kind === 'lost') {
+      if (sent.has(event.kind)) return;
+      sent.add(event.kind);
+    }
+    if (event.kind === 'late_release') sent.add('last');
     if (event.kind === 'lost')
       awaited.openUntilMs = Math.min(awaited.openUntilMs, clock.monoMs() + RELEASE_WAIT_MS);
     emit('next' in event ? { ...event, next: awaited.next ?? event.next } : event);
   }
 
+  /** Gives the store the last event that it waits for. A token that comes back later is still passed on. */
+  #endWait(awaited: Awaited): void {
+    if (isDone(awaited) || !isReported(awaited) || awaited.sent.has('last')) return;
+    const { hold, cutShort, lapse = { by: 'expired', atUs: hold.expiresUs ?? 0 } } = awaited;
+    this.#pass(awaited, cutShort ?? { kind: 'unfollowed', atUs: lapse.atUs, hold: tracedOf(hold), lapse });
+  }
+
   #finish(awaited: Awaited): void {
-    awaited.progress = hasLapsed(awaited) ? 'ended' : 'given_up';
+    awaited.progress = awaited.lapse ? 'ended' : 'given_up';
     awaited.keepUntilMs = this.#options.clock.monoMs() + LAG_MS;
   }
 
   /** The stream will not show a last event for this hold. */
   #giveUp(awaited: Awaited): void {
-    const { hold } = awaited;
-    const atUs = hold.expiresUs ?? 0;
-    if (!isDone(awaited) && isReported(awaited))
-      this.#options.emit({ kind: 'unfollowed', atUs, hold: tracedOf(hold), lapse: { by: 'expired', atUs } });
+    this.#endWait(awaited);
     this.#finish(awaited);
   }
 
   #drop(awaited: Awaited): void {
-    this.#giveUp(awaited);
+    this.#endWait(awaited);
     this.#remove(awaited);
   }
 
@@ -230,11 +344,6 @@ export class AwaitedHolds {
     this.#all.delete(awaited);
   }
 
-  #isWaiting(awaited: Awaited): boolean {
-    if (isDone(awaited) || awaited.certainty === 'suspected') return false;
-    return this.#options.clock.monoMs() < awaited.openUntilMs;
-  }
-
   #ofOwner(key: string, owner: string | undefined): Awaited[] {
     return this.#byKey.get(key)?.filter(({ hold }) => hold.owner === owner) ?? [];
   }
@@ -244,12 +353,12 @@ export class AwaitedHolds {
   }
 }
 
-function isConfirmed({ certainty }: Awaited): boolean {
-  return certainty === 'confirmed' || certainty === 'expired';
+function isWaiting(awaited: Awaited, nowMs: number): boolean {
+  return nowMs < awaited.openUntilMs && !isDone(awaited) && awaited.certainty !== 'suspected';
 }
 
-function hasLapsed({ progress }: Awaited): boolean {
-  return progress === 'lapsed' || progress === 'ended';
+function isConfirmed({ certainty }: Awaited): boolean {
+  return certainty === 'confirmed' || certainty === 'expired';
 }
 
 function isDone({ progress }: Awaited): boolean {
@@ -258,7 +367,12 @@ function isDone({ progress }: Awaited): boolean {
 
 /** Whether the store knows of the hold's end, from the watch or from the stream. */
 function isReported(awaited: Awaited): boolean {
-  return awaited.certainty === 'expired' || (hasLapsed(awaited) && isConfirmed(awaited));
+  return awaited.certainty === 'expired' || (awaited.lapse !== undefined && isConfirmed(awaited));
+}
+
+/** Only an expiry is certain enough to be carried into another stream. */
+function hasExpired(awaited: Awaited): boolean {
+  return isReported(awaited) && (awaited.lapse?.by ?? 'expired') === 'expired';
 }
 
 /** Early in a stream, an attempt that was refused for an unseen holder looks like a grant. */

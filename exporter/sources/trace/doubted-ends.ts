@@ -8,18 +8,18 @@ export interface DoubtedEndsOptions {
   readonly reinstate: (hold: KnownHold) => void;
   /** Whether keys can move to another master. */
   readonly isCluster: () => boolean;
-  /** Called in place of `pass` for a holder that may have come back to another master. */
-  readonly onMoved: (event: TraceEvent) => void;
+  /** Called in place of `pass`, with the hold's last event, if another master has its key. */
+  readonly onMoved: (event: HoldEvent) => void;
 }
 
 type HoldEvent = TraceEvent & { readonly hold: TracedHold };
 
 /**
- * Withholds two conclusions from absent commands until the key was read:
+ * Withholds these conclusions from absent commands until the key was read:
  *
  * - A lock `vanished` within its lease, because a script of its holder wrote nothing. MONITOR also leaves out a write
  *   that Redis refuses, as with `min-replicas-to-write`, and the holder then still has the lock.
- * - A holder was `silent`. In a cluster it may have sent its release to the next master of the slot.
+ * - In a cluster, a lock expired or its holder was `silent`. The slot may have moved, and the holder with it.
  */
 export class DoubtedEnds {
   readonly #options: DoubtedEndsOptions;
@@ -44,13 +44,16 @@ export class DoubtedEnds {
       const [first] = events;
       if (first === undefined) continue;
       const held = reading?.holds.find((hold) => hold.owner === owner);
-      if (first.kind === 'silent') {
-        if (reading?.isElsewhere) onMoved({ ...first, kind: 'unfollowed' });
-        else pass(first);
-        events.slice(1).forEach(pass);
+      const lapse = first.kind === 'silent' ? first.lapse : undefined;
+      const last = { kind: 'unfollowed', atUs: first.atUs, hold: first.hold, lapse } as const;
+      if (!hasVanished(first)) {
+        // This server has run the late command, so it still had the slot then.
+        if (!reading?.isElsewhere || events.some(({ kind }) => kind === 'lost')) events.forEach(pass);
+        else onMoved(last);
       } else if (held) reinstate(held);
-      else if (reading && !reading.isElsewhere) events.forEach(pass);
-      else pass({ kind: 'unfollowed', atUs: first.atUs, hold: first.hold, lapse: undefined });
+      else if (reading?.isElsewhere) onMoved(last);
+      else if (reading) events.forEach(pass);
+      else pass(last);
     }
   }
 
@@ -71,11 +74,14 @@ export class DoubtedEnds {
     ofKey?.delete(owner);
     // A renewal or release that succeeds disproves the loss. A new grant shows that the lock was free.
     if (event.kind === 'granted' || withheld?.[0]?.kind === 'silent') withheld?.forEach(pass);
-    const isDoubted =
-      event.kind === 'lapsed' ? event.lapse.by === 'vanished' : event.kind === 'silent' && isCluster();
-    if (!isDoubted) return false;
+    const isByTime = event.kind === 'silent' || (event.kind === 'lapsed' && event.lapse.by === 'expired');
+    if (!hasVanished(event) && !(isByTime && isCluster())) return false;
     this.#withheld.set(key, (ofKey ?? new Map()).set(owner, [event]));
     read(key);
     return true;
   }
+}
+
+function hasVanished(event: TraceEvent): boolean {
+  return event.kind === 'lapsed' && event.lapse.by === 'vanished';
 }

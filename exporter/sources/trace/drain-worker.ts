@@ -13,11 +13,17 @@ export interface DrainJob {
   readonly backlog: Int32Array;
 }
 
-/** `startsStream`: the reply to this text is the stream, to which the budget applies. */
-export type ToWorker = { readonly text: string; readonly startsStream: boolean } | 'close';
+/**
+ * `startsStream`: the reply to this text is the stream, to which the budget applies. `step`: the text to send whenever a
+ * step of a leased stream was read.
+ */
+export type ToWorker =
+  | { readonly text: string; readonly startsStream: boolean }
+  | { readonly step: string }
+  | 'close';
 
 export interface DrainEnd {
-  readonly cause: 'asked' | 'budget' | 'backlog' | 'socket';
+  readonly cause: 'asked' | 'budget' | 'backlog' | 'refused' | 'socket';
   /** Node's error code, if the socket failed. */
   readonly code?: string | undefined;
 }
@@ -56,11 +62,14 @@ function startWorker(): Worker {
 function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void {
   const PAUSE_MS = 40;
   const SMALL_READ_BYTES = 32 * 1024;
+  const LINE_FEED = 0x0a;
   const { port, backlog } = job;
   const lastSecond: { atMs: number; bytes: number }[] = [];
   let lastSecondBytes = 0;
   let pieces: Buffer[] = [];
   let isStream = false;
+  let step: string | undefined;
+  let isAtLineStart = true;
   let socket: Net.Socket | undefined;
 
   const end = (cause: DrainEnd['cause'], error?: NodeJS.ErrnoException) => {
@@ -75,10 +84,25 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void 
     while ((lastSecond[0]?.atMs ?? atMs) <= atMs - 1000) lastSecondBytes -= lastSecond.shift()?.bytes ?? 0;
     return lastSecondBytes > job.budgetBytesPerS;
   };
+  const countLines = (chunk: Buffer, first: string) => {
+    let lines = Number(isAtLineStart && chunk[0] === first.charCodeAt(0));
+    for (let at = chunk.indexOf(`\n${first}`); at >= 0; at = chunk.indexOf(`\n${first}`, at + 1)) lines += 1;
+    return lines;
+  };
+  // Only reading renews the lease, because a timer would keep the stream of a slow reader open.
+  const renew = (chunk: Buffer) => {
+    if (step === undefined) return true;
+    // Only WAIT answers with an integer.
+    const [errors, stepsRead] = [countLines(chunk, '-'), countLines(chunk, ':')];
+    isAtLineStart = chunk.at(-1) === LINE_FEED;
+    if (errors === 0 && stepsRead > 0) socket?.write(step.repeat(stepsRead));
+    return errors === 0;
+  };
   const forward = () => {
     if (pieces.length === 0) return;
+    const read = Buffer.concat(pieces);
     // A copy with its own memory, because a Buffer may share a pool that cannot be transferred.
-    const chunk = new Uint8Array(Buffer.concat(pieces));
+    const chunk = new Uint8Array(read);
     const bytes = chunk.length;
     pieces = [];
     const waitingBytes = Atomics.add(backlog, 0, bytes) + bytes;
@@ -86,6 +110,7 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void 
     if (!isStream) return;
     if (isOverBudget(bytes)) end('budget');
     else if (waitingBytes > job.maxBacklogBytes) end('backlog');
+    else if (!renew(read)) end('refused');
     else if (bytes < SMALL_READ_BYTES) {
       // Lines gather in the kernel meanwhile. A read for each line would cost more than all the parsing.
       socket?.pause();
@@ -114,7 +139,10 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void 
   port.on('close', () => socket?.destroy());
   port.on('message', (message: ToWorker) => {
     if (message === 'close') return end('asked');
-    isStream ||= message.startsStream;
-    socket?.write(message.text);
+    if ('step' in message) step = message.step;
+    else {
+      isStream ||= message.startsStream;
+      socket?.write(message.text);
+    }
   });
 }

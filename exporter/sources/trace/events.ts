@@ -99,7 +99,8 @@ export type BlindSpot = 'unknown_command' | 'partial_script' | 'shared_address';
 /**
  * A conclusion from the stream, at `atUs` by Redis's clock. An event is final, so one that is in doubt comes a little
  * later. A hold begins with `granted`, unless it began before the stream, and has exactly one last event: `released`,
- * `late_release`, `silent` or `unfollowed`. Locks of our own client give no events unless the tracer is asked for them.
+ * `late_release`, `silent` or `unfollowed`. Only with `waitForTokenMs` can a holder still come back after `silent`.
+ * Locks of our own client give no events unless the tracer is asked for them.
  */
 export type TraceEvent = { readonly atUs: number } & (
   | { readonly kind: 'granted'; readonly hold: TracedHold; readonly call: Call | undefined }
@@ -164,6 +165,8 @@ export interface TracerOptions {
   readonly emit: (event: TraceEvent) => void;
   /** How long a lapsed hold waits for its holder. */
   readonly waitForHolderMs: number;
+  /** How long after its expiry a hold is still recognised by its token, although it was `silent`. Default: no longer. */
+  readonly waitForTokenMs?: number;
   /** Default false. */
   readonly includesOwnClient?: boolean;
   /** Called for each key, hold or call that is dropped because a table is full. */
@@ -178,6 +181,10 @@ export interface Tracer {
    * MONITOR began. One without may have been released or renewed unseen, so less is concluded about it.
    */
   seed(hold: KnownHold): void;
+  /** Adds a hold that is known to have expired, also if the stream has shown its key since. */
+  seedExpired(hold: KnownHold): void;
+  /** Removes a lock whose commands now go to another server, without an event. */
+  forget(lock: Pick<TracedKey, 'db' | 'key'>): void;
   /** A reading has shown that a hold did not lapse. Follows it again, without an event. */
   reinstate(hold: KnownHold): void;
   /** Concludes what follows from time alone. Every command before `untilUs` must have been applied. */
@@ -193,17 +200,17 @@ export interface Tracer {
 export type TraceStop =
   // MONITOR is not allowed, or does not exist.
   | 'refused'
-  // The server has no limit on a stalled reader's buffer, or does not show it.
+  // The server does not end the stream by itself, and shows no limit on a stalled reader's buffer.
   | 'no_server_limit'
   | 'low_memory'
-  // The traffic is above the budget, or the reader cannot keep up.
+  // The traffic is above the budget, Redis is short of CPU, or the reader cannot keep up.
   | 'over_budget'
   | 'connection';
 
 /** Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master. */
 export type UnfollowedReason = TraceStop | 'time_share' | 'moved' | 'starting';
 
-/** The mode that is in effect on all masters of a store. `reason` says why it is below the one that was set. */
+/** The mode that is in effect on all masters of a store. `reason` says why it is below what `--trace` allows. */
 export interface TraceState {
   readonly mode: TraceMode;
   readonly reason: 'ok' | 'starting' | TraceStop;

@@ -1,80 +1,49 @@
 import type { BatchCommand } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import { isTransient, redisReasonOf } from '../../redis/errors.js';
+import { redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
-import type { TraceStop } from './events.js';
-
-/** Why a trace did not start, or has ended. */
-export interface Stopped {
-  readonly reason: TraceStop;
-  /** One line with the cause and the fix. It has no secret, and nothing from the stream. */
-  readonly message: string;
-  /** The limit on output buffers with which the trace would start. */
-  readonly advisedLimitMb?: number;
-}
-
-export const MB = 1024 * 1024;
-
-/** A size for a message, such as `1.5 MB`. */
-export function sizeText(bytes: number): string {
-  if (bytes < 1000) return `${Math.max(0, Math.round(bytes))} bytes`;
-  return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / 1e6).toFixed(1))} MB`;
-}
-
-export function connectionFailed(cause: string): Stopped {
-  return { reason: 'connection', message: `The trace has no connection to Redis: ${cause}.` };
-}
-
-export function overBudget(cause: string): Stopped {
-  return { reason: 'over_budget', message: `The trace would burden Redis: ${cause}.` };
-}
-
-export function tooMuchTraffic(traffic: string, budgetBytesPerS: number): Stopped {
-  const budget = `the budget of ${sizeText(budgetBytesPerS)} a second`;
-  return overBudget(`${traffic} ${budget}. Trace at a quieter time, or raise --trace-budget`);
-}
-
-/** Whether the server would give the same error again. */
-export function isRefusal(reply: unknown): boolean {
-  return reply instanceof Error && !isTransient(redisReasonOf(reply));
-}
-
-/** Explains the error of a command that the trace needs. The server's own text is left out, because it may quote a secret. */
-export function failureOf(command: string, error: unknown): Stopped {
-  const reason = redisReasonOf(error);
-  if (isTransient(reason)) return connectionFailed(`${command} failed (${reason})`);
-  if (reason === 'no_auth') return connectionFailed('the login was refused. Check the user and the password');
-  const message =
-    reason === 'no_permission'
-      ? `The Redis user may not run ${command}, which the trace needs. Allow it with: ACL SETUSER <user> +${command.toLowerCase()}`
-      : `This server does not offer ${command}, which the trace needs: it is renamed, or blocked by a proxy or the provider.`;
-  return { reason: 'refused', message };
-}
+import { LEASE_MS } from './lease.js';
+import {
+  connectionFailed,
+  failureOf,
+  isRefusal,
+  MB,
+  overBudget,
+  type Stopped,
+  sizeText,
+  tooMuchTraffic,
+} from './stopped.js';
 
 export interface GuardOptions {
   readonly node: SampledNode;
   /** Most bytes of the stream in any second. */
   readonly budgetBytesPerS: number;
-  /** Whether Redis itself must disconnect a reader that stalls. */
-  readonly needsServerLimit: boolean;
+  /** What protects Redis from a reader that freezes: the lease of the stream, a limit on the server, or nothing. */
+  readonly protection: 'lease' | 'server_limit' | 'none';
 }
 
 /** Most bytes that may wait in Redis for the reader. */
 const MAX_OUTPUT_BYTES = 4 * MB;
 const MIN_FREE_BYTES = 2 * MAX_OUTPUT_BYTES;
+/** MONITOR prints a binary byte as four. */
+const MAX_EXPANSION = 4;
 /** A limit must leave a margin, because Redis allocates more for a buffer than it counts. */
 const MAX_LIMIT_SHARE = 0.8;
 /** As large as it can be, because it also binds the applications. The rest up to `MAX_LIMIT_SHARE` lets the data grow. */
 const ADVISED_LIMIT_SHARE = 0.7;
 /** For a server that shows neither `maxmemory` nor the memory of its host. */
 const ASSUMED_FREE_BYTES = 1024 * MB;
-/** Goes with every advice to set a limit. */
-export const LIMIT_RISK =
+/** Goes with the advice to set a limit. */
+const LIMIT_RISK =
   "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
   'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
 /** A line of MONITOR is about this much longer than the request, because of its time and address. */
 const LINE_OVERHEAD_BYTES = 25;
 
+const READ_LOAD: readonly BatchCommand[] = [
+  ['INFO', 'stats'],
+  ['INFO', 'memory'],
+];
 /** Two commands, because Redis 6 takes one name at a time. */
 const READ_LIMITS: readonly BatchCommand[] = [
   ['CONFIG', 'GET', 'client-output-buffer-limit'],
@@ -91,13 +60,9 @@ export class Guards {
   }
 
   async beforeStart(): Promise<Stopped | undefined> {
-    const [stop, stats] = await this.#checkMemory(['INFO', 'stats']);
-    if (stop !== undefined) return stop;
-    const inputBytes = (Info.of(stats)?.number('instantaneous_input_kbps') ?? 0) * 1024;
-    const bytesPerS =
-      inputBytes + (Info.of(stats)?.number('instantaneous_ops_per_sec') ?? 0) * LINE_OVERHEAD_BYTES;
+    const { stop, bytesPerS } = await this.#checkMemory();
     const { budgetBytesPerS } = this.#options;
-    if (bytesPerS <= budgetBytesPerS) return undefined;
+    if (stop !== undefined || bytesPerS <= budgetBytesPerS) return stop;
     return tooMuchTraffic(`its traffic of about ${sizeText(bytesPerS)} a second is above`, budgetBytesPerS);
   }
 
@@ -107,7 +72,7 @@ export class Guards {
    */
   async whileOpen(clientId: string | undefined): Promise<Stopped | undefined> {
     const byId = clientId !== undefined && this.#canListClients;
-    const [stop, reply] = await this.#checkMemory(
+    const { stop, reply } = await this.#checkMemory(
       byId ? ['CLIENT', 'LIST', 'ID', clientId] : ['INFO', 'clients'],
     );
     if (byId && isRefusal(reply)) this.#canListClients = false;
@@ -123,21 +88,39 @@ export class Guards {
     );
   }
 
-  /** Also returns the reply to one more command, which shares the round trip. */
-  async #checkMemory(extra: BatchCommand): Promise<[Stopped | undefined, unknown]> {
-    const { node, needsServerLimit } = this.#options;
-    const commands: BatchCommand[] = [extra, ['INFO', 'memory'], ...(needsServerLimit ? READ_LIMITS : [])];
-    const [reply, memory, ...limits] = await node.redis.batch(commands);
-    if (isRefusal(memory)) return [failureOf('INFO', memory), reply];
+  /** Also returns the size that the stream would have, and the reply to one more command, which shares the round trip. */
+  async #checkMemory(
+    ...extra: BatchCommand[]
+  ): Promise<{ stop: Stopped | undefined; bytesPerS: number; reply: unknown }> {
+    const { node, protection } = this.#options;
+    const needsLimit = protection === 'server_limit';
+    const replies = await node.redis.batch([...extra, ...READ_LOAD, ...(needsLimit ? READ_LIMITS : [])]);
+    const [stats, memory, ...limits] = replies.slice(extra.length);
+    const rateOf = (name: string) => Info.of(stats)?.number(`instantaneous_${name}`) ?? 0;
+    const bytesPerS = streamBytesOf(rateOf('input_kbps') * 1024, rateOf('ops_per_sec'));
+    const result = (stop: Stopped | undefined) => ({ stop, bytesPerS, reply: replies[0] });
+    if (isRefusal(memory)) return result(failureOf('INFO', memory));
     const failure = [memory, ...limits].find((one) => one instanceof Error && !isRefusal(one));
     if (failure !== undefined)
-      return [connectionFailed(`a check failed (${node.redis.explain(redisReasonOf(failure))})`), reply];
-    return [judgeMemory(textOf(memory), needsServerLimit ? limits : undefined), reply];
+      return result(connectionFailed(`a check failed (${node.redis.explain(redisReasonOf(failure))})`));
+    const leaseBytes = protection === 'lease' ? (bytesPerS * LEASE_MS) / 1000 : 0;
+    return result(judgeMemory(textOf(memory), { leaseBytes, ...(needsLimit && { limits }) }));
   }
 }
 
-/** @param limits the replies to `READ_LIMITS`; undefined if no limit is needed */
-export function judgeMemory(memory: string, limits: readonly unknown[] | undefined): Stopped | undefined {
+/** Estimates what MONITOR would send for this input of Redis. Binary values and scripts make more. */
+export function streamBytesOf(inputBytes: number, commands: number): number {
+  return inputBytes + commands * LINE_OVERHEAD_BYTES;
+}
+
+interface MemoryNeeds {
+  /** The traffic of one lease, which Redis buffers for a frozen reader. Default 0. */
+  readonly leaseBytes?: number;
+  /** The replies to `READ_LIMITS`; absent if no limit is needed. */
+  readonly limits?: readonly unknown[];
+}
+
+export function judgeMemory(memory: string, { leaseBytes = 0, limits }: MemoryNeeds): Stopped | undefined {
   const info = new Info(memory);
   const usedBytes = info.number('used_memory');
   if (usedBytes === undefined)
@@ -147,8 +130,9 @@ export function judgeMemory(memory: string, limits: readonly unknown[] | undefin
     };
   const maxBytes = info.number('maxmemory') ?? 0;
   const freeBytes = (maxBytes || info.number('total_system_memory') || Number.POSITIVE_INFINITY) - usedBytes;
-  if (freeBytes < MIN_FREE_BYTES) {
-    const sizes = `Redis has ${sizeText(freeBytes)} of free memory, and the trace needs ${sizeText(MIN_FREE_BYTES)}`;
+  const neededBytes = Math.max(MIN_FREE_BYTES, MAX_EXPANSION * leaseBytes);
+  if (freeBytes < neededBytes) {
+    const sizes = `Redis has ${sizeText(freeBytes)} of free memory, and the trace needs ${sizeText(neededBytes)}`;
     const message = `${sizes} so that its buffer cannot evict keys. Raise maxmemory, or remove data.`;
     return { reason: 'low_memory', message };
   }
@@ -175,15 +159,9 @@ function judgeLimits(replies: readonly unknown[], maxBytes: number, freeBytes: n
   const fits = maxBytes > 0 ? 'the free memory' : 'the host (in a container, set maxmemory first)';
   const message =
     `${cause}, so a frozen exporter could make Redis evict locks. ` +
-    `Set a limit that fits ${fits}: ${limitCommand(advisedLimitMb)}. ${LIMIT_RISK} ` +
+    `Set a limit that fits ${fits}: CONFIG SET client-output-buffer-limit "normal ${advisedLimitMb}mb 0 0". ${LIMIT_RISK} ` +
     'Or trace without this check, with --trace-accept-risk.';
-  // Where the limit cannot be read, setting one does not start the trace.
-  return { reason: 'no_server_limit', message, ...(!Number.isNaN(bufferBytes) && { advisedLimitMb }) };
-}
-
-/** The Redis command that limits the output buffer of every normal client. */
-export function limitCommand(limitMb: number): string {
-  return `CONFIG SET client-output-buffer-limit "normal ${limitMb}mb 0 0"`;
+  return { reason: 'no_server_limit', message };
 }
 
 function textOf(reply: unknown): string {

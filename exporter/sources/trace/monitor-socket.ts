@@ -1,6 +1,7 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { type DrainEnd, type DrainJob, type FromWorker, startDrain, type ToWorker } from './drain-worker.js';
-import { connectionFailed, MB, overBudget, type Stopped, sizeText, tooMuchTraffic } from './guards.js';
+import type { Words } from './lease.js';
+import { connectionFailed, MB, overBudget, type Stopped, sizeText, tooMuchTraffic } from './stopped.js';
 
 /** Most bytes that may wait for a busy event loop. */
 export const MAX_BACKLOG_BYTES = 32 * MB;
@@ -37,9 +38,14 @@ export class MonitorSocket {
     });
   }
 
-  /** Sends a command and reads its reply, which must be a line or a bulk string. Undefined if the connection ends. */
-  async ask(...words: string[]): Promise<string | Error | undefined> {
-    this.send(...words);
+  /** Sends a command and reads its reply. */
+  ask(...words: Words): Promise<string | Error | undefined> {
+    this.send(words);
+    return this.reply();
+  }
+
+  /** Reads the next reply, which must be a line or a bulk string. Undefined if the connection ends. */
+  async reply(): Promise<string | Error | undefined> {
     for (;;) {
       const reply = this.#takeReply();
       if (reply !== undefined || this.#isEnded) return reply;
@@ -49,10 +55,15 @@ export class MonitorSocket {
     }
   }
 
-  /** Sends a command. Within the stream, its reply is one more line. */
-  send(...words: string[]): void {
-    const text = `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
-    this.#port.postMessage({ text, startsStream: words[0] === 'MONITOR' } satisfies ToWorker);
+  /** Sends commands in one write. Within the stream, their replies are further lines. */
+  send(...commands: readonly Words[]): void {
+    const startsStream = commands.some(([name]) => name === 'MONITOR');
+    this.#port.postMessage({ text: encode(commands), startsStream } satisfies ToWorker);
+  }
+
+  /** From now on, the worker sends these commands whenever it has read a step, and closes the connection at any error. */
+  renewWith(step: readonly Words[]): void {
+    this.#port.postMessage({ step: encode(step) } satisfies ToWorker);
   }
 
   /** Delivers everything after the last reply. */
@@ -95,6 +106,11 @@ export class MonitorSocket {
   }
 }
 
+function encode(commands: readonly Words[]): string {
+  const bulk = (word: string) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`;
+  return commands.map((words) => `*${words.length}\r\n${words.map(bulk).join('')}`).join('');
+}
+
 function stopOf(end: DrainEnd | undefined, budgetBytesPerS: number): Stopped | undefined {
   if (end === undefined) return connectionFailed('the thread that reads the stream has failed');
   switch (end.cause) {
@@ -104,6 +120,8 @@ function stopOf(end: DrainEnd | undefined, budgetBytesPerS: number): Stopped | u
       return tooMuchTraffic('the stream exceeded', budgetBytesPerS);
     case 'backlog':
       return overBudget(`this process is ${sizeText(MAX_BACKLOG_BYTES)} behind the stream. Give it more CPU`);
+    case 'refused':
+      return connectionFailed('Redis refused a command that keeps the stream open');
     case 'socket':
       return connectionFailed(
         end.code ?? 'the server closed it, as after a restart or at its output buffer limit',

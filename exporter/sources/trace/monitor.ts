@@ -1,15 +1,27 @@
-import type { Clock, Timer } from '../../../contract/clock.js';
-import { CONNECTION_NAME } from '../../redis/connection-options.js';
-import { Info } from '../../redis/info.js';
-import { ignoredPartOf, renewLogin } from '../../redis/login.js';
-import { SentinelMaster } from '../../redis/sentinel.js';
-import { type DrainJob, readyWorker } from './drain-worker.js';
-import { connectionFailed, failureOf, type GuardOptions, Guards, type Stopped } from './guards.js';
-import { MonitorSocket } from './monitor-socket.js';
+import type { Timer } from '../../../contract/clock.js';
+import { renewLogin } from '../../redis/login.js';
+import type { SentinelMaster } from '../../redis/sentinel.js';
+import { type ConnectOptions, connectForTrace, type TraceConnection } from './connect.js';
+import { readyWorker } from './drain-worker.js';
+import { type GuardOptions, Guards } from './guards.js';
+import { type Lease, openingOf, QUEUED_STEPS, Seams, stepOf, TRACE_NAME } from './lease.js';
+import type { LeaseProbe } from './lease-probe.js';
+import type { MonitorSocket } from './monitor-socket.js';
 import { CommandReader, type CommandReaderOptions } from './parser.js';
+import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
 
-export interface MonitorOptions extends GuardOptions, CommandReaderOptions {
-  readonly clock: Clock;
+export interface ServerOptions extends ConnectOptions {
+  /** The one of this node. */
+  readonly leaseProbe: LeaseProbe;
+  /** Whether a server that does not end the stream by itself must disconnect a reader that stalls. */
+  readonly needsServerLimit: boolean;
+  /** The budget does not apply where the server ends the stream by itself. Default false. */
+  readonly mayExceedBudget?: boolean;
+}
+
+export interface MonitorOptions
+  extends ServerOptions,
+    Pick<CommandReaderOptions, 'onCommand' | 'mustContain'> {
   /** Every command before this time of Redis's clock was delivered. Comes several times a second, also on a silent server. */
   readonly onProgress: (untilUs: number) => void;
 }
@@ -25,70 +37,60 @@ export interface Monitor {
   close(): Promise<void>;
 }
 
-/** Shown by CLIENT LIST. */
-const TRACE_NAME = `${CONNECTION_NAME}-trace`;
+/** How a server that has passed the checks is traced. */
+interface Terms extends GuardOptions {
+  /** Undefined if the server does not end the stream by itself. */
+  readonly lease: Lease | undefined;
+}
+
 const READY_TIMEOUT_MS = 2000;
-const OPEN_TIMEOUT_MS = 10_000;
 const CHECK_EVERY_MS = 200;
 /** The commands of each check appear in the stream, so it is dead after this many checks without a byte. */
 const MAX_SILENT_CHECKS = 25;
 
-/** Runs the checks that come before a trace, without MONITOR. Never rejects. */
-export async function checkServer(options: GuardOptions): Promise<Stopped | undefined> {
-  const { redis } = options.node;
-  if (redis.connections() === 0) await redis.untilReady(READY_TIMEOUT_MS);
-  const stop = await new Guards(options).beforeStart();
-  if (stop === undefined) readyWorker();
-  return stop;
+/** Runs the checks that come before a trace. Only the first on a connection opens MONITOR, for a moment. Never rejects. */
+export async function checkServer(options: ServerOptions): Promise<Stopped | undefined> {
+  const terms = await termsOf(options);
+  return 'reason' in terms ? terms : undefined;
 }
 
 /** Checks the node's server and starts MONITOR on it. Never rejects, and makes no callback before it has resolved. */
 export async function openMonitor(options: MonitorOptions): Promise<Monitor | Stopped> {
-  const stop = await checkServer(options);
-  if (stop !== undefined) return stop;
-  const { settings } = options.node.redis;
-  const { address } = settings;
-  const sentinels = address.kind === 'sentinel' ? new SentinelMaster(settings, address) : undefined;
-  const opened = await open(options, sentinels).catch((error: unknown) =>
-    connectionFailed(`its thread did not start (${kindOf(error)})`),
-  );
-  if ('reason' in opened) sentinels?.close();
-  else void opened.ended.then(() => sentinels?.close());
-  return opened;
+  const terms = await termsOf(options);
+  if ('reason' in terms) return terms;
+  return await connectForTrace({ ...options, ...terms }, async (connection) => {
+    const started = await start(connection, terms);
+    if (started !== undefined && 'sinceUs' in started)
+      return new OpenMonitor(connection, started, terms, options);
+    if (started?.reason === 'refused' && terms.lease) options.leaseProbe.forget();
+    return started;
+  });
 }
 
-async function open(
-  options: MonitorOptions,
-  sentinels: SentinelMaster | undefined,
-): Promise<Monitor | Stopped> {
-  const { node, clock, budgetBytesPerS } = options;
-  const address = await addressOf(options, sentinels);
-  if (address === undefined) return connectionFailed('no Sentinel names the master');
-  const socket = new MonitorSocket({ address, tls: node.redis.settings.readTls(), budgetBytesPerS });
-  const timer = clock.setTimer(
-    () => socket.close(connectionFailed('the server does not answer')),
-    OPEN_TIMEOUT_MS,
-  );
-  const started = await start(socket, options);
-  timer.cancel();
-  if (started !== undefined && 'sinceUs' in started)
-    return new OpenMonitor(socket, started, options, sentinels);
-  socket.close(started);
-  return (await socket.ended) ?? connectionFailed('it was closed');
-}
-
-async function addressOf(
-  { node }: MonitorOptions,
-  sentinels: SentinelMaster | undefined,
-): Promise<DrainJob['address'] | undefined> {
-  const { address } = node.redis.settings;
-  if (address.kind === 'unix') return { path: address.path };
-  if (address.kind === 'tcp') return { host: address.host, port: address.port };
-  for (const _host of address.hosts) {
-    const master = await sentinels?.current();
-    if (master !== undefined) return master;
-  }
-  return undefined;
+async function termsOf(options: ServerOptions): Promise<Terms | Stopped> {
+  const { node, leaseProbe, needsServerLimit, mayExceedBudget } = options;
+  if (node.redis.connections() === 0) await node.redis.untilReady(READY_TIMEOUT_MS);
+  const budgetBytesPerS = mayExceedBudget ? Infinity : options.budgetBytesPerS;
+  const leasing =
+    leaseProbe.known(options) ??
+    // The probe opens MONITOR too, so the server must be able to bear that.
+    (await new Guards({ node, budgetBytesPerS, protection: 'none' }).beforeStart()) ??
+    (await leaseProbe.run(options));
+  if ('reason' in leasing) return leasing;
+  const { lease } = leasing;
+  const terms: Terms = lease
+    ? { node, lease, budgetBytesPerS, protection: 'lease' }
+    : {
+        node,
+        lease,
+        budgetBytesPerS: options.budgetBytesPerS,
+        protection: needsServerLimit ? 'server_limit' : 'none',
+      };
+  const stop = await new Guards(terms).beforeStart();
+  if (stop === undefined) readyWorker();
+  if (stop?.reason !== 'no_server_limit' || leasing.lease) return stop ?? terms;
+  leaseProbe.forgetIfOld(options);
+  return { ...stop, message: `${leasing.whyNot} ${stop.message}` };
 }
 
 interface Started {
@@ -97,28 +99,22 @@ interface Started {
   readonly clientId: string | undefined;
 }
 
-/** Logs in and sends MONITOR. Undefined if the connection has ended. */
+/** Sends MONITOR. Undefined if the connection has ended. */
 async function start(
-  socket: MonitorSocket,
-  { node }: MonitorOptions,
+  { socket, login }: TraceConnection,
+  { node, lease }: Terms,
 ): Promise<Started | Stopped | undefined> {
-  const { user, readPassword, address } = node.redis.settings;
-  const password = readPassword();
-  if (user !== undefined || password !== undefined) {
-    const login = await socket.ask('AUTH', ...(user === undefined ? [] : [user]), password ?? '');
-    if (login instanceof Error && ignoredPartOf(login.message) === undefined) return failureOf('AUTH', login);
-  }
-  const info = await socket.ask('INFO', 'server');
-  if (typeof info !== 'string') return info && failureOf('INFO', info);
-  // The guards use the node's connection, so both must reach the same server.
-  if (new Info(info).runId !== (await node.readServerInfo()).id) {
-    if (address.kind === 'sentinel') node.redis.reconnect();
-    return connectionFailed('its address leads to another server than the one that is sampled');
-  }
-  await socket.ask('CLIENT', 'SETNAME', TRACE_NAME);
+  if (!lease) await socket.ask('CLIENT', 'SETNAME', TRACE_NAME);
   const clientId = await socket.ask('CLIENT', 'ID');
-  const reply = await socket.ask('MONITOR');
-  if (typeof reply !== 'string') return reply && failureOf('MONITOR', reply);
+  if (lease) {
+    const step = stepOf(lease, login);
+    socket.renewWith(step);
+    socket.send(...Array.from({ length: QUEUED_STEPS }, () => step).flat());
+  } else socket.send(['MONITOR']);
+  for (const [name = ''] of lease ? openingOf(lease, login) : [['MONITOR']]) {
+    const reply = await socket.reply();
+    if (typeof reply !== 'string') return reply && failureOf(name, reply);
+  }
   const [time] = await node.redis.batch([['TIME']]);
   if (!Array.isArray(time)) return failureOf('TIME', time);
   const sinceUs = Number(String(time[0])) * 1e6 + Number(String(time[1]));
@@ -140,16 +136,22 @@ class OpenMonitor implements Monitor {
   #hasInternalError = false;
 
   constructor(
-    socket: MonitorSocket,
+    { socket, sentinels }: TraceConnection,
     started: Started,
+    terms: Terms,
     options: MonitorOptions,
-    sentinels: SentinelMaster | undefined,
   ) {
+    const { lease } = terms;
     this.sinceUs = started.sinceUs;
     this.#socket = socket;
     this.#options = options;
-    this.#reader = new CommandReader(options);
-    this.#reader.push(Buffer.from('OK\n'));
+    const seams =
+      lease &&
+      new Seams(lease, (stop, cause) => {
+        if (cause === 'error') options.leaseProbe.forget();
+        socket.close(stop);
+      });
+    this.#reader = new CommandReader({ ...options, isAtStart: true, intercept: seams });
     // Deferred, so that the caller has its Monitor before the first callback.
     const streaming = new Promise((resolve) => setImmediate(resolve)).then(() =>
       socket.stream((chunk) => this.#read(chunk)),
@@ -159,7 +161,8 @@ class OpenMonitor implements Monitor {
       // The reply would vanish in the stream, so the node's connection shows whether Redis accepts the login.
       const [reply] = await redis.batch([['AUTH', ...login]]);
       if (reply instanceof Error) throw reply;
-      socket.send('AUTH', ...login);
+      if (lease) socket.renewWith(stepOf(lease, login));
+      else socket.send(['AUTH', ...login]);
     });
     this.ended = streaming.then(async () => {
       const stop = await socket.ended;
@@ -168,7 +171,7 @@ class OpenMonitor implements Monitor {
       for (const timer of this.#timers) timer.cancel();
       return stop;
     });
-    const guards = new Guards(options);
+    const guards = new Guards(terms);
     this.#repeat(async () => (await guards.whileOpen(started.clientId)) ?? this.#checkSilence());
     // Apart from the guards, which must not wait for a Sentinel that hangs.
     if (sentinels !== undefined) this.#repeat(() => this.#checkMaster(sentinels));
@@ -218,10 +221,4 @@ class OpenMonitor implements Monitor {
     if (!(await sentinels.hasChanged())) return undefined;
     return connectionFailed('the Sentinels have chosen another master');
   }
-}
-
-/** Names an error without its message, which may quote the stream. */
-function kindOf(error: unknown): string {
-  if (!(error instanceof Error)) return 'unknown';
-  return 'code' in error ? String(error.code) : error.name;
 }

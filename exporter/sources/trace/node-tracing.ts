@@ -3,10 +3,10 @@ import type { ExpiredEvent, ObservedEvent } from '../../model/events.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../keys/known-key.js';
+import { AutoMode, type readTotals, SAMPLE_EVERY_MS } from './auto-mode.js';
 import { AwaitedHolds } from './awaited-holds.js';
 import { DoubtedEnds } from './doubted-ends.js';
 import type {
-  TracedHold,
   TraceEvent,
   TracePort,
   Tracer,
@@ -14,24 +14,29 @@ import type {
   TraceState,
   UnfollowedReason,
 } from './events.js';
-import type { Stopped } from './guards.js';
-import type { checkServer, Monitor, openMonitor } from './monitor.js';
+import { LeaseProbe } from './lease-probe.js';
+import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
 import { emitTraced } from './observations.js';
 import { createTracer } from './rules/tracer.js';
 import { type HoldSources, holdOfEnd, holdOfKey, readHolders, SeededStream } from './seeding.js';
+import type { Stopped } from './stopped.js';
 import { TimeShare } from './time-share.js';
 
-export interface NodeTracingOptions extends HoldSources {
-  readonly mode: StreamMode;
+export interface NodeTracingOptions extends HoldSources, Pick<MonitorOptions, 'mustContain'> {
+  readonly mode: StreamMode | 'auto';
   readonly budgetBytesPerS: number;
+  /** The windows of `auto` keep only to a budget that the user has set. */
+  readonly isBudgetSet: boolean;
   readonly needsServerLimit: boolean;
   readonly windowMs: number;
-  /** Of all time, for the windows of after-expiry. */
+  /** Of all time, for windows. */
   readonly share: number;
   readonly selection: TraceSelection;
-  /** Each selected key contains one of these. */
-  readonly mustContain?: readonly string[];
-  readonly server: { readonly open: typeof openMonitor; readonly check: typeof checkServer };
+  readonly server: {
+    readonly open: typeof openMonitor;
+    readonly check: typeof checkServer;
+    readonly readTotals: typeof readTotals;
+  };
   readonly port: Omit<TracePort, 'countStream' | 'emit'>;
   readonly emit: TracePort['emit'];
   readonly countStream: TracePort['countStream'];
@@ -63,15 +68,22 @@ interface Stream {
 const RETRY_MS = { connection: 1000, no_server_limit: 5000, refused: 15_000 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
+/** Between its windows, `auto` checks this often that one could open, so that its state is true. */
+const RECHECK_MS = 5000;
+/** A stream that is open anyway can wait this long for a token at no cost to Redis. */
+const WAIT_FOR_TOKEN_MS = 3_600_000;
 /** Readings appear in the stream, so they may take only a quarter of its budget, at about 300 bytes for a key. */
 const BUDGET_BYTES_PER_SEED = 1200;
 const SEED_EVERY_MS = 1000;
+/** A master gets this command for each key that a cluster moves to it. */
+const MOVE_IN = 'restore-asking';
 
 /**
  * Decides when MONITOR is open on one server. The state is the first that applies:
  *
- * - `off`: the server is not checked yet, or a check or a window has failed. It is checked again after a pause.
- * - `always`: one stream stays open. After an overload it pauses, and after-expiry takes over.
+ * - `off`: the server is not checked yet, a check or a window has failed, or `auto` finds it short of CPU. It is checked
+ *   again after a pause.
+ * - `always`: one stream stays open. It pauses after an overload, and with `auto` while the server is busy.
  * - `after-expiry`: a window is open while a holder is awaited, within the share of the time.
  */
 export class NodeTracing {
@@ -82,18 +94,22 @@ export class NodeTracing {
   readonly #awaited: AwaitedHolds;
   readonly #doubted: DoubtedEnds;
   readonly #share: TimeShare;
-  /** Key and owner of each hold whose holder has come back, until its last event. */
-  readonly #cameBack = new Set<string>();
+  /** Undefined in the other modes. */
+  readonly #auto: AutoMode | undefined;
+  readonly #leaseProbe = new LeaseProbe();
   readonly #overloads = { always: 0, 'after-expiry': 0 };
+  readonly #totals = { bytes: 0, windowMs: 0 };
   readonly #closing = new Set<Promise<void>>();
   #stream: Stream | undefined;
   /** A check or an opening that is in flight. */
   #attempt: Promise<void> | undefined;
   #pause: Pause | undefined;
   #alwaysPause: Pause | undefined;
-  /** Why holders are given up now. Undefined while a stream is open. */
-  #givingUp: UnfollowedReason | undefined;
-  #isChecked = false;
+  /** Why the stream is being ended. Undefined at all other times. */
+  #endsBy: UnfollowedReason | undefined;
+  /** Undefined until a check has passed. */
+  #checkedMs: number | undefined;
+  #sampleMs = Number.NEGATIVE_INFINITY;
   #isCluster = false;
   #connection: number;
   #serverId: string | undefined;
@@ -101,43 +117,56 @@ export class NodeTracing {
   #isClosed = false;
 
   constructor(node: SampledNode, isOwnKey: (key: string) => boolean, options: NodeTracingOptions) {
-    const { clock, port, selection, share, windowMs } = options;
+    const { mode, clock, port, selection, share, windowMs } = options;
     const onEvicted = () => port.countEvicted();
+    const waitForTokenMs = mode === 'after-expiry' ? windowMs : WAIT_FOR_TOKEN_MS;
     this.node = node;
     this.#options = options;
     this.#isOwnKey = isOwnKey;
     this.#connection = node.redis.connections();
     this.#countedMs = clock.monoMs();
     this.#share = new TimeShare(share, windowMs);
-    const emit = (event: TraceEvent) => this.#emit(event, 'after-expiry');
-    this.#awaited = new AwaitedHolds({ clock, windowMs, waitMs: () => this.#share.waitMs, emit, onEvicted });
+    this.#auto = mode === 'auto' ? new AutoMode(options.budgetBytesPerS) : undefined;
+    this.#awaited = new AwaitedHolds({
+      ...{ clock, windowMs, waitForTokenMs, onEvicted },
+      emit: (event) => this.#emit(event),
+      onUnfollowed: (reason, resource) => port.countUnfollowed(reason, resource),
+    });
     this.#doubted = new DoubtedEnds({
-      pass: this.#route,
+      pass: (event) => this.#route(event, this.#endsBy),
       read: (key) => this.#stream?.seeded.seed([key]),
       reinstate: (hold) => this.#tracer.reinstate(hold),
       isCluster: () => this.#isCluster,
       onMoved: (event) => {
-        this.#givingUp = 'moved';
-        this.#route(event);
-        this.#givingUp = undefined;
+        this.#route(event, 'moved');
+        this.#tracer.forget(event.hold);
+        this.#awaited.interrupt('moved', event.hold.key);
       },
     });
-    const doubt = (event: TraceEvent) => this.#doubted.take(event);
-    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, onEvicted, emit: doubt });
+    const emit = (event: TraceEvent) => this.#doubted.take(event);
+    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, waitForTokenMs, onEvicted, emit });
   }
 
   get state(): NodeState {
     if (this.#stream?.mode === 'always') return { mode: 'always', reason: 'ok' };
-    const pause = this.#pause ?? this.#alwaysPause;
-    const mode = this.#pause || !this.#isChecked ? 'off' : 'after-expiry';
-    if (pause) return { mode, reason: pause.reason, message: pause.message };
-    const isReady = this.#isChecked && this.#options.mode === 'after-expiry';
-    return isReady ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
+    const stop = this.#pause ?? this.#auto?.overload;
+    const mode = stop || this.#checkedMs === undefined ? 'off' : 'after-expiry';
+    const { reason, message } = stop ?? this.#alwaysPause ?? {};
+    if (reason && message) return { mode, reason, message };
+    const isChosen = this.#auto
+      ? this.#auto.isMeasured && Number.isFinite(this.#auto.quietFromMs)
+      : this.#options.mode === 'after-expiry';
+    return isChosen && mode !== 'off' ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
   }
 
   /** Redis's clock since which all events are passed on. */
   get tracedSinceUs(): number | undefined {
     return this.#stream?.mode === 'always' ? this.#stream.monitor.sinceUs : undefined;
+  }
+
+  /** Whether a holder is awaited, whose slot may move meanwhile. */
+  get awaitsHolder(): boolean {
+    return this.#awaited.need !== undefined;
   }
 
   follows(expiry: ExpiredEvent): boolean {
@@ -146,21 +175,26 @@ export class NodeTracing {
 
   leaseEnds(key: KnownKey): void {
     const hold = holdOfKey(key, this.node.db);
-    if (hold === undefined || this.tracedSinceUs !== undefined || this.#whyNoWindow(key.resource)) return;
-    this.#awaited.expect(hold);
+    if (hold === undefined) return;
+    if (this.tracedSinceUs === undefined) {
+      if (this.#whyNoStream() || !this.#options.port.claimWindow(key.resource)) return;
+      this.#awaited.expect(hold);
+    }
     this.#seedOrOpen(hold.key);
   }
 
+  /** Also a stream that stays open may not know the hold, as when its key came from another master. */
   expired(expiry: ExpiredEvent): void {
-    if (this.#awaited.expired(expiry) || this.follows(expiry)) return;
+    const { port } = this.#options;
+    if (this.#awaited.expired(expiry)) return;
     const hold = holdOfEnd(expiry, this.node.db);
+    if (hold && port.claimWindow(expiry.resource)) {
+      this.#awaited.expect(hold);
+      this.#awaited.expired(expiry);
+      this.#seedOrOpen(hold.key);
+    }
     // Without the right to read a lock, its token is not known.
-    const reason = hold ? this.#whyNoWindow(expiry.resource) : 'refused';
-    if (reason) this.#options.port.countUnfollowed(reason, expiry.resource);
-    if (reason || hold === undefined) return;
-    this.#awaited.expect(hold);
-    this.#awaited.expired(expiry);
-    this.#seedOrOpen(hold.key);
+    else if (!this.follows(expiry)) port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
   }
 
   /** Takes a renewal, or an end that is no expiry. */
@@ -168,58 +202,70 @@ export class NodeTracing {
     this.#awaited.observed(event);
   }
 
+  /** Passes each awaited holder whose key has another master now to the tracing of that master. */
+  handOver(tracingOf: (key: string) => NodeTracing | undefined): void {
+    for (const key of this.#awaited.keys()) {
+      const other = tracingOf(key);
+      if (other === undefined || other === this) continue;
+      this.#tracer.forget({ db: this.node.db, key });
+      this.#awaited.moveTo(other.#awaited, key);
+      other.#seedOrOpen(key);
+    }
+  }
+
   tick(): void {
     this.#count();
-    this.#awaited.tick();
+    this.#awaited.tick(this.#whyNoStream());
     const connection = this.node.redis.connections();
     // The new connection may lead to another server, with other settings.
-    if (connection !== this.#connection && this.#connection > 0)
+    if (connection !== this.#connection && this.#connection > 0) {
+      this.#auto?.restart();
       this.#fail({ reason: 'connection', message: 'The connection to Redis was lost.' }, 'after-expiry');
+    }
     this.#connection = connection;
-    const stream = this.#stream;
-    if (stream?.mode === 'always') this.#seedMore(stream);
-    else if (stream && !this.#awaited.needsWindow) this.#end('time_share', { isCalm: true });
-    else if (stream && this.#share.isSpent) this.#end('time_share');
-    else if (stream && this.#isAlwaysDue(this.#options.windowMs)) this.#end('over_budget');
+    if (this.#auto) void this.#sampleIfDue(this.#auto).catch(this.#options.onInternalError);
+    if (this.#stream) this.#endIfDue(this.#stream);
+    if (this.#stream) this.#seedMore(this.#stream);
     this.#startIfDue();
   }
 
   /** Never rejects. @param reason why the awaited holders are given up */
-  async close(reason?: UnfollowedReason): Promise<void> {
+  async close(reason: UnfollowedReason): Promise<void> {
     this.#isClosed = true;
     this.#end(reason);
+    this.#awaited.end();
     await this.#attempt;
     await Promise.all(this.#closing);
   }
 
-  readonly #route = (event: TraceEvent): void => {
+  #route(event: TraceEvent, endsBy: UnfollowedReason | undefined): void {
     const { port } = this.#options;
-    const sinceUs = this.#stream?.monitor.sinceUs ?? Infinity;
-    if (this.#awaited.take(event, sinceUs)) return;
-    if (this.#stream?.mode === 'always') this.#emit(event, 'always');
-    else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event, 'after-expiry');
-    else if ('hold' in event && !port.needsNoWindow(event.hold.resource))
-      this.#awaited.suspect(event, sinceUs);
-  };
+    const stream = { sinceUs: this.#stream?.monitor.sinceUs ?? Infinity, endsBy };
+    if (this.#awaited.take(event, stream)) return;
+    const mayAwait = event.kind === 'lapsed' && !port.needsNoWindow(event.hold.resource);
+    if (this.#stream?.mode === 'always') {
+      const isAwaited =
+        mayAwait && port.claimWindow(event.hold.resource) && this.#awaited.lapsed(event, 'confirmed', stream);
+      if (!isAwaited) this.#emit(event);
+    } else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event);
+    else if (mayAwait) this.#awaited.lapsed(event, 'suspected', stream);
+  }
 
-  #emit(event: TraceEvent, streamMode: StreamMode): void {
-    if ('lapse' in event && event.lapse) this.#countIfUnfollowed(event.kind, event.hold);
+  /** The watch has counted a hold that ended before the stream, so the stream adds to it only what a window would. */
+  #emit(event: TraceEvent): void {
+    const sinceUs = this.tracedSinceUs;
+    const isWhole = sinceUs !== undefined && (event.kind !== 'lapsed' || event.atUs >= sinceUs);
+    const streamMode = isWhole ? 'always' : 'after-expiry';
     emitTraced(event, { streamMode, serverId: this.#serverId }, this.#options.emit);
   }
 
-  #countIfUnfollowed(kind: TraceEvent['kind'], { key, owner, resource }: TracedHold): void {
-    const { port } = this.#options;
-    if (kind === 'lost') this.#cameBack.add(`${owner} ${key}`);
-    if (kind !== 'late_release' && kind !== 'silent' && kind !== 'unfollowed') return;
-    const isKnown = this.#cameBack.delete(`${owner} ${key}`) || kind !== 'unfollowed';
-    if (!isKnown && this.#givingUp && !port.needsNoWindow(resource))
-      port.countUnfollowed(this.#givingUp, resource);
-  }
-
-  #whyNoWindow(resource: string): UnfollowedReason | undefined {
-    if (!this.#stream && this.#pause) return this.#pause.reason;
-    const hasTime = this.#stream !== undefined || this.#share.allowsWindow;
-    return hasTime && this.#options.port.claimWindow(resource) ? undefined : 'time_share';
+  /** Undefined if a stream is open, or could open now for a new expiry. */
+  #whyNoStream(): UnfollowedReason | undefined {
+    if (this.#stream) return undefined;
+    const stop = this.#pause ?? this.#auto?.overload;
+    if (stop) return stop.reason;
+    if (this.#auto?.isMeasured === false) return 'starting';
+    return this.#isAlwaysDue() || this.#share.allowsOpening('first') ? undefined : 'time_share';
   }
 
   #seedOrOpen(key: string): void {
@@ -230,76 +276,116 @@ export class NodeTracing {
   /** @param graceMs how long an open window may delay the attempt */
   #isAlwaysDue(graceMs = 0): boolean {
     const { mode, clock } = this.#options;
-    return mode === 'always' && clock.monoMs() >= (this.#alwaysPause?.untilMs ?? -Infinity) + graceMs;
+    if (mode === 'after-expiry' || this.#auto?.isMeasured === false) return false;
+    const fromMs = Math.max(this.#alwaysPause?.untilMs ?? -Infinity, this.#auto?.quietFromMs ?? -Infinity);
+    return clock.monoMs() >= fromMs + graceMs;
+  }
+
+  async #sampleIfDue(auto: AutoMode): Promise<void> {
+    const { clock, server } = this.#options;
+    if (clock.monoMs() < this.#sampleMs) return;
+    const connection = this.#connection;
+    this.#sampleMs = Infinity;
+    const totals = await server.readTotals(this.node);
+    this.#sampleMs = clock.monoMs() + SAMPLE_EVERY_MS;
+    if (totals && connection === this.node.redis.connections())
+      auto.add(totals, { ...this.#totals }, clock.monoMs());
+  }
+
+  #endIfDue({ mode }: Stream): void {
+    if (mode === 'always') {
+      if (!this.#isAlwaysDue()) this.#end('over_budget');
+      return;
+    }
+    const { need } = this.#awaited;
+    if (need === undefined) this.#end('time_share', { isCalm: true });
+    else if (this.#share.isSpent(need)) this.#end('time_share');
+    else if (this.#auto?.overload || this.#isAlwaysDue(this.#options.windowMs)) this.#end('over_budget');
   }
 
   #startIfDue(): void {
     const { clock, onInternalError } = this.#options;
+    const nowMs = clock.monoMs();
     if (this.#isClosed || this.#stream || this.#attempt) return;
-    if (this.#pause && clock.monoMs() < this.#pause.untilMs) return;
+    if (this.#pause && nowMs < this.#pause.untilMs) return;
+    // Even a check may open MONITOR for a moment.
+    if (this.#auto && (!this.#auto.isMeasured || this.#auto.overload)) return;
+    const { need } = this.#awaited;
     // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
-    const needsWindow = this.#awaited.needsWindow || this.#pause?.reason === 'refused';
+    const needsWindow = (need && this.#share.allowsOpening(need)) || this.#pause?.reason === 'refused';
+    const isCheckDue = this.#checkedMs === undefined || (this.#auto && nowMs >= this.#checkedMs + RECHECK_MS);
     let attempt: Promise<void>;
     if (this.#isAlwaysDue()) attempt = this.#open('always');
     else if (needsWindow) attempt = this.#open('after-expiry');
-    else if (this.#pause || !this.#isChecked) attempt = this.#check();
+    else if (this.#pause || isCheckDue) attempt = this.#check();
     else return;
     this.#attempt = attempt.catch(onInternalError).finally(() => {
       this.#attempt = undefined;
     });
   }
 
+  #serverOptions(mode: StreamMode): ServerOptions {
+    const { clock, budgetBytesPerS, isBudgetSet, needsServerLimit } = this.#options;
+    const mayExceedBudget = mode === 'after-expiry' && !isBudgetSet && this.#auto?.knowsCpu === true;
+    const leaseProbe = this.#leaseProbe;
+    return { node: this.node, clock, leaseProbe, budgetBytesPerS, needsServerLimit, mayExceedBudget };
+  }
+
   async #check(): Promise<void> {
-    const stop = await this.#options.server.check({ ...this.#options, node: this.node });
+    const { server, clock } = this.#options;
+    const stop = await server.check(this.#serverOptions('after-expiry'));
     if (stop) return this.#fail(stop, 'after-expiry');
-    this.#isChecked = true;
+    if (this.#pause === undefined) this.#overloads['after-expiry'] = 0;
+    this.#checkedMs = clock.monoMs();
     this.#pause = undefined;
   }
 
   async #open(mode: StreamMode): Promise<void> {
-    const { server, clock, onInternalError } = this.#options;
-    const { node } = this;
-    const seeded: SeededStream = new SeededStream({
-      tracer: this.#tracer,
-      read: (keys) => readHolders(node, keys, this.#options),
-      onRead: (key, holders) => this.#awaited.read(key, holders),
-      onReached: (key, holders) => this.#doubted.reached(key, holders),
-      onOverflow: () =>
-        this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
-      onInternalError,
-    });
-    const { budgetBytesPerS, needsServerLimit, mustContain } = this.#options;
-    const { id, isCluster } = await node.readServerInfo();
+    const { server, clock, mustContain, onInternalError } = this.#options;
+    const seeded = this.#seededStream(mode);
+    const { id, isCluster } = await this.node.readServerInfo();
     const monitor = await server.open({
-      ...{ node, clock, budgetBytesPerS, needsServerLimit, mustContain },
-      onCommand: (command) => seeded.apply(command),
+      ...this.#serverOptions(mode),
+      mustContain,
+      onCommand: (command) => {
+        if (command.name === MOVE_IN) this.found(command.args[0] ?? '');
+        seeded.apply(command);
+      },
       onProgress: (untilUs) => seeded.progress(untilUs),
     });
     if ('reason' in monitor) return this.#fail(monitor, mode);
     if (this.#isClosed) return monitor.close();
     this.#count();
-    const unseeded = mode === 'always' ? this.#knownKeys() : [];
-    const stream = {
-      mode,
-      monitor,
-      seeded,
-      unseeded,
-      openedMs: clock.monoMs(),
-      seededMs: -Infinity,
-      countedBytes: 0,
-    };
+    const { urgent, later } = this.#awaited.unreadKeys();
+    const unseeded = mode === 'always' ? [...later, ...this.#knownKeys()] : [];
+    const openedMs = clock.monoMs();
+    const stream = { mode, monitor, seeded, unseeded, openedMs, seededMs: -Infinity, countedBytes: 0 };
     this.#stream = stream;
     this.#serverId = id ?? undefined;
     this.#isCluster = isCluster;
-    this.#givingUp = undefined;
-    this.#isChecked = true;
+    this.#checkedMs = openedMs;
     this.#pause = undefined;
     if (mode === 'always') this.#alwaysPause = undefined;
     seeded.begin(monitor.sinceUs);
-    this.#seedMore(stream, this.#awaited.keysToSeed());
+    this.#seedMore(stream, urgent);
     void monitor.ended
       .then((stop) => stop && this.#stream === stream && this.#fail(stop, mode))
       .catch(onInternalError);
+  }
+
+  #seededStream(mode: StreamMode): SeededStream {
+    return new SeededStream({
+      tracer: this.#tracer,
+      read: (keys) => readHolders(this.node, keys, this.#options),
+      onRead: (key, holders) => this.#awaited.read(key, holders),
+      onReached: (key, holders) => {
+        this.#doubted.reached(key, holders);
+        for (const hold of holders ? this.#awaited.expiredAt(holders) : []) this.#tracer.seedExpired(hold);
+      },
+      onOverflow: () =>
+        this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
+      onInternalError: this.#options.onInternalError,
+    });
   }
 
   #knownKeys(): string[] {
@@ -313,7 +399,7 @@ export class NodeTracing {
       .map(({ name }) => name);
   }
 
-  /** A sweep has found a lock, which may be older than the stream. */
+  /** A lock was found whose grant the stream may not have shown. */
   found(key: string): void {
     const stream = this.#stream;
     if (stream?.mode === 'always' && stream.unseeded.length < this.#options.view.size)
@@ -337,10 +423,11 @@ export class NodeTracing {
     const nowMs = this.#options.clock.monoMs();
     this.#end(reason);
     if (reason !== 'over_budget' && reason !== 'low_memory') {
-      this.#pause = {
-        ...stop,
-        untilMs: nowMs + RETRY_MS[reason],
-      };
+      this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
+      return;
+    }
+    if (this.#auto && mode === 'always' && reason === 'over_budget') {
+      this.#auto.wasBusy(nowMs);
       return;
     }
     // After-expiry backs off less, because its next attempt is only a check.
@@ -353,16 +440,17 @@ export class NodeTracing {
     else this.#pause = pause;
   }
 
-  /** Closes the stream, if there is one. @param reason why the holders that are still awaited are given up */
-  #end(reason: UnfollowedReason | undefined, { isCalm = false } = {}): void {
+  /** Closes the stream, if there is one. @param reason why the holders that are still awaited have a gap */
+  #end(reason: UnfollowedReason, { isCalm = false } = {}): void {
     const { clock } = this.#options;
     const stream = this.#stream;
     this.#count();
-    this.#givingUp = reason;
+    this.#endsBy = reason;
     stream?.seeded.end();
     this.#doubted.end();
+    this.#endsBy = undefined;
     this.#stream = undefined;
-    this.#awaited.interrupt();
+    this.#awaited.interrupt(reason);
     if (stream === undefined) return;
     if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
     const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
@@ -373,11 +461,14 @@ export class NodeTracing {
     const { clock, countStream } = this.#options;
     const stream = this.#stream;
     const elapsedMs = clock.monoMs() - this.#countedMs;
+    const windowMs = stream?.mode === 'after-expiry' ? elapsedMs : 0;
     this.#countedMs += elapsedMs;
-    this.#share.pass(elapsedMs, stream?.mode === 'after-expiry' ? elapsedMs : 0);
+    this.#share.pass(elapsedMs, windowMs);
     if (stream === undefined) return;
-    const { bytes } = stream.monitor.counts;
-    countStream(elapsedMs, bytes - stream.countedBytes);
-    stream.countedBytes = bytes;
+    const bytes = stream.monitor.counts.bytes - stream.countedBytes;
+    countStream(elapsedMs, bytes);
+    stream.countedBytes += bytes;
+    this.#totals.bytes += bytes;
+    this.#totals.windowMs += windowMs;
   }
 }

@@ -85,6 +85,12 @@ export function emitTraced(
   }
 }
 
+/** The token of this lock does not identify its holder. */
+export function blindSpotOf(lock: TracedKey, atUs: number): TracedEvent {
+  const origin = { streamMode: 'after-expiry', serverId: undefined } as const;
+  return { kind: 'blind_spot', hides: 'losses', ...lockOf(lock, atUs, origin) };
+}
+
 function lockOf({ resource, key }: TracedKey, serverUs: number, { streamMode, serverId }: StreamOrigin) {
   return {
     source: 'trace',

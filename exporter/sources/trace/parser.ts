@@ -150,10 +150,14 @@ export interface CommandReaderOptions {
   /** A text of a command may be a slice that keeps its whole line in memory. */
   readonly onCommand: (unit: ClientCommand) => void;
   /**
-   * Parts of keys, one character for each byte. A command without any of them is skipped, unless it affects locks
-   * without naming one. Absent or empty: no filter.
+   * Returns parts of keys, one character for each byte, and the same list as long as they stay the same. A command
+   * without any of them is skipped, unless it affects locks without naming one. Absent or empty: no filter.
    */
-  readonly mustContain?: readonly string[] | undefined;
+  readonly mustContain?: (() => readonly string[]) | undefined;
+  /** The input begins right after the reply to MONITOR, and so not within a script. Default false. */
+  readonly isAtStart?: boolean;
+  /** Sees each line first, and returns true for one that is no part of the stream. */
+  readonly intercept?: { take(line: string): boolean } | undefined;
 }
 
 /** Limits for the commands of one script. Later ones are dropped, and counted as unreadable. */
@@ -162,12 +166,17 @@ const MAX_INNER_CHARACTERS = 4 * 1024 * 1024;
 
 const IN_SCRIPT = 'lua';
 const SCRIPT_CALL = /"(?:eval|evalsha|fcall)(?:_ro)?"/iy;
-/** Commands that affect locks without naming their keys. */
-const KEYLESS = /\] "(?:multi|exec|discard|flushall|flushdb|s?(?:un)?subscribe|blpop)"/i;
+/** Commands that affect locks without naming their keys. SCRIPT LOAD shows the purpose of a script. */
+const KEYLESS = /\] "(?:multi|exec|discard|flushall|flushdb|s?(?:un)?subscribe|blpop|script)"/i;
 /** Lines that cannot be skipped by their keys alone. */
 const SCRIPT_OR_KEYLESS = new RegExp(`lua\\] "|\\] "(?:eval|fcall)|${KEYLESS.source}`, 'i');
 /** The reply to MONITOR itself. */
 const START = /^\+?OK\r?$/;
+
+function needlesOf(parts: readonly string[]): RegExp | undefined {
+  const literals = parts.map((part) => escaped(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return parts.length === 0 ? undefined : new RegExp(literals.join('|'));
+}
 
 /**
  * Groups the lines of a live MONITOR into the commands of clients.
@@ -182,7 +191,11 @@ export class CommandReader {
   /** Redis's clock in the last line. */
   lastUs: number | undefined;
   readonly #onCommand: (unit: ClientCommand) => void;
-  readonly #needles: readonly string[];
+  readonly #mustContain: CommandReaderOptions['mustContain'];
+  readonly #intercept: CommandReaderOptions['intercept'];
+  #parts: readonly string[] = [];
+  /** Finds any of the parts; undefined without a filter. */
+  #needles: RegExp | undefined;
   readonly #splitter = new LineSplitter((text) => this.#onLine(text));
   #order: 'before' | 'after' | undefined;
   /** The last line of a client, if it calls a script. With the order `after` it has been delivered. */
@@ -190,13 +203,15 @@ export class CommandReader {
   #inner: MonitorLine[] = [];
   #innerCharacters = 0;
   /** False while the stream may have begun in the middle of a script. */
-  #hasBoundary = false;
+  #hasBoundary: boolean;
   /** The last line, if it was skipped without reading its time. */
   #skipped: string | undefined;
 
-  constructor({ onCommand, mustContain = [] }: CommandReaderOptions) {
+  constructor({ onCommand, mustContain, intercept, isAtStart = false }: CommandReaderOptions) {
     this.#onCommand = onCommand;
-    this.#needles = mustContain.map(escaped);
+    this.#mustContain = mustContain;
+    this.#intercept = intercept;
+    this.#hasBoundary = isAtStart;
   }
 
   /** Redis's clock before which every command was delivered. A script is held back until the line after it. */
@@ -206,11 +221,15 @@ export class CommandReader {
   }
 
   push(chunk: Buffer): void {
+    const parts = this.#mustContain?.() ?? this.#parts;
+    if (parts !== this.#parts) this.#needles = needlesOf(parts);
+    this.#parts = parts;
     this.#splitter.push(chunk);
     if (this.#skipped !== undefined) this.lastUs = readHeader(this.#skipped)?.atUs ?? this.lastUs;
   }
 
   #onLine(text: string): void {
+    if (this.#intercept?.take(text)) return;
     this.#skipped = this.#isOfNoInterest(text) ? text : undefined;
     if (this.#skipped !== undefined) {
       this.counts.lines += 1;
@@ -230,12 +249,8 @@ export class CommandReader {
 
   /** Most lines of a server have nothing to do with locks. The trace bench needs this shortcut for them. */
   #isOfNoInterest(text: string): boolean {
-    if (this.#needles.length === 0 || this.#call !== undefined || this.#inner.length > 0) return false;
-    return (
-      text.includes('] "') &&
-      !this.#needles.some((one) => text.includes(one)) &&
-      !SCRIPT_OR_KEYLESS.test(text)
-    );
+    if (this.#needles === undefined || this.#call !== undefined || this.#inner.length > 0) return false;
+    return text.includes('] "') && !this.#needles.test(text) && !SCRIPT_OR_KEYLESS.test(text);
   }
 
   #onOtherLine(text: string): void {
@@ -304,8 +319,7 @@ export class CommandReader {
   }
 
   #isWanted({ text, commandAt }: MonitorLine): boolean {
-    const needles = this.#needles;
-    return needles.length === 0 || needles.some((one) => text.includes(one, commandAt)) || KEYLESS.test(text);
+    return this.#needles === undefined || this.#needles.test(text.slice(commandAt)) || KEYLESS.test(text);
   }
 
   #read(line: MonitorLine): Command | undefined {

@@ -1,22 +1,27 @@
-import type { Clock, Timer } from '../../../contract/clock.js';
+import type { Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
 import { type ObservedEvent, TRACE_MODES } from '../../model/events.js';
-import { type Log, MESSAGES } from '../../model/log.js';
+import type { Log } from '../../model/log.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
+import { readTotals } from './auto-mode.js';
 import { EndingLeases } from './ending-leases.js';
 import type { TracePort, TraceState, Tracing } from './events.js';
 import { checkServer, openMonitor } from './monitor.js';
 import { type NodeState, NodeTracing, type NodeTracingOptions } from './node-tracing.js';
+import { blindSpotOf } from './observations.js';
+import { readHolders } from './seeding.js';
+import { logTracing } from './state-log.js';
+import { TokenChecks } from './token-checks.js';
 
 export interface StoreTracingOptions extends Omit<NodeTracingOptions, 'countStream' | 'emit'> {
   readonly port: TracePort;
-  readonly deployment: Pick<Deployment, 'knownNodes'>;
+  readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   /** Whether the watch reads the changes of this key. */
   readonly watches: (key: string) => boolean;
   readonly onChange: (state: NodeState) => void;
@@ -29,6 +34,7 @@ const STARTING: TraceState = { mode: 'off', reason: 'starting' };
 export class StoreTracing implements Tracing {
   readonly #options: StoreTracingOptions & NodeTracingOptions;
   readonly #leases: EndingLeases;
+  readonly #tokens: TokenChecks;
   readonly #nodes = new PerMaster<NodeTracing>();
   /** Events for the answer of {@link observed}, which keeps them so that the store is not entered twice at once. */
   readonly #confirmed: TracedEvent[] = [];
@@ -50,6 +56,7 @@ export class StoreTracing implements Tracing {
       this.#isAnswering ? void this.#confirmed.push(event) : port.emit(event);
     this.#options = { ...options, countStream, emit };
     this.#leases = new EndingLeases(options.view, clock, (key) => this.#leaseEnds(key));
+    this.#tokens = new TokenChecks(clock, (lock, atUs) => emit(blindSpotOf(lock, atUs)));
   }
 
   state(): TraceState {
@@ -102,6 +109,10 @@ export class StoreTracing implements Tracing {
     const { kind, key, source } = event;
     if (kind === 'acquire' && source === 'sweep') node?.found(key);
     if (port.needsNoWindow(event.resource)) return;
+    if (kind === 'acquire' && node && this.#state.mode !== 'off')
+      this.#tokens
+        .granted(event.resource, () => readHolders(node.node, [key], this.#options))
+        .catch(this.#options.onInternalError);
     if (kind !== 'acquire' && kind !== 'renew') this.#leases.delete(key);
     else if (!this.#leases.update(key)) port.countEvicted();
     if (kind === 'expired') {
@@ -133,19 +144,23 @@ export class StoreTracing implements Tracing {
   async #refresh(): Promise<void> {
     const { clock, deployment } = this.#options;
     this.#refreshMs = clock.monoMs() + MASTERS_REFRESH_MS;
-    const set = await deployment.knownNodes().catch(readFailure);
+    // An expired lock has no key whose move the watch could notice.
+    const awaitsHolder = [...this.#nodes.values()].some((node) => node.awaitsHolder);
+    const set = await (awaitsHolder ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
-    this.#nodes.update(set, (node) => void node.close('connection'));
+    const replaced: NodeTracing[] = [];
+    this.#nodes.update(set, (node) => replaced.push(node));
     this.#nodes.fill(
       (master) => new NodeTracing(master, (key) => this.#nodes.masterOf(key) === master, this.#options),
     );
+    for (const node of [...replaced, ...this.#nodes.values()]) node.handOver((key) => this.#nodes.of(key));
+    for (const node of replaced) void node.close('connection');
   }
 
   #publish(): void {
     const states = [...this.#nodes.values()].map(({ state }) => state);
-    const [lowest = STARTING] = states.sort(
-      (a, b) => TRACE_MODES.indexOf(a.mode) - TRACE_MODES.indexOf(b.mode),
-    );
+    const rankOf = ({ mode, reason }: NodeState) => 2 * TRACE_MODES.indexOf(mode) + Number(reason === 'ok');
+    const [lowest = STARTING] = states.sort((a, b) => rankOf(a) - rankOf(b));
     const { mode, reason } = lowest;
     if (mode === this.#state.mode && reason === this.#state.reason) return;
     this.#state = { mode, reason };
@@ -158,12 +173,10 @@ type SharedOption = 'deployment' | 'view' | 'recognizer' | 'watches' | 'port' | 
 
 export interface TracingContext extends Pick<StoreTracingOptions, SharedOption> {
   readonly lockKeys: LockKeys;
-  readonly patterns: readonly KeyPattern[];
+  /** The patterns of all selected keys; the same list as long as they stay the same. */
+  readonly patterns: () => readonly KeyPattern[];
   readonly log: Log;
 }
-
-/** A state that comes and goes is logged at most this often. */
-const REPEAT_LOG_MS = 600_000;
 
 /** Builds the tracing for `--trace`. Sends nothing to Redis before `start()`. */
 export function makeTracing(
@@ -186,37 +199,30 @@ export function makeTracing(
     ...context,
     mode,
     budgetBytesPerS: settings.traceBudgetBytesPerS,
+    isBudgetSet: settings.isTraceBudgetSet,
     needsServerLimit: !settings.traceAcceptRisk,
     windowMs: settings.traceWindowMs,
     share: settings.traceShare,
-    mustContain: context.patterns.map((parts) => parts.toSorted((a, b) => b.length - a.length)[0] ?? ''),
+    mustContain: longestParts(context.patterns),
     selection: {
       locksOf,
       recognizer: context.recognizer,
       resourceOf: (db, key) =>
         db === redisUrl.db && lockKeys.matches(key) ? view.resourceOf(view.mainKeyOf(key)) : undefined,
     },
-    server: { open: openMonitor, check: checkServer },
-    onChange: logTracing(context.log, context.clock),
+    server: { open: openMonitor, check: checkServer, readTotals },
+    onChange: logTracing(settings, context),
   });
 }
 
-/** Logs each state once in a while, and the return to normal after each warning. */
-function logTracing(log: Log, clock: Clock): (state: NodeState) => void {
-  const loggedMs = new Map<string, number>();
-  let isFine = false;
-  return ({ mode, reason, message: hint }) => {
-    if (reason === 'starting') return;
-    if (reason === 'ok') {
-      if (!isFine) log.info(MESSAGES.tracing, { mode });
-      isFine = true;
-      return;
-    }
-    const name = `${mode} ${reason}`;
-    if (clock.monoMs() - (loggedMs.get(name) ?? -Infinity) < REPEAT_LOG_MS) return;
-    loggedMs.set(name, clock.monoMs());
-    isFine = false;
-    const text = mode === 'off' ? 'locks are watched, but not traced' : 'tracing falls back to after-expiry';
-    log.warn(`${text}; it is tried again later`, { reason, hint });
+/** Each selected key contains the longest literal part of one of the patterns. */
+function longestParts(patternsNow: TracingContext['patterns']): () => readonly string[] {
+  let patterns: readonly KeyPattern[] | undefined;
+  let parts: readonly string[] = [];
+  return () => {
+    if (patterns === patternsNow()) return parts;
+    patterns = patternsNow();
+    parts = patterns.map((pattern) => pattern.toSorted((a, b) => b.length - a.length)[0] ?? '');
+    return parts;
   };
 }

@@ -282,6 +282,7 @@ function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
   const waiting = lock.lapsed.filter(
     (hold) =>
       hold.deletedBy === undefined &&
+      !hold.isSilent &&
       mayReleaseByDelete(lock, hold) &&
       !mayHideSuccessor(hold) &&
       wasGranted(lock, hold, client),
@@ -332,7 +333,10 @@ export function judgeGet({ lock, holds }: Pick<Step, 'lock' | 'holds'>): void {
   if (isAfterRefusal(lock, get)) return;
   const late = lock.lapsed.find(
     (hold) =>
-      hold.client === get.client && (hold.lapse?.atUs ?? 0) <= get.atUs && wasGranted(lock, hold, get.client),
+      hold.client === get.client &&
+      !hold.isSilent &&
+      (hold.lapse?.atUs ?? 0) <= get.atUs &&
+      wasGranted(lock, hold, get.client),
   );
   if (late) holds.comeBack(lock, late, 'release', get, 'connection');
 }

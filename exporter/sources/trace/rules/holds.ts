@@ -26,6 +26,8 @@ import { digestOf, isRandom } from './tokens.js';
 
 const MAX_LIVE_EACH = 1000;
 const MAX_LAPSED_EACH = 32;
+/** Far below the size of the table, so that holds which have had their last event evict no others. */
+const MAX_SILENT = 10_000;
 /** A guessed grant is reported after this time, unless a retry of its caller has disproved it. */
 const GUESS_US = 5_000_000;
 /** Time for a second command to set the expiry of a new lock. */
@@ -53,6 +55,8 @@ export class InferredHolds {
   readonly #groups: KeyGroups;
   readonly #calls: Calls;
   readonly #options: TracerOptions;
+  /** The oldest first. */
+  readonly #silent = new Map<InferredHold, Lock>();
 
   constructor(groups: KeyGroups, calls: Calls, options: TracerOptions) {
     this.#groups = groups;
@@ -77,9 +81,9 @@ export class InferredHolds {
     return this.#add(lock, grant, undefined);
   }
 
-  seed(lock: Lock, known: KnownHold): void {
+  seed(lock: Lock, known: KnownHold): InferredHold {
     const { token, owner, ownerInfo, grantedUs, leaseMs, renewals, expiresUs = Infinity } = known;
-    lock.live.push({
+    const hold: InferredHold = {
       token,
       owner,
       ownerInfo,
@@ -98,7 +102,9 @@ export class InferredHolds {
       isExpiryJudged: true,
       client: undefined,
       peakUse: undefined,
-    });
+    };
+    lock.live.push(hold);
+    return hold;
   }
 
   /** The token tries to acquire again, so its later commands no longer refer to its lapsed hold. */
@@ -126,9 +132,10 @@ export class InferredHolds {
   /** A script has written for this hold, so it is live whatever our copy said. */
   confirm(lock: Lock, hold: InferredHold, atUs: number): void {
     if (hold.lapse) {
-      lock.lapsed = without(lock.lapsed, hold);
+      this.forget(lock, hold);
       lock.live.push(hold);
       Object.assign(hold, {
+        isSilent: false,
         lapse: undefined,
         next: undefined,
         deletedBy: undefined,
@@ -204,7 +211,10 @@ export class InferredHolds {
   /** The holder of a lapsed hold has sent a command. */
   comeBack(lock: Lock, hold: InferredHold, sign: Sign, { atUs, client }: Sighting, by: Proof): void {
     const { lapse } = hold;
-    if (lapse === undefined) return;
+    // A token with the id of a run is that of one process, also if it comes through several proxies.
+    const isShared = hold.token === lock.group.sharedToken && !hold.library?.hasRunId;
+    const proof = hold.isRandom && !isShared ? by : 'connection';
+    if (lapse === undefined || (hold.isSilent && proof !== 'token')) return;
     // A grant that is still in doubt counts too: if it was refused, then another had the lock.
     const doubted = lock.live.find(
       (other) => other.announceUs !== undefined && (other.grantedUs ?? 0) >= lapse.atUs,
@@ -215,9 +225,6 @@ export class InferredHolds {
     if (sign !== 'check') this.#groups.noteUse(lock, hold, by, client);
     noteUse(hold, atUs);
     hold.client = copyOf(client);
-    // A token with the id of a run is that of one process, also if it comes through several proxies.
-    const isShared = hold.token === lock.group.sharedToken && !hold.library?.hasRunId;
-    const proof = hold.isRandom && !isShared ? by : 'connection';
     const isTaken = !hold.isShared && lock.live.length > 0;
     const comeback = { atUs, hold: describe(lock, hold), lapse, proof, next, isTaken };
     if (!hold.isLost) this.#emit(lock, hold, { ...comeback, kind: 'lost', by: sign });
@@ -228,7 +235,8 @@ export class InferredHolds {
 
   /** Stops following a hold. */
   drop(lock: Lock, hold: InferredHold, atUs: number, hiddenBy?: BlindSpot): void {
-    if (this.#settleDeleted(lock, hold)) return;
+    if (hold.isSilent) this.forget(lock, hold);
+    if (hold.isSilent || this.#settleDeleted(lock, hold)) return;
     this.announce(lock, hold);
     if (hold.basis !== 'sampled') this.#reportLapse(lock, hold);
     this.#end(lock, hold, {
@@ -240,15 +248,17 @@ export class InferredHolds {
     });
   }
 
+  /** Removes a hold without an event. */
+  forget(lock: Lock, hold: InferredHold): void {
+    if (hold.lapse) lock.lapsed = without(lock.lapsed, hold);
+    else lock.live = without(lock.live, hold);
+    if (hold.isSilent) this.#silent.delete(hold);
+  }
+
   /** Stops following a hold, because the stream does not show what a command did to it. */
   hide(lock: Lock, hold: InferredHold, cause: BlindSpot, command: string, atUs: number): void {
-    this.#emit(lock, hold, {
-      ...keyOf(lock, hold.library),
-      kind: 'blind_spot',
-      cause,
-      command: copyOf(command),
-      atUs,
-    });
+    const facts = { kind: 'blind_spot', cause, command: copyOf(command), atUs } as const;
+    if (!hold.isSilent) this.#emit(lock, hold, { ...keyOf(lock, hold.library), ...facts });
     this.drop(lock, hold, atUs, cause);
   }
 
@@ -288,19 +298,27 @@ export class InferredHolds {
       const { lapse } = hold;
       if (lapse === undefined) continue;
       const waitUs = this.#options.waitForHolderMs * US_PER_MS;
-      if (hold.deletedBy !== undefined) {
+      if (hold.isSilent) {
+        if (isDue(lapse.atUs + (this.#options.waitForTokenMs ?? 0) * US_PER_MS)) this.forget(lock, hold);
+      } else if (hold.deletedBy !== undefined) {
         if (isDue(lapse.atUs + Math.min(waitUs, DELETED_US))) this.#settleDeleted(lock, hold);
-      } else if (isDue(lapse.atUs + waitUs)) {
-        this.#reportLapse(lock, hold);
-        this.#end(lock, hold, {
-          kind: 'silent',
-          atUs: lapse.atUs + waitUs,
-          hold: describe(lock, hold),
-          lapse,
-        });
-      } else if (hold.basis !== 'sampled' && isDue(lapse.atUs + FOLLOW_UP_US)) this.#reportLapse(lock, hold);
+      } else if (isDue(lapse.atUs + waitUs)) this.#endWait(lock, hold, lapse, lapse.atUs + waitUs);
+      else if (hold.basis !== 'sampled' && isDue(lapse.atUs + FOLLOW_UP_US)) this.#reportLapse(lock, hold);
     }
     return nextUs;
+  }
+
+  #endWait(lock: Lock, hold: InferredHold, lapse: Lapse, atUs: number): void {
+    const { waitForHolderMs, waitForTokenMs = 0 } = this.#options;
+    this.#reportLapse(lock, hold);
+    this.#end(lock, hold, { kind: 'silent', atUs, hold: describe(lock, hold), lapse });
+    const mayHaveToken = hold.isRandom || hold.token === undefined;
+    if (waitForTokenMs <= waitForHolderMs || lapse.by !== 'expired' || !mayHaveToken) return;
+    hold.isSilent = true;
+    lock.lapsed = [hold, ...lock.lapsed];
+    this.#silent.set(hold, lock);
+    const [oldest] = this.#silent.size > MAX_SILENT ? this.#silent : [];
+    if (oldest) this.forget(oldest[1], oldest[0]);
   }
 
   #add(lock: Lock, grant: NewHold, grantedUs: number | undefined): InferredHold {
@@ -359,12 +377,11 @@ export class InferredHolds {
 
   #evict(lock: Lock, hold: InferredHold | undefined, atUs: number): void {
     if (hold) this.drop(lock, hold, atUs);
-    if (!lock.group.withheld) this.#options.onEvicted?.();
+    if (!lock.group.withheld && !hold?.isSilent) this.#options.onEvicted?.();
   }
 
   #end(lock: Lock, hold: InferredHold, event: TraceEvent): void {
-    if (hold.lapse) lock.lapsed = without(lock.lapsed, hold);
-    else lock.live = without(lock.live, hold);
+    this.forget(lock, hold);
     if (hold.token !== undefined && hold.client !== undefined && event.kind !== 'unfollowed')
       this.#calls.noteEnded(lock, hold.token, hold.client);
     this.#emit(lock, hold, event);

@@ -37,7 +37,7 @@ export interface KeyGroup {
   hasRetries?: boolean;
   reusesTokens?: boolean;
   areCallsUnknown?: boolean;
-  /** A token that looks random, but that several processes use. */
+  /** A token that several callers use, however random it looks. */
   sharedToken?: string;
   /** The last tokens whose hold or call has ended. */
   readonly endedTokens: Map<string, { readonly client: string; readonly call: OpenCall | undefined }>;
@@ -97,6 +97,8 @@ export interface InferredHold extends Identity {
   deletedBy?: string | undefined;
   isDeletedByScript?: boolean;
   isLost?: boolean;
+  /** The wait for its holder is over, and only its token still counts. */
+  isSilent?: boolean;
   /** A script has removed the expired members of its sorted set since its lease ended. */
   isPurged?: boolean;
   /** Its token was read during the stream, so no renewal or release can have been missed. */

@@ -82,6 +82,8 @@ export function refuse(
   const { lock, holds, calls, groups, client, atUs } = step;
   named(lock.lapsed, [token]);
   holds.supersede(lock, token, atUs);
+  const holder = lock.live.find((hold) => hold.token === token && !hold.isShared);
+  if (holder?.client !== undefined && holder.client !== client) lock.group.sharedToken = holder.token ?? '';
   const value = type === 'zset' ? String(Math.ceil(atUs / US_PER_MS)) : undefined;
   calls.refuse(
     lock,
@@ -116,7 +118,6 @@ export function attempt(
   if (holder?.token === token && holder.isRandom) {
     const isRetry = holder.basis === 'guessed' || (isUnproven(holder) && holder.client === client);
     if (isRetry) holds.retract(lock, holder, atUs);
-    else if (holder.client !== undefined && holder.client !== client) lock.group.sharedToken = holder.token;
   }
   if (holder && holder.expiresUs - atUs < EDGE_US) lock.isKnown = false;
   refuse(step, token, leaseMs, type);

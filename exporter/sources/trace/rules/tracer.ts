@@ -1,6 +1,6 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
-import type { ClientCommand, KnownHold, Tracer, TracerOptions } from '../events.js';
+import type { ClientCommand, KnownHold, TracedKey, Tracer, TracerOptions } from '../events.js';
 import { Calls } from './calls.js';
 import { applyCommand, judgeGet } from './command-rules.js';
 import { InferredHolds } from './holds.js';
@@ -58,15 +58,28 @@ class StreamTracer implements Tracer {
   }
 
   seed(known: KnownHold): void {
-    const { db, key, resource, owner } = known;
-    const id = `${db} ${key}`;
-    const lock = this.#table.get(id) ?? this.#table.add(id, db, key, this.#groups.ofResource(resource));
-    if (lock.isKnown || [...lock.live, ...lock.lapsed].some((hold) => hold.owner === owner)) return;
+    const lock = this.#lockOfKnown(known);
+    if (lock.isKnown || hasOwner(lock, known.owner)) return;
     for (const guess of lock.live)
       if (guess.basis === 'guessed') this.#holds.retract(lock, guess, this.#nowUs);
     this.#holds.seed(lock, known);
     this.#table.wake(lock, this.#nowUs);
     this.#weigh(lock);
+  }
+
+  seedExpired(known: KnownHold): void {
+    const lock = this.#lockOfKnown(known);
+    if (hasOwner(lock, known.owner)) return;
+    this.#holds.lapse(lock, this.#holds.seed(lock, known), 'expired', known.expiresUs ?? this.#nowUs);
+    this.#table.wake(lock, this.#nowUs);
+    this.#weigh(lock);
+  }
+
+  forget({ db, key }: Pick<TracedKey, 'db' | 'key'>): void {
+    const lock = this.#table.get(`${db} ${key}`);
+    if (lock === undefined) return;
+    for (const hold of [...lock.lapsed, ...lock.live]) this.#holds.forget(lock, hold);
+    this.#table.delete(lock);
   }
 
   reinstate(known: KnownHold): void {
@@ -98,6 +111,11 @@ class StreamTracer implements Tracer {
     this.#table = new LockTable();
     this.#transactions.clear();
     this.#startUs = undefined;
+  }
+
+  #lockOfKnown({ db, key, resource }: KnownHold): Lock {
+    const id = `${db} ${key}`;
+    return this.#table.get(id) ?? this.#table.add(id, db, key, this.#groups.ofResource(resource));
   }
 
   #applyCommand(command: ClientCommand, operation: Operation): void {
@@ -264,6 +282,10 @@ function operationsByKey(command: ClientCommand): KeyOperations[] {
   }
   const isRead = ({ operations }: KeyOperations) => Number(operations.every(({ does }) => does === 'read'));
   return [...byKey.values()].sort((a, b) => isRead(a) - isRead(b));
+}
+
+function hasOwner({ live, lapsed }: Lock, owner: string): boolean {
+  return [...live, ...lapsed].some((hold) => hold.owner === owner && !hold.isSilent);
 }
 
 function isBusy({ live, lapsed, calls }: Lock): boolean {

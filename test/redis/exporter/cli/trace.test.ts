@@ -161,6 +161,14 @@ it('traces every master of a cluster', async ({ onTestFinished }) => {
   expect(resources.reduce((sum: number, one: { grants: number }) => sum + one.grants, 0)).toBe(3);
 });
 
+it('lets Redis end its stream', async () => {
+  const trace = await startTrace(server.url);
+  expect(await server.client().client('LIST')).toMatch(
+    /name=redis-lock-exporter-trace .*flags=Ob .*cmd=wait/,
+  );
+  await trace.endAt('0 grants');
+});
+
 it('traces a library in any database until it is interrupted', async () => {
   const redis = server.client({ db: 3 });
   const trace = await startTrace(server.url);
@@ -178,8 +186,10 @@ it('traces a library in any database until it is interrupted', async () => {
   for (const hidden of [SECRET, mutex.identifier]) expect(out).not.toContain(hidden);
 });
 
-it('names the limit that the exporter needs on this server, until it is set', async ({ onTestFinished }) => {
-  const own = await startRedis({ args: ['--maxmemory', '200mb'] });
+it('names the limit that the exporter needs on a server that does not end the stream, until it is set', async ({
+  onTestFinished,
+}) => {
+  const own = await startRedis({ args: ['--maxmemory', '200mb', '--rename-command', 'WAIT', ''] });
   onTestFinished(() => own.stop());
   const redis = own.client();
   const audit = async () => {
@@ -187,9 +197,9 @@ it('names the limit that the exporter needs on this server, until it is set', as
     const mutex = new Mutex(redis, 'stock:1', { lockTimeout: 600_000, refreshInterval: 0 });
     await mutex.acquire();
     await mutex.release();
-    return (await trace.endAt('1 grant')).out;
+    return (await trace.endAt('1 grant')).out.replace(/\s+/g, ' ');
   };
-  const advice = /pipeline.*CONFIG SET (\S+) "(normal 13\dmb 0 0)".*--trace after-expiry/s;
+  const advice = /CONFIG SET (\S+) "(normal 13\dmb 0 0)".*pipeline.*--trace auto/s;
   const [, name = '', value = ''] = advice.exec(await audit()) ?? [];
   await redis.config('SET', name, value);
   expect(await audit()).not.toContain('CONFIG SET');

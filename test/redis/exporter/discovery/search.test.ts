@@ -26,9 +26,12 @@ async function search() {
     readFile: () => '',
     onInternalError: errors.push.bind(errors),
   };
-  const running = new Search(settingsOf('', `--redis-url=${server.url}`), context, (report) => {
-    last = report;
-    for (const pattern of planSettings(families()).selection.keyPatterns) selected.add(pattern);
+  const running = new Search(settingsOf('', `--redis-url=${server.url}`), context, {
+    traceBudget: () => undefined,
+    onReport: (report) => {
+      last = report;
+      for (const pattern of planSettings(families()).selection.keyPatterns) selected.add(pattern);
+    },
   });
   onTestFinished(async () => {
     await running.stop();

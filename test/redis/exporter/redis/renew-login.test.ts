@@ -1,14 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { QUEUED_STEPS } from '../../../../exporter/sources/trace/lease.js';
 import { startExporterProcess } from '../../../support/exporter-process.js';
 import { startRedis } from '../../../support/redis-server.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
 import { waitFor } from '../../../support/wait-for.js';
+import { callsOf } from '../sources/trace/start-monitor.js';
 
 it.each([
-  ['tracking', []],
-  ['notifications', ['-client|tracking']],
+  ['tracking', ['-wait']],
+  ['notifications', ['-wait', '-client|tracking']],
 ])('all connections log in again when the password file changes, with %s', async (_, rights) => {
   const server = await startRedis({ args: ['--notify-keyspace-events', 'KA'] });
   onTestFinished(() => server.stop());
@@ -53,5 +55,40 @@ it.each([
   await waitFor(() => exporter.value('redis_lock_observed_released_total'), { what: 'the release' });
   expect(before).toHaveLength(3);
   expect(await connections()).toEqual(before);
+  expect(exporter.process.stdout.text()).not.toMatch(/token-\d/);
+});
+
+it('a leased stream goes on while both passwords are valid, and returns if one replaces the other at once', async () => {
+  const server = await startRedis({ acl: ['exporter on >token-1 ~* &* +@all'] });
+  onTestFinished(() => server.stop());
+  const folder = makeTempDir('password');
+  onTestFinished(folder.remove);
+  const [admin, file] = [server.client(), join(folder.path, 'password')];
+  writeFileSync(file, 'token-1\n');
+  const exporter = await startExporterProcess([
+    ...['--redis-url', server.url, '--redis-user', 'exporter', '--redis-password-file', file],
+    ...['--trace', 'always'],
+  ]);
+  onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
+  await waitFor(() => exporter.value('redis_lock_tracing', { reason: 'ok' }), { what: 'the trace' });
+  const streamId = async () => /^id=(\d+).* flags=\w*O/m.exec(String(await admin.client('LIST')))?.[1];
+  const untilRenewed = async () => {
+    const steps = (await callsOf(admin, 'monitor')) + 2 * QUEUED_STEPS;
+    await waitFor(async () => (await callsOf(admin, 'monitor')) >= steps, { what: 'new steps' });
+  };
+  const first = await streamId();
+
+  await admin.acl('SETUSER', 'exporter', '>token-2');
+  writeFileSync(file, 'token-2\n');
+  await untilRenewed();
+  await untilRenewed();
+  await admin.acl('SETUSER', 'exporter', '<token-1');
+  await untilRenewed();
+  expect(await streamId()).toBe(first);
+
+  await admin.acl('SETUSER', 'exporter', '>token-3', '<token-2');
+  writeFileSync(file, 'token-3\n');
+  await untilRenewed();
+  expect(await waitFor(streamId, { what: 'a new stream' })).not.toBe(first);
   expect(exporter.process.stdout.text()).not.toMatch(/token-\d/);
 });

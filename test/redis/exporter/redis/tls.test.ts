@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { QUEUED_STEPS } from '../../../../exporter/sources/trace/lease.js';
 import { openMonitor } from '../../../../exporter/sources/trace/monitor.js';
 import { freePort } from '../../../support/free-port.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
@@ -9,7 +10,7 @@ import { requireBinary } from '../../../support/require-binary.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
 import { waitFor } from '../../../support/wait-for.js';
 import { makeSampler } from '../sources/sweep/start-sampler.js';
-import { monitorOptions, startMonitor, testNode } from '../sources/trace/start-monitor.js';
+import { callsOf, monitorOptions, startMonitor, testNode } from '../sources/trace/start-monitor.js';
 
 const dir = makeTempDir('tls');
 const certificate = join(dir.path, 'cert.pem');
@@ -52,11 +53,16 @@ it('a server that the CA does not vouch for is not talked to', async () => {
 it('a trace uses the current certificates, and verifies the server', async () => {
   let tls: { ca?: string } = { ca: readFileSync(certificate, 'utf8') };
   const node = await testNode(tlsPort, { readTls: () => tls });
-  const { units, untilUnits } = await startMonitor(node);
+  const { units, untilUnits } = await startMonitor(node, { needsServerLimit: true });
   const value = 'x'.repeat(100_000);
   await server.client().set('lock:a', value);
   await untilUnits(1);
   expect(units[0]?.args).toEqual(['lock:a', value]);
+  const admin = server.client();
+  const steps = (await callsOf(admin, 'monitor')) + QUEUED_STEPS + 1;
+  await waitFor(async () => (await callsOf(admin, 'monitor')) >= steps, { what: 'a renewal of the lease' });
+  await admin.del('lock:a');
+  await untilUnits(2);
   tls = {};
   expect(await openMonitor(monitorOptions(node))).toEqual({
     reason: 'connection',

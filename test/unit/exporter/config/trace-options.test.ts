@@ -5,6 +5,12 @@ const load = (file: string) => loadConfig({ argv: ['--config=x.yml'], env: {}, r
 
 it.each([
   ['trace: off', { trace: 'off' }],
+  ['trace: auto', { trace: 'auto', traceBudgetBytesPerS: 1_000_000, isTraceBudgetSet: false }],
+  ['trace-budget: 1MB', { isTraceBudgetSet: true }],
+  [
+    '{ stores: [{ store: a, trace-budget: 1MB }, { store: b, database: 1 }] }',
+    { stores: [{ isTraceBudgetSet: true }, { isTraceBudgetSet: false }] },
+  ],
   ['trace: false', { trace: 'off' }],
   ['trace-budget: 500 kB/s', { traceBudgetBytesPerS: 500_000 }],
   ['trace-budget: 2MiB', { traceBudgetBytesPerS: 2_097_152 }],

@@ -14,9 +14,15 @@ const TRACED = { sources: ['trace', 'watch'], connections: undefined } as const;
 
 it.each<[string, Partial<PagingFacts>, string, RegExp]>([
   ['calm connections', {}, 'yes', /stay open, as they did 100% of the time/],
-  ['churn', { connections: { state: 'ok', calmShare: 0.4 } }, 'at_times', /40% .*--trace after-expiry/],
-  ['constant churn', { connections: { state: 'ok', calmShare: 0 } }, 'no', /0% .*--trace after-expiry/],
+  ['churn', { connections: { state: 'ok', calmShare: 0.4 } }, 'at_times', /40% .*--trace auto/],
+  ['constant churn', { connections: { state: 'ok', calmShare: 0 } }, 'no', /0% .*--trace auto/],
   ['no permission', { connections: { state: 'refused', calmShare: 0 } }, 'no', /\+client\|list/],
+  [
+    'churn, with a trace that is off',
+    { connections: { state: 'ok', calmShare: 0.4 }, isTraceAsked: true },
+    'at_times',
+    /40% of the time$/,
+  ],
   ['no setting', { connections: undefined }, 'no', /^add --watch-connections, or add --trace/],
   ['too few releases', { isNormallyReleased: false }, 'no', /three releases/],
   ['a resource that is not listed', { isListed: false }, 'no', /list it/],
@@ -26,7 +32,7 @@ it.each<[string, Partial<PagingFacts>, string, RegExp]>([
   ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no', /^only three expiries/],
   ['a lock client', { sources: ['client'], isListed: false }, 'yes', /reports/],
   ['Redisson', { library: libraryById('redisson'), connections: undefined }, 'yes', /its process/],
-  ['PHP', { library: libraryById('laravel') }, 'no', /^add --trace after-expiry$/],
+  ['PHP', { library: libraryById('laravel') }, 'no', /^add --trace auto$/],
   ['the trace', TRACED, 'yes', /token/],
   ['a trace that gave up', { ...TRACED, hasUnfollowed: true }, 'at_times', /did not wait/],
   ['a traced plain DEL', { ...TRACED, library: libraryById('shedlock') }, 'no', /^add --watch-connections$/],

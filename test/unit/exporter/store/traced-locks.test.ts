@@ -197,6 +197,35 @@ describe('with --trace always', () => {
     expect(await total('hold_seconds_count')).toBe(0);
   });
 
+  it('calls and releases are absent while only windows open, and return with the stream', async () => {
+    const { see, total, trace, sources, store } = traced('always');
+    const released: TraceEvent = { kind: 'released', hold: HOLD, atUs: at(500) };
+    const totals = () => Promise.all(['acquire_total', 'release_total', 'hold_seconds_count'].map(total));
+    see(granted, released);
+    expect(await totals()).toEqual([1, 1, 1]);
+    trace.mode = 'after-expiry';
+    await sources();
+    // Another master of a cluster is still traced all the time.
+    see(granted, released);
+    expect(await totals()).toEqual([undefined, undefined, 2]);
+    expect(store.history.figures(0)).toMatchObject([{ calls: null, failedCalls: null }]);
+    trace.mode = 'always';
+    await sources();
+    see(granted, released);
+    expect(await totals()).toEqual([1, 1, 3]);
+  });
+
+  it('calls and losses outlast a short gap, and are absent while the trace stays off', async () => {
+    const { see, total, trace, sources, clock } = traced('always');
+    const totals = () => sources().then(() => Promise.all(['acquire_total', 'lost_total'].map(total)));
+    see(granted);
+    expect(await totals()).toEqual([1, 0]);
+    trace.mode = 'off';
+    expect(await totals()).toEqual([1, 0]);
+    await clock.advance(5000);
+    expect(await totals()).toEqual([undefined, undefined]);
+  });
+
   it('calls that cannot be told from retries have no series', async () => {
     const { see, total } = traced('always');
     see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) }, failed, granted);

@@ -19,6 +19,7 @@ const STORE: StoreStatus = {
   store: 'orders',
   sampler: { mode: 'sweep', status: 'ok' },
   watchesAll: true,
+  trace: { setting: 'off', mode: 'off', reason: 'ok' },
   producers: 0,
   ledger: new Ledger().size(),
 };
@@ -162,7 +163,7 @@ describe('the table of resources', () => {
   it('leaves out the columns that no resource can fill, and says what would add them', () => {
     const page = pageOf({});
     expect(titles(page)).toEqual(['Expired', 'Longest hold', 'Lease used, P99', 'Renewals']);
-    expect(page).toContain('“Failed acquires” needs <code>--trace always</code>');
+    expect(page).toContain('“Failed acquires”, “Unlock returned 0” need <code>--trace auto</code>');
     expect(page).toContain('1.2s</span><small>lease 30s');
   });
 
@@ -353,4 +354,14 @@ describe('the page of a lock', () => {
     expect(page).toContain('nothing is remembered of it');
     expect(page).not.toContain('<svg');
   });
+});
+
+it.each([
+  [{ mode: 'always', reason: 'ok' }, 'The trace runs all the time.'],
+  [{ mode: 'after-expiry', reason: 'ok' }, 'Redis is busy, so the trace opens only when a lock expires.'],
+  [{ mode: 'off', reason: 'over_budget' }, 'not running as asked (over_budget). It is off.'],
+] as const)('the overview says what --trace auto does now: %o', (state, text) => {
+  const stores = [{ ...STORE, trace: { setting: 'auto', ...state } } as const];
+  for (const resources of [[], [WATCHED]]) expect(pageOf({ stores, resources })).toContain(text);
+  expect(pageOf({ stores })).not.toContain('<code>--trace auto</code>');
 });

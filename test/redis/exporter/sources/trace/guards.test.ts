@@ -1,17 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { judgeMemory, MB } from '../../../../../exporter/sources/trace/guards.js';
+import { describe, expect, it } from 'vitest';
+import { judgeMemory } from '../../../../../exporter/sources/trace/guards.js';
 import { checkServer, openMonitor } from '../../../../../exporter/sources/trace/monitor.js';
 import { MAX_BACKLOG_BYTES } from '../../../../../exporter/sources/trace/monitor-socket.js';
+import { MB } from '../../../../../exporter/sources/trace/stopped.js';
 import { FakeClock } from '../../../../support/clocks.js';
-import { spawnChild } from '../../../../support/processes.js';
-import type { RedisServer } from '../../../../support/redis-server.js';
 import { PATIENCE_MS, waitFor } from '../../../../support/wait-for.js';
-import { monitorOptions, NO_BUDGET, startMonitor, testNode, testServer } from './start-monitor.js';
+import { startReader } from './reader-process.js';
+import { monitorOptions, NO_BUDGET, NO_LEASE, startMonitor, testNode, testServer } from './start-monitor.js';
 
-const SMALL_SERVER = { args: ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru'] };
+const SMALL_SERVER = { args: ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_LEASE] };
 
-describe('the limit on the server', () => {
+describe('the limit on a server that does not end the stream by itself', () => {
   it('is required, and the command in the message sets one that is accepted', async () => {
     const server = await testServer(SMALL_SERVER);
     const options = monitorOptions(await testNode(server.port), { needsServerLimit: true });
@@ -29,7 +29,7 @@ describe('the limit on the server', () => {
   });
 
   it('counts as missing where CONFIG GET is refused', async () => {
-    const server = await testServer({ args: ['--rename-command', 'CONFIG', 'other'] });
+    const server = await testServer({ args: ['--rename-command', 'CONFIG', 'other', ...NO_LEASE] });
     const options = monitorOptions(await testNode(server.port));
     const stopped = await checkServer({ ...options, needsServerLimit: true });
     expect(stopped).toEqual({ reason: 'no_server_limit', message: expect.stringContaining('CONFIG GET') });
@@ -50,10 +50,12 @@ describe('the limit on the server', () => {
   ])('with 50 of %d MB used, "%s" and maxmemory-clients %s: %s', (maxMb, buffers, clients, reason) => {
     const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
     expect(
-      judgeMemory(info, [
-        ['', buffers],
-        ['', clients],
-      ])?.reason,
+      judgeMemory(info, {
+        limits: [
+          ['', buffers],
+          ['', clients],
+        ],
+      })?.reason,
     ).toBe(reason);
   });
 
@@ -63,10 +65,31 @@ describe('the limit on the server', () => {
     [0, 665],
   ])('advises most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
     const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
-    const judge = (bytes: number) => judgeMemory(info, [['', `normal ${bytes} 0 0`]]);
+    const judge = (bytes: number) => judgeMemory(info, { limits: [['', `normal ${bytes} 0 0`]] });
     expect(judge(0)?.message).toContain(`"normal ${limitMb}mb 0 0"`);
     expect(judge(limitMb * MB)).toBeUndefined();
   });
+});
+
+it.each([
+  [0, 7, 'low_memory'],
+  [0, 9, undefined],
+  [10, 39, 'low_memory'],
+  [10, 41, undefined],
+])('with %d MB of traffic in a lease and %d MB free: %s', (leaseMb, freeMb, reason) => {
+  const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
+  expect(judgeMemory(info, { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
+});
+
+it('does not start where the traffic of a lease would not fit into the free memory', async () => {
+  const server = await testServer({ args: ['--maxmemory', '16mb'] });
+  const options = monitorOptions(await testNode(server.port), NO_BUDGET);
+  expect(await checkServer(options)).toBeUndefined();
+  const client = server.client();
+  const stopped = await waitFor(() => client.set('other', 'x'.repeat(MB)).then(() => checkServer(options)), {
+    what: 'the traffic to show',
+  });
+  expect(stopped.reason).toBe('low_memory');
 });
 
 it('does not start on a server whose traffic is above the budget', async () => {
@@ -121,39 +144,15 @@ it('keeps reading while the event loop is blocked, until the backlog is full', a
   expect(monitor.counts.bytes).toBeGreaterThan(MAX_BACKLOG_BYTES);
 });
 
-/** Runs the built monitor in a process of its own, which prints why the monitor has ended. */
-async function startReader(server: RedisServer, needsServerLimit: boolean) {
-  const from = (path: string) => JSON.stringify(new URL(`../../../../../dist/${path}.js`, import.meta.url));
-  const script = `import { systemClock } from ${from('contract/clock')};
-    import { SampleRedis } from ${from('exporter/redis/connection')};
-    import { serverInfoReader } from ${from('exporter/redis/info')};
-    import { openMonitor } from ${from('exporter/sources/trace/monitor')};
-    const [clock, none] = [systemClock(), () => {}];
-    const address = { kind: 'tcp', host: '127.0.0.1', port: ${server.port} };
-    const login = { db: 0, readPassword: none, readTls: none, commandTimeoutMs: ${PATIENCE_MS} };
-    const redis = new SampleRedis({ address, ...login, clock, random: Math.random });
-    await redis.untilReady(${PATIENCE_MS});
-    const node = { redis, readServerInfo: serverInfoReader(redis) };
-    const guards = { budgetBytesPerS: Infinity, needsServerLimit: ${needsServerLimit} };
-    const monitor = await openMonitor({ node, clock, ...guards, onCommand: none, onProgress: none });
-    console.log(monitor.message ?? 'open');
-    console.log((await monitor.ended).reason);
-    redis.close();`;
-  const reader = await spawnChild(process.execPath, { args: ['--input-type=module', '-e', script] });
-  onTestFinished(async () => void (await reader.kill('SIGKILL')));
-  await reader.stdout.next(/^open$/, { what: 'the monitor to open' });
-  return reader;
-}
-
 it.each([
   ['evicts no lock with the required limit', '8mb', 100],
   ['evicts all locks without it', '0', 0],
-])('a frozen reader %s', async (_, limit, locksLeft) => {
+])('without a lease, a frozen reader %s', async (_, limit, locksLeft) => {
   const server = await testServer(SMALL_SERVER);
   const client = server.client();
   await client.config('SET', 'client-output-buffer-limit', `normal ${limit} 0 0`);
   await Promise.all(Array.from({ length: 100 }, (_, at) => client.set(`lock:${at}`, 'token', 'EX', 3600)));
-  const reader = await startReader(server, limit !== '0');
+  const reader = await startReader(server, { needsServerLimit: limit !== '0' });
   await reader.pause();
   // MONITOR prints a zero byte as four, so this is twice maxmemory.
   for (let turn = 0; turn < 256; turn += 1) await client.set('other', Buffer.alloc(MB / 16)).catch(() => {});

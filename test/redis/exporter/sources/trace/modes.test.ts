@@ -10,14 +10,17 @@ import { Ledger } from '../../../../../exporter/sources/client/ledger.js';
 import { connectSources, type RedisSources } from '../../../../../exporter/sources/redis-sources.js';
 import { SharedServers } from '../../../../../exporter/sources/shared-servers.js';
 import { Quota } from '../../../../../exporter/store/limits.js';
-import { startCluster } from '../../../../support/redis-cluster.js';
+import { type RedisCluster, startCluster } from '../../../../support/redis-cluster.js';
 import { startSentinel } from '../../../../support/redis-sentinel.js';
 import { type RedisServer, startRedis } from '../../../../support/redis-server.js';
 import { recordTrace } from '../../../../support/trace-port.js';
 import { waitFor } from '../../../../support/wait-for.js';
+import { callsOf, NO_LEASE } from './start-monitor.js';
 
 const LIMIT = ['client-output-buffer-limit', 'normal 32mb 0 0'] as const;
 const LONG_MS = 600_000;
+const RELEASE =
+  "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
 const stops: (() => Promise<void>)[] = [];
 const faults: unknown[] = [];
@@ -80,10 +83,9 @@ async function trace(url: string, ...flags: string[]) {
   return { seen, watched, warnings, answers, stop, until, eventOf, untilEvent };
 }
 
-async function standalone() {
-  const server = stopLater(await startRedis());
+async function standalone(args: readonly string[] = []) {
+  const server = stopLater(await startRedis({ args }));
   const redis = server.client();
-  await redis.config('SET', ...LIMIT);
   return { server, redis, url: `redis://127.0.0.1:${server.port}` };
 }
 
@@ -95,12 +97,26 @@ async function lock(redis: Redis | Cluster, name: string, lockTimeout: number): 
 
 const monitors = async (redis: Redis) => String(await redis.client('LIST')).match(/flags=O/g)?.length ?? 0;
 
+/** Moves the slot of a key, with all its keys, from the first master to the second. Returns a connection to the second. */
+async function moveSlot({ masters }: RedisCluster, key: string): Promise<Redis> {
+  const [source, target, third] = masters.map((master) => master.client()) as [Redis, Redis, Redis];
+  const slot = await source.cluster('KEYSLOT', key);
+  const [sourceId, targetId] = [await source.cluster('MYID'), await target.cluster('MYID')];
+  await target.cluster('SETSLOT', slot, 'IMPORTING', sourceId);
+  await source.cluster('SETSLOT', slot, 'MIGRATING', targetId);
+  const keys = await source.cluster('GETKEYSINSLOT', slot, 100);
+  if (keys.length > 0)
+    await source.call('MIGRATE', '127.0.0.1', `${masters[1]?.port}`, '', 0, LONG_MS, 'KEYS', ...keys);
+  for (const node of [target, source, third]) await node.cluster('SETSLOT', slot, 'NODE', targetId);
+  return target;
+}
+
 /** Lets locks expire until one is followed, because a stalled machine can hide an expiry from the watch. */
-async function overrun(store: Awaited<ReturnType<typeof trace>>, redis: Redis) {
+async function overrun(store: Awaited<ReturnType<typeof trace>>, redis: Redis | Cluster) {
   let round = 0;
   return waitFor(
     async () => {
-      const name = `job:${round++}`;
+      const name = `{b}:${round++}`;
       const key = `mutex:${name}`;
       const late = await lock(redis, name, 600);
       const isEnd = (event: ObservedEvent) => event.key === key && event.kind !== 'acquire';
@@ -116,11 +132,12 @@ describe('after-expiry', () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=after-expiry');
     await store.until('after-expiry');
+    const probes = await callsOf(redis, 'monitor');
     const mutex = await lock(redis, 'job:1', LONG_MS);
     await waitFor(() => store.watched.length > 0, { what: 'the grant' });
     await mutex.release();
     await waitFor(() => store.watched.length > 1, { what: 'the release' });
-    expect(await redis.info('commandstats')).not.toContain('cmdstat_monitor');
+    expect([await callsOf(redis, 'monitor'), await monitors(redis)]).toEqual([probes, 0]);
   });
 
   it('finds a late holder and the next one, and then closes the stream', async () => {
@@ -148,15 +165,101 @@ describe('after-expiry', () => {
     expect(store.seen.events.map(({ kind }) => kind)).not.toContain('lost');
   });
 
-  it('names the missing limit before any expiry, and starts once it is set', async () => {
-    const { redis, url } = await standalone();
-    await redis.config('SET', LIMIT[0], 'normal 0 0 0');
+  it('without a lease, names the missing limit before any expiry, and starts once it is set', async () => {
+    const { redis, url } = await standalone(NO_LEASE);
     const store = await trace(url, '--trace=after-expiry');
     await store.until('off', 'no_server_limit');
     await redis.config('SET', ...LIMIT);
     await store.until('after-expiry');
     expect(store.warnings).toEqual([expect.stringContaining('CONFIG SET client-output-buffer-limit')]);
     expect(await redis.info('commandstats')).not.toContain('cmdstat_monitor');
+  });
+});
+
+describe.each(['after-expiry', 'always', 'auto'])('with --trace %s, a late holder is followed', (mode) => {
+  const working = mode === 'auto' ? 'always' : mode;
+
+  /** Repeats the late release, because nothing shows the moment from which the new stream looks for it. */
+  async function untilLost(store: Awaited<ReturnType<typeof trace>>, key: string, redis: Redis, late: Mutex) {
+    const send = () => redis.eval(RELEASE, 1, key, late.identifier);
+    await waitFor(() => send().then(() => store.eventOf('lost', key)), { what: `the loss of ${key}` });
+  }
+
+  it.each(['command', 'kill'] as const)('across a failover of Sentinels by %s', async (how) => {
+    const sentinel = stopLater(await startSentinel());
+    if (how === 'command') await sentinel.setDownAfter(LONG_MS);
+    const url = `redis+sentinel://127.0.0.1:${sentinel.sentinels[0]?.port}/${sentinel.masterName}`;
+    const store = await trace(url, `--trace=${mode}`);
+    await store.until(working);
+    const { late, key } = await overrun(store, (await sentinel.master()).client());
+    const next = await sentinel.failover(how);
+    await untilLost(store, key, next.client(), late);
+    expect(store.seen.events.filter(({ kind }) => kind === 'lost')).toHaveLength(1);
+  });
+
+  it('when its slot moves after the expiry', async () => {
+    const cluster = stopLater(await startCluster());
+    const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
+    await store.until(working);
+    const redis = cluster.client();
+    const { late, key } = await overrun(store, redis);
+    const target = await moveSlot(cluster, key);
+    await untilLost(store, key, target, late);
+    expect(store.eventOf('lost', key)).toMatchObject({ proof: 'token', endedBy: 'expired' });
+  });
+
+  it('when its lock moves before the expiry, and a lock that is released after a move has not expired', async () => {
+    const cluster = stopLater(await startCluster());
+    const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
+    await store.until(working);
+    const redis = cluster.client();
+    const [timely, late] = [await lock(redis, '{b}:timely', 8000), await lock(redis, '{b}:late', 10_000)];
+    await waitFor(() => store.watched.length > 1, { what: 'the grants' });
+    const target = await moveSlot(cluster, 'mutex:{b}:late');
+    await timely.release();
+    await waitFor(async () => (await target.exists('mutex:{b}:late')) === 0, { what: 'the expiry' });
+    await untilLost(store, 'mutex:{b}:late', target, late);
+    expect(store.eventOf('ended', 'mutex:{b}:timely')).toBeUndefined();
+  });
+});
+
+describe('auto', () => {
+  /** Writes 5 MB a second. */
+  function useAsCache(redis: Redis): void {
+    const timer = setInterval(() => void redis.set('picture', 'x'.repeat(100_000)).catch(() => {}), 20);
+    stopLater({ stop: async () => clearInterval(timer) });
+  }
+
+  it('falls back to windows at once, which may exceed the default budget', async () => {
+    const { redis, url } = await standalone();
+    const store = await trace(url, '--trace=auto');
+    await store.until('always');
+    useAsCache(redis);
+    await store.until('after-expiry');
+    await waitFor(async () => (await monitors(redis)) === 0, { what: 'the end of the stream' });
+    const { late, key } = await overrun(store, redis);
+    const { bytes } = store.seen;
+    await waitFor(() => store.seen.bytes > bytes + 5e6, { what: 'a window above the budget' });
+    await late.release();
+    expect(await store.untilEvent('lost', key)).toMatchObject({ streamMode: 'after-expiry', proof: 'token' });
+    expect(store.warnings).toEqual([]);
+  });
+
+  it('keeps to a budget that the user has set, and says which losses do not page', async () => {
+    const { redis, url } = await standalone();
+    useAsCache(redis);
+    const store = await trace(url, '--trace=auto', '--trace-budget=100kB');
+    await store.until('off', 'over_budget');
+    expect(store.warnings).toEqual([
+      expect.stringMatching(/--trace-budget.*does not page, unless.*redisson/),
+    ]);
+  });
+
+  it('says at the start that MONITOR is refused, also on a busy server', async () => {
+    const { redis, url } = await standalone();
+    await redis.call('ACL', 'SETUSER', 'default', '-monitor');
+    useAsCache(redis);
+    await (await trace(url, '--trace=auto')).until('off', 'refused');
   });
 });
 
@@ -214,7 +317,7 @@ describe('always', () => {
     const sentinel = stopLater(await startSentinel());
     await sentinel.setDownAfter(LONG_MS);
     const url = `redis+sentinel://127.0.0.1:${sentinel.sentinels[0]?.port}/${sentinel.masterName}`;
-    const store = await trace(url, '--trace=always', '--trace-accept-risk');
+    const store = await trace(url, '--trace=always');
     await untilTraced(store, await sentinel.master(), 'before');
     await untilTraced(store, await sentinel.failover(), 'after');
     await store.until('always');
@@ -222,11 +325,7 @@ describe('always', () => {
 
   it('has one stream on each master of a cluster', async () => {
     const { masters } = stopLater(await startCluster());
-    const store = await trace(
-      `redis+cluster://127.0.0.1:${masters[0]?.port}`,
-      '--trace=always',
-      '--trace-accept-risk',
-    );
+    const store = await trace(`redis+cluster://127.0.0.1:${masters[0]?.port}`, '--trace=always');
     await store.until('always');
     // The slots of these tags are in the first, second and last third.
     for (const [index, master] of masters.entries()) await untilTraced(store, master, 'bca'.charAt(index));

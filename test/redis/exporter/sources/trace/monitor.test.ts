@@ -36,9 +36,9 @@ it('delivers the commands of all databases, and a script although nothing follow
 it('gives back any bytes that Redis has escaped, and finds them with the filter', async () => {
   const server = await testServer();
   const everyByte = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
-  const mustContain = [everyByte.toString('latin1')];
+  const parts = [everyByte.toString('latin1')];
   const { units, untilUnits } = await startMonitor(await testNode(server.port), {
-    mustContain,
+    mustContain: () => parts,
     ...NO_BUDGET,
   });
   const tricky = fc.string({ unit: fc.constantFrom(...'\\"x0a \n]') });
@@ -100,9 +100,9 @@ it('ends at a failover, and then opens on the new master', async () => {
 });
 
 it('needs no more than the documented rights', async () => {
-  const server = await testServer({ args: ['--client-output-buffer-limit', 'normal', '32mb', '0', '0'] });
+  const server = await testServer();
   const admin = server.client();
-  const [command = '', ...words] = aclLine(['trace', 'traceLimit'], [prefixPattern('lock:')]).split(' ');
+  const [command = '', ...words] = aclLine(['trace', 'traceLease'], [prefixPattern('lock:')]).split(' ');
   await admin.call(command, ...words);
   const node = await testNode(server.port, { user: 'exporter', readPassword: () => 'PASSWORD' });
   const { untilUnits } = await startMonitor(node, { needsServerLimit: true });

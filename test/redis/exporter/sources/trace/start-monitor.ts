@@ -1,12 +1,20 @@
+import type { Redis } from 'ioredis';
 import { onTestFinished } from 'vitest';
 import { systemClock } from '../../../../../contract/clock.js';
 import type { ConnectionSettings } from '../../../../../exporter/redis/connection-options.js';
 import type { ConnectedNode, SampledNode } from '../../../../../exporter/redis/deployment.js';
+import { Info } from '../../../../../exporter/redis/info.js';
 import type { ClientCommand } from '../../../../../exporter/sources/trace/events.js';
+import { LeaseProbe } from '../../../../../exporter/sources/trace/lease-probe.js';
 import { type MonitorOptions, openMonitor } from '../../../../../exporter/sources/trace/monitor.js';
 import { type RedisServerOptions, startRedis } from '../../../../support/redis-server.js';
 import { PATIENCE_MS, waitFor } from '../../../../support/wait-for.js';
 import { connectNode } from '../sweep/start-sampler.js';
+
+const LOCKS = ['lock:'];
+
+/** A server that does not end a stream by itself. */
+export const NO_LEASE = ['--rename-command', 'WAIT', ''];
 
 /** A budget that no test reaches. */
 export const NO_BUDGET = { budgetBytesPerS: Number.POSITIVE_INFINITY };
@@ -35,7 +43,8 @@ export function monitorOptions(node: SampledNode, options: Partial<MonitorOption
     clock: systemClock(),
     budgetBytesPerS: 1_000_000,
     needsServerLimit: false,
-    mustContain: ['lock:'],
+    leaseProbe: new LeaseProbe(),
+    mustContain: () => LOCKS,
     onCommand: () => {},
     onProgress: () => {},
     ...options,
@@ -52,4 +61,9 @@ export async function startMonitor(node: SampledNode, options: Partial<MonitorOp
   onTestFinished(() => monitor.close());
   const untilUnits = (count: number) => waitFor(() => units.length >= count, { what: `${count} units` });
   return { monitor, units, untilUnits };
+}
+
+/** How often a server has run a command. @param command in lower case */
+export async function callsOf(redis: Redis, command: string): Promise<number> {
+  return new Info(await redis.info('commandstats')).calls(command);
 }

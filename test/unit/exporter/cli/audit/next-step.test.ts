@@ -30,16 +30,17 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
   ['a settings file and a flag', ['cart:1'], ['--config', 'locks.yml', '--key-pattern', 'cart:*']],
 ])('the suggested exporter selects the keys of an audit with %s', async (_, keys, flags) => {
   const { out } = await auditFiles([holds(keys)], flags, FILE);
-  const command = out.slice(out.lastIndexOf('--trace after-expiry')).replaceAll('\\\n', '');
+  const command = out.slice(out.lastIndexOf('--trace auto')).replaceAll('\\\n', '');
   const argv = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
   const reading = loadConfig({ argv, env: {}, readFile: () => FILE });
   if (!reading.ok) throw new Error(reading.problems.join());
   expect(keys.filter(lockKeys(selectedPatterns(reading.config.settings)).matches)).toEqual(keys);
 });
 
-it('names the limit and its risk before it offers the trace', async () => {
+it('offers the trace without a change to the server', async () => {
   const { out } = await auditFiles([holds(['order:1'])]);
-  expect(out).toMatch(/client-output-buffer-limit.*pipeline.*--trace after-expiry/s);
+  expect(out).toContain('--trace auto');
+  expect(out).not.toContain('buffer');
 });
 
 it('names the database that the exporter must read', async () => {

@@ -18,7 +18,7 @@ function line(client: string, ...words: string[]): string {
 
 function read(text: string, { sizes = [text.length], mustContain = [] as string[] } = {}) {
   const units: ClientCommand[] = [];
-  const reader = new CommandReader({ onCommand: (unit) => units.push(unit), mustContain });
+  const reader = new CommandReader({ onCommand: (unit) => units.push(unit), mustContain: () => mustContain });
   const bytes = Buffer.from(text, 'latin1');
   for (let at = 0, turn = 0; at < bytes.length; turn += 1) {
     const size = sizes[turn % sizes.length] as number;
@@ -100,6 +100,16 @@ it('never filters out a unit that has the text in any argument', () => {
 
 it('skips other units, and counts their lines', () => {
   expect(read(PING + EVAL + SET, { mustContain: ['job:'] })).toEqual({ units: [], lines: 3, unreadable: 0 });
+});
+
+it('follows a change of the filter', () => {
+  const names: string[] = [];
+  let parts = ['job:'];
+  const reader = new CommandReader({ onCommand: ({ name }) => names.push(name), mustContain: () => parts });
+  reader.push(Buffer.from(line(CLIENT, 'SET', 'a.b:1', 'token')));
+  parts = ['job:', 'a.b:'];
+  reader.push(Buffer.from(line(CLIENT, 'GET', 'axb:1') + line(CLIENT, 'DEL', 'a.b:1')));
+  expect(names).toEqual(['del']);
 });
 
 it('keeps the commands that affect locks without naming one', () => {

@@ -4,8 +4,8 @@ import { LockRecognizer } from '../../../../../exporter/libraries/recognizer.js'
 import { type ConnectedNode, singleServer } from '../../../../../exporter/redis/deployment.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
-import type { Stopped } from '../../../../../exporter/sources/trace/guards.js';
 import type { MonitorOptions } from '../../../../../exporter/sources/trace/monitor.js';
+import type { Stopped } from '../../../../../exporter/sources/trace/stopped.js';
 import { StoreTracing, type StoreTracingOptions } from '../../../../../exporter/sources/trace/tracing.js';
 import type { KeyReading } from '../../../../../lua/exporter/sampling-scripts.js';
 import { FakeClock } from '../../../../support/clocks.js';
@@ -13,6 +13,8 @@ import { atOnce } from '../../../../support/observed-events.js';
 import { recordTrace } from '../../../../support/trace-port.js';
 
 const TOKEN = '285475da-9152-4c83-822a-67ee2f116a79';
+const OTHER = '0b9f6c1e7d2a4f58a3c1';
+const LOST_CONNECTION: Stopped = { reason: 'connection', message: 'closed' };
 const OVERLOAD: Stopped = { reason: 'over_budget', message: 'too much' };
 
 /** Traces a Redis whose keys, watch and stream are played by the test. A key's resource is its first segment. */
@@ -25,12 +27,22 @@ async function start(options: Partial<StoreTracingOptions> = {}, { isCluster = f
     missing: 'gone' as 'gone' | 'elsewhere',
     stop: undefined as Stopped | undefined,
     stream: undefined as MonitorOptions | undefined,
+    token: TOKEN,
+    bytesPerS: 0,
+    cpuShare: 0 as number | undefined,
+    breakStream: (_stop: Stopped) => {},
   };
   const nowUs = () => clock.wallMs() * 1000;
   const read = (key: string): KeyReading => {
     const leftMs = (expiries.get(key) ?? 0) - clock.wallMs();
     if (leftMs <= 0) return { state: redis.missing };
-    return { state: 'there', type: 'string', leftMs, owner: ownerDigest(TOKEN), reply: Buffer.from(TOKEN) };
+    return {
+      state: 'there',
+      type: 'string',
+      leftMs,
+      owner: ownerDigest(redis.token),
+      reply: Buffer.from(redis.token),
+    };
   };
   const node = {
     name: 'one',
@@ -59,13 +71,25 @@ async function start(options: Partial<StoreTracingOptions> = {}, { isCluster = f
     const close = async () => {
       redis.stream = undefined;
     };
-    return { sinceUs: nowUs(), ended: new Promise(() => {}), counts: { bytes: 0, lines: 0 }, close };
+    const ended = new Promise<Stopped>((resolve) => {
+      redis.breakStream = resolve;
+    });
+    return { sinceUs: nowUs(), ended, counts: { bytes: 0, lines: 0 }, close };
+  };
+  const totals = { atMs: clock.monoMs(), streamBytes: 0, cpuMs: 0 };
+  const readTotals = async () => {
+    const elapsedMs = clock.monoMs() - totals.atMs;
+    totals.atMs += elapsedMs;
+    totals.streamBytes += (redis.bytesPerS * elapsedMs) / 1000;
+    totals.cpuMs += (redis.cpuShare ?? 0) * elapsedMs;
+    return { ...totals, cpuMs: redis.cpuShare === undefined ? undefined : totals.cpuMs };
   };
   const tracing: StoreTracing = new StoreTracing({
     ...{ mode: 'after-expiry', budgetBytesPerS: 1e6, needsServerLimit: true, windowMs: 10_000, share: 0.1 },
     ...{ clock, port, view, recognizer: new LockRecognizer(), deployment: singleServer(node) },
     selection: { locksOf: [], resourceOf: (_, key) => view.resourceOf(key) },
-    server: { open, check: async () => redis.stop },
+    server: { open, check: async () => redis.stop, readTotals },
+    isBudgetSet: false,
     watches: () => true,
     onChange: () => {},
     onInternalError: (error) => expect.fail(String(error)),
@@ -183,17 +207,72 @@ describe('after-expiry', () => {
     expect(new Set(seen.unfollowed)).toEqual(new Set(['time_share']));
   });
 
-  it('shortens the windows of dead holders, says so, and still sees the next late one', async () => {
-    const { seen, pass, expire, release, kinds } = await start({ share: 0.01 });
-    for (let round = 0; round < 4; round += 1) {
-      await expire(`job:${round}`);
-      await pass(11_000);
+  it('gives each expiry 30 s before any gets more, also after many holders were killed', async () => {
+    const { seen, pass, expire, release, kinds } = await start({ windowMs: 150_000 });
+    for (let deploy = 0; deploy < 6; deploy += 1) {
+      for (let holder = 0; holder < 3; holder += 1) await expire(`job:${deploy}:${holder}`);
+      await pass(160_000);
     }
-    expect(seen.unfollowed).toEqual(['time_share', 'time_share']);
-    await expire('job:late');
+    const ends = seen.events.flatMap((event) => (event.kind === 'wait_ended' ? event.holder : []));
+    expect(ends).toEqual([...Array(3).fill('not_seen'), ...Array(15).fill('unfollowed')]);
+    expect(seen.unfollowed).toEqual(Array(15).fill('time_share'));
+    for (let late = 0; late < 4; late += 1) {
+      await expire(`job:late:${late}`);
+      await pass(29_500);
+      release(`job:late:${late}`);
+      expect(kinds().slice(-2)).toEqual(['lost', 'release']);
+      await pass(500);
+    }
+  });
+
+  it('looks for a holder again in the next stream, and reports it once', async () => {
+    const { seen, redis, pass, expire, release, kinds } = await start();
+    await expire('job:1');
+    redis.breakStream(LOST_CONNECTION);
+    await pass(2000);
+    release('job:1');
+    await pass(20_000);
+    expect([redis.attempts, kinds(), seen.unfollowed]).toEqual([2, ['ended', 'lost', 'release'], []]);
+  });
+
+  it('does not call a holder unseen that may have come back in a gap', async () => {
+    const { seen, redis, pass, expire } = await start();
+    await expire('job:1');
+    redis.breakStream(LOST_CONNECTION);
+    await pass(20_000);
+    expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder: 'unfollowed' }]);
+    expect(seen.unfollowed).toEqual(['connection']);
+  });
+
+  it.each([
+    ['holds it still', 60_000],
+    ['has released it', 0],
+  ])('concludes nothing from a token that got the lock again in a gap, and %s', async (_, leftMs) => {
+    const { redis, expiries, watch, pass, expire, release, kinds, now } = await start();
+    await expire('job:1');
+    redis.breakStream(LOST_CONNECTION);
+    await pass(200);
+    for (const ms of [60_000, leftMs]) {
+      expiries.set('job:1', now() / 1000 + ms);
+      watch('job:1');
+      await pass(100);
+    }
+    await pass(2000);
+    release('job:1');
+    expect(kinds()).not.toContain('lost');
+  });
+
+  it.each([
+    ['1', ['blind_spot']],
+    ['locked', ['blind_spot']],
+    [TOKEN, []],
+  ])('knows without a window whether the token %s can prove a loss', async (token, expected) => {
+    const { redis, lease, pass, kinds } = await start();
     await pass(500);
-    release('job:late');
-    expect(kinds().slice(-2)).toEqual(['lost', 'release']);
+    redis.token = token;
+    lease('job:1');
+    await pass(100);
+    expect([kinds(), redis.attempts]).toEqual([expected, 0]);
   });
 
   it.each([
@@ -203,8 +282,8 @@ describe('after-expiry', () => {
     const { seen, redis, pass, expire } = await start({}, { isCluster: true });
     await expire('job:1');
     redis.missing = state;
-    await pass(12_000);
-    expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder }]);
+    await pass(16_000);
+    expect(seen.events.filter(({ kind }) => kind === 'wait_ended')).toMatchObject([{ holder }]);
     expect(seen.unfollowed).toEqual(reasons);
   });
 
@@ -213,6 +292,7 @@ describe('after-expiry', () => {
     await pass(500);
     redis.stop = OVERLOAD;
     await expire('job:1');
+    await pass(5500);
     expect(seen.unfollowed).toEqual(['over_budget']);
     expect(tracing.state()).toEqual({ mode: 'off', reason: 'over_budget' });
     redis.stop = undefined;
@@ -254,6 +334,52 @@ describe('always', () => {
     expect(kinds().slice(before)).toEqual(expected);
   });
 
+  it('finds a late holder whose grant it has not seen, also after another has had the lock', async () => {
+    const { redis, watch, lease, pass, release, kinds, now } = await start({
+      mode: 'always',
+      watches: () => false,
+    });
+    await pass(500);
+    lease('job:1');
+    await pass(1100);
+    const inner = [{ name: 'del', args: ['job:1'] }];
+    redis.stream?.onCommand({
+      atUs: now(),
+      db: 0,
+      client: 'b:1',
+      name: 'set',
+      args: ['job:1', OTHER, 'NX', 'PX', '900'],
+      inner: [],
+    });
+    redis.stream?.onCommand({
+      atUs: now(),
+      db: 0,
+      client: 'b:1',
+      name: 'evalsha',
+      args: ['s', '1', 'job:1', OTHER],
+      inner: [{ name: 'get', args: ['job:1'] }, ...inner],
+    });
+    watch('job:1');
+    await pass(500);
+    release('job:1');
+    expect(kinds().slice(-3)).toEqual(['ended', 'lost', 'release']);
+  });
+
+  it.each([
+    [59, 'no gap', ['lost', 'release']],
+    [59, 'a gap', ['lost', 'release']],
+    [61, 'no gap', []],
+  ])('after the window, and %d minutes with %s, a token gives %j', async (minutes, gap, expected) => {
+    const { seen, redis, pass, expire, release, kinds } = await start({ mode: 'always' });
+    await expire('job:1');
+    await pass(11_000);
+    expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder: 'not_seen' }]);
+    if (gap === 'a gap') redis.breakStream(LOST_CONNECTION);
+    await pass(minutes * 60_000);
+    release('job:1');
+    expect([kinds().slice(2), seen.unfollowed]).toEqual([expected, []]);
+  });
+
   it('backs off while the server is overloaded, and returns', async () => {
     const { tracing, redis, pass } = await start({ mode: 'always' });
     redis.stop = OVERLOAD;
@@ -263,5 +389,110 @@ describe('always', () => {
     redis.stop = undefined;
     await pass(60_000);
     expect(tracing.state()).toEqual({ mode: 'always', reason: 'ok' });
+  });
+});
+
+describe('auto', () => {
+  const [ALWAYS, WINDOWS] = ['always', 'after-expiry'].map((mode) => ({ mode, reason: 'ok' }));
+
+  it.each([
+    [450_000, ALWAYS],
+    [550_000, WINDOWS],
+  ])('at %d bytes a second, it starts with %o', async (bytesPerS, state) => {
+    const { seen, redis, pass } = await start({ mode: 'auto' });
+    redis.bytesPerS = bytesPerS;
+    await pass(600_000);
+    expect(seen.states).toEqual([{ mode: 'off', reason: 'starting' }, state]);
+    expect(redis.attempts).toBe(Number(state === ALWAYS));
+  });
+
+  it('does not take the readings of its own start for a busy server', async () => {
+    const { seen, redis, pass } = await start({ mode: 'auto' });
+    redis.bytesPerS = 4e6;
+    await pass(1000);
+    redis.bytesPerS = 0;
+    await pass(3000);
+    expect(seen.states).toEqual([{ mode: 'off', reason: 'starting' }, ALWAYS]);
+  });
+
+  it('leaves at once, returns after quiet minutes, and waits longer if that was too early', async () => {
+    const { tracing, redis, pass } = await start({ mode: 'auto' });
+    const burst = async () => {
+      redis.bytesPerS = 2e6;
+      await pass(2000);
+      redis.bytesPerS = 0;
+      expect([tracing.state(), redis.stream]).toEqual([WINDOWS, undefined]);
+    };
+    await pass(2000);
+    for (const quietMs of [120_000, 240_000]) {
+      await burst();
+      await pass(quietMs - 5000);
+      expect(tracing.state()).toEqual(WINDOWS);
+      await pass(10_000);
+      expect(tracing.state()).toEqual(ALWAYS);
+    }
+  });
+
+  it('goes on in a window with the holders that it awaited all the time', async () => {
+    const { tracing, seen, redis, pass, expire, release, kinds } = await start({ mode: 'auto' });
+    await pass(2000);
+    await expire('job:1');
+    redis.breakStream(OVERLOAD);
+    await pass(1000);
+    release('job:1');
+    await pass(1000);
+    expect([kinds(), seen.unfollowed]).toEqual([['ended', 'lost', 'release'], []]);
+    expect([tracing.state(), redis.stream]).toEqual([WINDOWS, undefined]);
+  });
+
+  it.each([
+    ['the default budget', false, 0, true],
+    ['a budget of the user', true, 0, false],
+    ['the default budget, where INFO shows no CPU time', false, undefined, false],
+  ])('whether a window may exceed %s', async (_, isBudgetSet, cpuShare, mayExceedBudget) => {
+    const { redis, pass, expire } = await start({ mode: 'auto', isBudgetSet });
+    Object.assign(redis, { bytesPerS: 5e6, cpuShare });
+    await pass(4000);
+    await expire('job:1');
+    expect(redis.stream).toMatchObject({ mayExceedBudget });
+  });
+
+  it('opens nothing on a server that uses 40 % of a core, says so, and returns', async () => {
+    const { tracing, seen, redis, pass, expire } = await start({ mode: 'auto' });
+    redis.cpuShare = 0.45;
+    await pass(4000);
+    await expire('job:1');
+    await pass(20_000);
+    expect([tracing.state(), redis.attempts, seen.unfollowed]).toEqual([
+      { mode: 'off', reason: 'over_budget' },
+      0,
+      ['over_budget'],
+    ]);
+    redis.cpuShare = 0.3;
+    await pass(5000);
+    expect(tracing.state()).toEqual(WINDOWS);
+  });
+
+  it.each([
+    [0.7, true],
+    [0.9, false],
+  ])('a window that raises the CPU time to %d stays open: %s', async (cpuShare, isOpen) => {
+    const { redis, pass, expire } = await start({ mode: 'auto' });
+    Object.assign(redis, { bytesPerS: 5e6, cpuShare: 0.35 });
+    await pass(4000);
+    await expire('job:1');
+    await pass(1000);
+    redis.cpuShare = cpuShare;
+    await pass(5000);
+    expect([redis.stream !== undefined, redis.attempts]).toEqual([isOpen, 1]);
+  });
+
+  it('notices between its windows that none could open', async () => {
+    const { tracing, redis, pass } = await start({ mode: 'auto' });
+    redis.bytesPerS = 5e6;
+    await pass(4000);
+    redis.stop = { reason: 'low_memory', message: 'full' };
+    await pass(6000);
+    expect(tracing.state()).toEqual({ mode: 'off', reason: 'low_memory' });
   });
 });

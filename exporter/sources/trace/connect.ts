@@ -1,0 +1,97 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { SampledNode } from '../../redis/deployment.js';
+import { Info } from '../../redis/info.js';
+import { ignoredPartOf } from '../../redis/login.js';
+import { SentinelMaster } from '../../redis/sentinel.js';
+import type { DrainJob } from './drain-worker.js';
+import type { Words } from './lease.js';
+import { MonitorSocket } from './monitor-socket.js';
+import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
+
+export interface ConnectOptions {
+  readonly node: SampledNode;
+  readonly clock: Clock;
+  /** Most bytes of the stream in any second. */
+  readonly budgetBytesPerS: number;
+}
+
+/** A connection for MONITOR that is logged in to the node's server. */
+export interface TraceConnection {
+  readonly socket: MonitorSocket;
+  /** The arguments of AUTH; empty if the server needs no login. */
+  readonly login: Words;
+  /** Undefined unless Sentinels name the master. Closed with the socket. */
+  readonly sentinels: SentinelMaster | undefined;
+}
+
+const OPEN_TIMEOUT_MS = 10_000;
+
+/**
+ * Connects, and runs a handshake within a time limit. The connection stays open only if that succeeds. Never rejects.
+ * @param handshake resolves with undefined if the connection has ended
+ */
+export async function connectForTrace<Result extends object>(
+  options: ConnectOptions,
+  handshake: (connection: TraceConnection) => Promise<Result | Stopped | undefined>,
+): Promise<Result | Stopped> {
+  const { settings } = options.node.redis;
+  const { address } = settings;
+  const sentinels = address.kind === 'sentinel' ? new SentinelMaster(settings, address) : undefined;
+  const socket = await openSocket(options, sentinels).catch((error: unknown) =>
+    connectionFailed(`its thread did not start (${kindOf(error)})`),
+  );
+  if ('reason' in socket) {
+    sentinels?.close();
+    return socket;
+  }
+  void socket.ended.then(() => sentinels?.close());
+  const timer = options.clock.setTimer(
+    () => socket.close(connectionFailed('the server does not answer')),
+    OPEN_TIMEOUT_MS,
+  );
+  const login = await logIn(socket, options.node);
+  const result =
+    login === undefined || 'reason' in login ? login : await handshake({ socket, login, sentinels });
+  timer.cancel();
+  if (result !== undefined && !('reason' in result)) return result;
+  socket.close(result);
+  return (await socket.ended) ?? connectionFailed('it was closed');
+}
+
+async function openSocket(
+  { node, budgetBytesPerS }: ConnectOptions,
+  sentinels: SentinelMaster | undefined,
+): Promise<MonitorSocket | Stopped> {
+  const address = await addressOf(node, sentinels);
+  if (address === undefined) return connectionFailed('no Sentinel names the master');
+  return new MonitorSocket({ address, tls: node.redis.settings.readTls(), budgetBytesPerS });
+}
+
+async function addressOf(
+  node: SampledNode,
+  sentinels: SentinelMaster | undefined,
+): Promise<DrainJob['address'] | undefined> {
+  const { address } = node.redis.settings;
+  if (address.kind === 'unix') return { path: address.path };
+  if (address.kind === 'tcp') return { host: address.host, port: address.port };
+  for (const _host of address.hosts) {
+    const master = await sentinels?.current();
+    if (master !== undefined) return master;
+  }
+  return undefined;
+}
+
+async function logIn(socket: MonitorSocket, node: SampledNode): Promise<Words | Stopped | undefined> {
+  const { user, readPassword, address } = node.redis.settings;
+  const password = readPassword();
+  const login = [...(user === undefined ? [] : [user]), password ?? ''];
+  const reply = user === undefined && password === undefined ? undefined : await socket.ask('AUTH', ...login);
+  if (reply instanceof Error && ignoredPartOf(reply.message) === undefined) return failureOf('AUTH', reply);
+  const info = await socket.ask('INFO', 'server');
+  if (typeof info !== 'string') return info && failureOf('INFO', info);
+  // The guards use the node's connection, so both must reach the same server.
+  if (new Info(info).runId === (await node.readServerInfo()).id)
+    return typeof reply === 'string' ? login : [];
+  if (address.kind === 'sentinel') node.redis.reconnect();
+  return connectionFailed('its address leads to another server than the one that is sampled');
+}

@@ -1,0 +1,35 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { Settings } from '../../config/settings.js';
+import { LIBRARIES } from '../../libraries/all.js';
+import { type Log, MESSAGES } from '../../model/log.js';
+import type { NodeState } from './node-tracing.js';
+
+/** A state that comes and goes is logged at most this often. */
+const REPEAT_LOG_MS = 600_000;
+const WITH_RUN_ID = LIBRARIES.filter(({ hasRunId }) => hasRunId).map(({ id }) => id);
+
+/** Logs each state once in a while, each change of the mode, and the return to normal after each warning. */
+export function logTracing(
+  { watchConnections }: Pick<Settings, 'watchConnections'>,
+  { log, clock }: { readonly log: Log; readonly clock: Clock },
+): (state: NodeState) => void {
+  const loggedMs = new Map<string, number>();
+  const unless = watchConnections ? ', or no connection to Redis closes during its hold' : '';
+  const lost = `Until then, a holder that outlives its lock does not page, unless its library names its process (${WITH_RUN_ID.join(', ')})${unless}.`;
+  let workingMode: NodeState['mode'] | undefined;
+  return ({ mode, reason, message }) => {
+    if (reason === 'starting') return;
+    if (reason === 'ok') {
+      if (mode !== workingMode) log.info(MESSAGES.tracing, { mode });
+      workingMode = mode;
+      return;
+    }
+    const name = `${mode} ${reason}`;
+    if (clock.monoMs() - (loggedMs.get(name) ?? -Infinity) < REPEAT_LOG_MS) return;
+    loggedMs.set(name, clock.monoMs());
+    workingMode = undefined;
+    const text = mode === 'off' ? 'locks are watched, but not traced' : 'tracing falls back to after-expiry';
+    const hint = mode === 'off' ? `${message?.replace(/\.?$/, '.')} ${lost}` : message;
+    log.warn(`${text}; it is tried again later`, { reason, hint });
+  };
+}

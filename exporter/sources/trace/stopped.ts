@@ -1,0 +1,53 @@
+import { isTransient, redisReasonOf } from '../../redis/errors.js';
+import type { TraceStop } from './events.js';
+
+/** Why a trace did not start, or has ended. */
+export interface Stopped {
+  readonly reason: TraceStop;
+  /** One line with the cause and the fix. It has no secret, and nothing from the stream. */
+  readonly message: string;
+}
+
+export const MB = 1024 * 1024;
+
+/** A size for a message, such as `1.5 MB`. */
+export function sizeText(bytes: number): string {
+  if (bytes < 1000) return `${Math.max(0, Math.round(bytes))} bytes`;
+  return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / 1e6).toFixed(1))} MB`;
+}
+
+export function connectionFailed(cause: string): Stopped {
+  return { reason: 'connection', message: `The trace has no connection to Redis: ${cause}.` };
+}
+
+export function overBudget(cause: string): Stopped {
+  return { reason: 'over_budget', message: `The trace would burden Redis: ${cause}.` };
+}
+
+export function tooMuchTraffic(traffic: string, budgetBytesPerS: number): Stopped {
+  const budget = `the budget of ${sizeText(budgetBytesPerS)} a second`;
+  return overBudget(`${traffic} ${budget}. Trace at a quieter time, or raise --trace-budget`);
+}
+
+/** Whether the server would give the same error again. */
+export function isRefusal(reply: unknown): boolean {
+  return reply instanceof Error && !isTransient(redisReasonOf(reply));
+}
+
+/** Explains the error of a command that the trace needs. The server's own text is left out, because it may quote a secret. */
+export function failureOf(command: string, error: unknown): Stopped {
+  const reason = redisReasonOf(error);
+  if (isTransient(reason)) return connectionFailed(`${command} failed (${reason})`);
+  if (reason === 'no_auth') return connectionFailed('the login was refused. Check the user and the password');
+  const message =
+    reason === 'no_permission'
+      ? `The Redis user may not run ${command}, which the trace needs. Allow it with: ACL SETUSER <user> +${command.toLowerCase()}`
+      : `This server does not offer ${command}, which the trace needs: it is renamed, or blocked by a proxy or the provider.`;
+  return { reason: 'refused', message };
+}
+
+/** Names an error without its message, which may quote the stream. */
+export function kindOf(error: unknown): string {
+  if (!(error instanceof Error)) return 'unknown';
+  return 'code' in error ? String(error.code) : error.name;
+}

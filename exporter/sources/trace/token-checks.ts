@@ -1,0 +1,37 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { TracedKey } from './events.js';
+import { isRandom } from './rules/tokens.js';
+import type { KeyHolders } from './seeding.js';
+
+const CHECK_EVERY_MS = 600_000;
+/** A short hold may be over before it is read. */
+const RETRY_MS = 5000;
+const MAX_RESOURCES = 10_000;
+
+/**
+ * Reads a token of each resource now and then. A token that is not random, such as a constant, proves no loss. Without
+ * these readings, only a window would show that, and until one opens the resource would seem to have no losses.
+ */
+export class TokenChecks {
+  readonly #clock: Clock;
+  readonly #onUnfit: (lock: TracedKey, atUs: number) => void;
+  readonly #dueMs = new Map<string, number>();
+
+  constructor(clock: Clock, onUnfit: (lock: TracedKey, atUs: number) => void) {
+    this.#clock = clock;
+    this.#onUnfit = onUnfit;
+  }
+
+  /** @param read reads the lock that has just been granted */
+  async granted(resource: string, read: () => Promise<readonly KeyHolders[]>): Promise<void> {
+    const nowMs = this.#clock.monoMs();
+    if (nowMs < (this.#dueMs.get(resource) ?? -Infinity)) return;
+    if (this.#dueMs.size >= MAX_RESOURCES) this.#dueMs.clear();
+    this.#dueMs.set(resource, nowMs + RETRY_MS);
+    const [reading] = await read();
+    const [hold] = reading?.holds ?? [];
+    if (reading === undefined || hold?.token === undefined) return;
+    this.#dueMs.set(resource, nowMs + CHECK_EVERY_MS);
+    if (!isRandom(hold.token)) this.#onUnfit(hold, reading.atUs);
+  }
+}

@@ -1,0 +1,28 @@
+import { groupBy } from '../model/basics.js';
+import type { StoreStatus } from '../store/status.js';
+import { type Html, html } from './html.js';
+
+const NAMED_STORES = 5;
+
+/** Says what the trace does now, with one line for the stores in each state. Empty with `--trace off`. */
+export function traceNotes(stores: readonly StoreStatus[]): Html[] {
+  const traced = stores.filter(({ trace }) => trace.setting !== 'off');
+  return [...groupBy(traced, ({ trace }) => stateText(trace))].map(([text, some]) => {
+    const names = some.slice(0, NAMED_STORES).map(({ store }) => store);
+    const more = some.length > NAMED_STORES ? ` and ${some.length - NAMED_STORES} more` : '';
+    const isProblem = some.some(({ trace }) => trace.reason !== 'ok' && trace.reason !== 'starting');
+    return html`<p class="note${isProblem && ' warn'}">${stores.length > 1 && `${names.join(', ')}${more}: `}${text}</p>`;
+  });
+}
+
+function stateText({ setting, mode, reason }: StoreStatus['trace']): string {
+  if (reason === 'starting') return 'The trace is starting.';
+  if (reason !== 'ok') {
+    const rest = mode === 'off' ? 'It is off' : 'It opens only when a lock expires';
+    return `The trace is not running as asked (${reason}). ${rest}. The exporter’s log says what to do.`;
+  }
+  if (mode === 'always') return 'The trace runs all the time.';
+  return setting === 'auto'
+    ? 'Redis is busy, so the trace opens only when a lock expires. It runs all the time again after some quiet minutes.'
+    : 'The trace opens only when a lock expires.';
+}

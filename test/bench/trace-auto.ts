@@ -1,0 +1,103 @@
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startExporterProcess } from '../support/exporter-process.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { waitFor } from '../support/wait-for.js';
+import { cpuMsOf } from './cpu-time.js';
+import { type BenchResult, judge } from './result.js';
+
+const ROUNDS = 4;
+const ROUND_MS = 10_000;
+const COMMANDS_PER_MS = 50;
+/** A share whose saved time is spent within the bench: one window of 2 s, and 2 s more. */
+const SHARE = { flags: ['--trace-share', '0.1%', '--trace-window', '2s'], share: 0.001, savedMs: 4000 };
+const EXPIRIES = 20;
+const BURST = Array.from({ length: COMMANDS_PER_MS }, (_, at) =>
+  at % 2 === 0 ? `SET cache:${at} a-small-value\r\n` : `GET cache:${at - 1}\r\n`,
+).join('');
+
+/** Costs of `--trace auto` at 50,000 commands a second. A second server has the same load at the same time, and no trace. */
+export async function runAutoBench(): Promise<BenchResult[]> {
+  const ratios: number[] = [];
+  let openShare = Number.NaN;
+  for (let round = 0; round < ROUNDS; round += 1) {
+    // The server that gets each burst first is a little faster, so the modes take turns.
+    const sites = await Promise.all((round % 2 === 0 ? ['auto', 'off'] : ['off', 'auto']).map(startSite));
+    const [auto, off] = (round % 2 === 0 ? sites : sites.toReversed()) as [Site, Site];
+    const stopLoad = startLoad(sites.map(({ redis }) => redis));
+    try {
+      const state = { mode: 'after-expiry', reason: 'ok' };
+      await waitFor(() => auto.exporter.value('redis_lock_tracing', state), {
+        what: 'the choice of windows',
+      });
+      const [autoMs, offMs] = [cpuMsOf(auto.redis.pid), cpuMsOf(off.redis.pid)];
+      await sleep(ROUND_MS);
+      ratios.push((cpuMsOf(auto.redis.pid) - autoMs) / (cpuMsOf(off.redis.pid) - offMs));
+      if (round === 0) openShare = await openWhileHoldersDie(auto.redis);
+    } finally {
+      stopLoad();
+      await Promise.all(
+        sites.map(({ exporter, redis }) => exporter.process.kill('SIGKILL').then(() => redis.stop())),
+      );
+    }
+  }
+  return [
+    judge(
+      'trace',
+      'auto, busy server: server time while closed, against no trace',
+      ratios,
+      1.02,
+      {},
+      'at_most',
+    ),
+    judge('trace', 'auto, busy server: time open, against its share', [openShare], 1, {}, 'at_most'),
+  ];
+}
+
+type Site = Awaited<ReturnType<typeof startSite>>;
+
+async function startSite(mode: string) {
+  const redis = await startRedis();
+  const exporter = await startExporterProcess([redis.url, '--trace', mode, ...SHARE.flags]);
+  await waitFor(() => exporter.value('redis_lock_watching', { reason: 'ok' }), { what: 'the watch' });
+  return { redis, exporter };
+}
+
+function startLoad(servers: readonly RedisServer[]): () => void {
+  const sockets = servers.map(({ port, host }) => connect(port, host).setNoDelay().resume());
+  const startMs = performance.now();
+  let sent = 0;
+  const timer = setInterval(() => {
+    const due = Math.floor(performance.now() - startMs) - sent;
+    sent += due;
+    for (const socket of sockets) socket.write(BURST.repeat(due));
+  }, 1);
+  return () => {
+    clearInterval(timer);
+    for (const socket of sockets) socket.destroy();
+  };
+}
+
+/** The time for which Redis lists a monitor while a lock expires every second, divided by what the share allows. */
+async function openWhileHoldersDie(server: RedisServer): Promise<number> {
+  const redis = server.client();
+  const startMs = performance.now();
+  let [openMs, lastMs] = [0, startMs];
+  for (let expiry = 0; expiry < EXPIRIES; expiry += 1) {
+    await redis.set(
+      `lock:job-${'abcdefghijklmnopqrst'[expiry]}:1`,
+      `0b9f6c1e7d2a4f58a3c1${expiry}`,
+      'PX',
+      800,
+      'NX',
+    );
+    while (lastMs < startMs + (expiry + 1) * 1000) {
+      const isOpen = /flags=\w*O/.test(String(await redis.client('LIST')));
+      if (isOpen) openMs += performance.now() - lastMs;
+      lastMs = performance.now();
+      await sleep(10);
+    }
+  }
+  if (openMs === 0) throw new Error('no window has opened');
+  return openMs / (SHARE.savedMs + SHARE.share * (lastMs - startMs));
+}
