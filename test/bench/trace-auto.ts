@@ -6,8 +6,8 @@ import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
 import { type BenchResult, judge } from './result.js';
 
-const ROUNDS = 4;
-const ROUND_MS = 10_000;
+const ROUNDS = 6;
+const ROUND_MS = 8000;
 const COMMANDS_PER_MS = 50;
 /** A share whose saved time is spent within the bench: one window of 2 s, and 2 s more. */
 const SHARE = { flags: ['--trace-share', '0.1%', '--trace-window', '2s'], share: 0.001, savedMs: 4000 };
@@ -58,7 +58,7 @@ type Site = Awaited<ReturnType<typeof startSite>>;
 
 async function startSite(mode: string) {
   const redis = await startRedis();
-  const exporter = await startExporterProcess([redis.url, '--trace', mode, ...SHARE.flags]);
+  const exporter = await startExporterProcess(['--redis-url', redis.url, '--trace', mode, ...SHARE.flags]);
   await waitFor(() => exporter.value('redis_lock_watching', { reason: 'ok' }), { what: 'the watch' });
   return { redis, exporter };
 }

@@ -10,7 +10,8 @@ import { runAutoBench } from './trace-auto.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
 
 const ROUNDS = 3;
-const WARM_UP_MS = 3000;
+/** Locks are rare in the load, so their code takes this long to be compiled. */
+const WARM_UP_MS = 20_000;
 const LOAD_MS = 8000;
 const COMMANDS_PER_MS = 10;
 const CONNECTIONS = 20;
@@ -44,7 +45,7 @@ async function measure(mode: TraceMode): Promise<{ redisUs: number; exporterUs: 
   const admin = redis.client();
   const streamId = async () => /^id=(\d+).* flags=\w*O/m.exec(String(await admin.client('LIST')))?.[1];
   const countMonitors = async () => new Info(await admin.info('commandstats')).calls('monitor');
-  const exporter = await startExporterProcess([redis.url, '--trace', mode]);
+  const exporter = await startExporterProcess(['--redis-url', redis.url, '--trace', mode]);
   try {
     await waitFor(() => exporter.value('redis_lock_watching', { reason: 'ok' }), { what: 'the watch' });
     if (mode !== 'off')

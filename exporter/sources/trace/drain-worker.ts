@@ -60,8 +60,9 @@ function startWorker(): Worker {
 
 /** Runs in the worker, so it may use nothing but its parameters and Node's globals. */
 function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void {
-  const PAUSE_MS = 40;
-  const SMALL_READ_BYTES = 32 * 1024;
+  const PAUSE_MS = { quiet: 125, busy: 40 };
+  const QUIET_BYTES_PER_S = 1e6;
+  const SMALL_READ_BYTES = 256 * 1024;
   const LINE_FEED = 0x0a;
   const { port, backlog } = job;
   const lastSecond: { atMs: number; bytes: number }[] = [];
@@ -100,24 +101,28 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void 
   };
   const forward = () => {
     if (pieces.length === 0) return;
-    const read = Buffer.concat(pieces);
-    // A copy with its own memory, because a Buffer may share a pool that cannot be transferred.
-    const chunk = new Uint8Array(read);
-    const bytes = chunk.length;
+    const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
+    // It has its own memory, because a pool that Buffers share cannot be transferred.
+    const chunk = Buffer.allocUnsafeSlow(bytes);
+    pieces.reduce((at, piece) => at + piece.copy(chunk, at), 0);
     pieces = [];
+    const isRenewed = renew(chunk);
     const waitingBytes = Atomics.add(backlog, 0, bytes) + bytes;
     port.postMessage(chunk satisfies FromWorker, [chunk.buffer]);
     if (!isStream) return;
     if (isOverBudget(bytes)) end('budget');
     else if (waitingBytes > job.maxBacklogBytes) end('backlog');
-    else if (!renew(read)) end('refused');
+    else if (!isRenewed) end('refused');
     else if (bytes < SMALL_READ_BYTES) {
       // Lines gather in the kernel meanwhile. A read for each line would cost more than all the parsing.
       socket?.pause();
-      setTimeout(() => socket?.resume(), PAUSE_MS);
+      setTimeout(
+        () => socket?.resume(),
+        lastSecondBytes < QUIET_BYTES_PER_S ? PAUSE_MS.quiet : PAUSE_MS.busy,
+      );
     }
   };
-  const buffer = Buffer.allocUnsafe(64 * 1024);
+  const buffer = Buffer.allocUnsafe(256 * 1024);
   const callback = (bytes: number) => {
     if (pieces.push(Buffer.from(buffer.subarray(0, bytes))) === 1) setImmediate(forward);
     return true;

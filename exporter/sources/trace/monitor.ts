@@ -22,7 +22,7 @@ export interface ServerOptions extends ConnectOptions {
 export interface MonitorOptions
   extends ServerOptions,
     Pick<CommandReaderOptions, 'onCommand' | 'mustContain'> {
-  /** Every command before this time of Redis's clock was delivered. Comes several times a second, also on a silent server. */
+  /** Every command before this time of Redis's clock was delivered. Comes at least twice a second, also on a silent server. */
   readonly onProgress: (untilUs: number) => void;
 }
 
@@ -44,9 +44,9 @@ interface Terms extends GuardOptions {
 }
 
 const READY_TIMEOUT_MS = 2000;
-const CHECK_EVERY_MS = 200;
-/** The commands of each check appear in the stream, so it is dead after this many checks without a byte. */
-const MAX_SILENT_CHECKS = 25;
+const CHECK_EVERY_MS = { leased: 500, other: 200 };
+/** The commands of each check appear in the stream, so it is dead after checks for this long without a byte. */
+const MAX_SILENT_MS = 5000;
 
 /** Runs the checks that come before a trace. Only the first on a connection opens MONITOR, for a moment. Never rejects. */
 export async function checkServer(options: ServerOptions): Promise<Stopped | undefined> {
@@ -172,9 +172,13 @@ class OpenMonitor implements Monitor {
       return stop;
     });
     const guards = new Guards(terms);
-    this.#repeat(async () => (await guards.whileOpen(started.clientId)) ?? this.#checkSilence());
+    const everyMs = lease ? CHECK_EVERY_MS.leased : CHECK_EVERY_MS.other;
+    this.#repeat(
+      everyMs,
+      async () => (await guards.whileOpen(started.clientId)) ?? this.#checkSilence(everyMs),
+    );
     // Apart from the guards, which must not wait for a Sentinel that hangs.
-    if (sentinels !== undefined) this.#repeat(() => this.#checkMaster(sentinels));
+    if (sentinels !== undefined) this.#repeat(CHECK_EVERY_MS.other, () => this.#checkMaster(sentinels));
   }
 
   async close(): Promise<void> {
@@ -201,19 +205,19 @@ class OpenMonitor implements Monitor {
     }
   }
 
-  #repeat(check: () => Promise<Stopped | undefined>): void {
+  #repeat(everyMs: number, check: () => Promise<Stopped | undefined>): void {
     const timer = this.#options.clock.setTimer(async () => {
       this.#timers.delete(timer);
       const stop = await check();
       if (stop !== undefined) this.#socket.close(stop);
-      else if (!this.#isEnded) this.#repeat(check);
-    }, CHECK_EVERY_MS);
+      else if (!this.#isEnded) this.#repeat(everyMs, check);
+    }, everyMs);
     this.#timers.add(timer);
   }
 
-  #checkSilence(): Stopped | undefined {
+  #checkSilence(everyMs: number): Stopped | undefined {
     this.#silentChecks += 1;
-    if (this.#silentChecks <= MAX_SILENT_CHECKS) return undefined;
+    if (this.#silentChecks * everyMs <= MAX_SILENT_MS) return undefined;
     return connectionFailed('the stream shows nothing, although Redis runs commands');
   }
 

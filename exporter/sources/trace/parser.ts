@@ -168,8 +168,8 @@ const IN_SCRIPT = 'lua';
 const SCRIPT_CALL = /"(?:eval|evalsha|fcall)(?:_ro)?"/iy;
 /** Commands that affect locks without naming their keys. SCRIPT LOAD shows the purpose of a script. */
 const KEYLESS = /\] "(?:multi|exec|discard|flushall|flushdb|s?(?:un)?subscribe|blpop|script)"/i;
-/** Lines that cannot be skipped by their keys alone. */
-const SCRIPT_OR_KEYLESS = new RegExp(`lua\\] "|\\] "(?:eval|fcall)|${KEYLESS.source}`, 'i');
+/** Lines that cannot be skipped by their keys alone. It is tried at the end of the header. */
+const SCRIPT_OR_KEYLESS = new RegExp(`(?<=lua)|\\] "(?:eval|fcall)|${KEYLESS.source}`, 'iy');
 /** The reply to MONITOR itself. */
 const START = /^\+?OK\r?$/;
 
@@ -250,7 +250,9 @@ export class CommandReader {
   /** Most lines of a server have nothing to do with locks. The trace bench needs this shortcut for them. */
   #isOfNoInterest(text: string): boolean {
     if (this.#needles === undefined || this.#call !== undefined || this.#inner.length > 0) return false;
-    return text.includes('] "') && !this.#needles.test(text) && !SCRIPT_OR_KEYLESS.test(text);
+    const headerEnd = text.indexOf('] "');
+    SCRIPT_OR_KEYLESS.lastIndex = headerEnd;
+    return headerEnd >= 0 && !SCRIPT_OR_KEYLESS.test(text) && !this.#needles.test(text);
   }
 
   #onOtherLine(text: string): void {
