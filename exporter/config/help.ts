@@ -31,9 +31,9 @@ or its default. If a flag is given twice, the last one applies.
 `;
 
 const EXAMPLES = `Examples:
-  redis-lock-exporter redis://127.0.0.1:6379 --trace auto  finds your locks, and sees those that are lost
-  redis-lock-exporter rules > lock-rules.yml               writes the alerts for Prometheus
-  redis-lock-exporter --config locks.yml                   runs with a settings file
+  redis-lock-exporter redis://HOST --trace auto  sees which locks are lost
+  redis-lock-exporter rules > lock-rules.yml     writes the Prometheus alerts
+  redis-lock-exporter --config locks.yml         runs with a settings file
 `;
 
 const COMMON: readonly OptionSpec[] = [

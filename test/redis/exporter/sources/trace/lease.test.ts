@@ -63,9 +63,9 @@ describe.each([
     for (let turn = 0; turn < 256; turn += 1) await client.set('other', Buffer.alloc(64 * 1024));
     expect(await client.keys('lock:*')).toHaveLength(100);
     // Otherwise the guard for the memory could end the stream before its seam is read.
-    await waitFor(async () => /instantaneous_input_kbps:\d{1,2}\./.test(await client.info('stats')), {
-      what: 'the traffic to be over',
-    });
+    const isCalm = async () => /instantaneous_input_kbps:\d{1,2}\./.test(await client.info('stats'));
+    await waitFor(async () => !(await isCalm()), { what: 'INFO to show the traffic' });
+    await waitFor(isCalm, { what: 'the traffic to be over' });
     await reader.resume();
     await reader.exited;
     expect(reader.stdout.lines).toEqual(['open', 'connection']);
