@@ -71,6 +71,11 @@ inhibit_rules:
     target_matchers: ['alertname="RedisLockNotTraced"', 'signal="event"']
     equal: [cluster, namespace, store]
 
+  # One cause is one ticket: an exporter that is blind cannot page either.
+  - source_matchers: ['alertname=~"RedisLock(Not(Watched|Traced)|ExporterRefused|Redis(Was)?Down|SampleStale)"']
+    target_matchers: ['alertname="RedisLockCannotPage"']
+    equal: [cluster, namespace, store]
+
   # Of one subject, critical mutes warning mutes info.
   - source_matchers: ['alertname=~"RedisLock.+"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock.+"', 'severity=~"warning|info"']

@@ -285,6 +285,30 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockCannotPage
+        expr: |-
+          count by (cluster, namespace, job, store) (
+            sum by (cluster, namespace, job, store, resource) (count_over_time(redis_lock_loss_would_page[10m]))
+            unless
+            on (cluster, namespace, job, store, resource) (
+              2 * sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
+              >=
+              sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m]))
+            )
+          ) > 0
+        for: 1h
+        labels:
+          severity: warning
+          page: "false"
+          subject: redis
+          signal: state
+        annotations:
+          summary: A lost Redis lock would not page
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf \"%.0f\" }}.{{ range query (printf \"group by (reason) (count_over_time(redis_lock_loss_would_page{job=%q,store=%q,reason!~'ok|settings'}[10m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }} For {{ .Labels.reason }}: {{ if eq .Labels.reason \"not_selected\" }}select these locks with --key-pattern, and leave other keys out with --ignore{{ end }}{{ if eq .Labels.reason \"not_watched\" }}the log says why their keys are not watched{{ end }}{{ if eq .Labels.reason \"no_evidence\" }}the library shows no late holder, so count losses in the application{{ end }}{{ if eq .Labels.reason \"needs_trace\" }}use --trace auto{{ end }}{{ if eq .Labels.reason \"unfollowed\" }}raise --trace-share, or see the log for why the trace had gaps{{ end }}{{ if eq .Labels.reason \"replica\" }}give the exporter the address of the master{{ end }}{{ if eq .Labels.reason \"starting\" }}see the log for why Redis does not answer{{ end }}{{ if eq .Labels.reason \"refused\" }}give the Redis user +info +client|list, or use --trace auto{{ end }}{{ if eq .Labels.reason \"too_many_clients\" }}Redis has too many clients to list them, so use --trace auto{{ end }}{{ if eq .Labels.reason \"incomplete_list\" }}CLIENT LIST leaves out clients, so use --trace auto{{ end }}{{ if eq .Labels.reason \"idle_timeout\" }}raise the timeout of Redis above the lease, or use --trace auto{{ end }}{{ if eq .Labels.reason \"silent_host\" }}a host has only connections that can show no life, so use --trace auto{{ end }}{{ if eq .Labels.reason \"churn\" }}connections come and go, so use --trace auto{{ end }}{{ if eq .Labels.reason \"few_releases\" }}too few releases were seen, so wait or use --trace auto{{ end }}.{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0

@@ -117,6 +117,7 @@ class Exporter implements RunningExporter {
   metricsAddress = '';
   localAddress = '';
   #phase: 'starting' | 'serving' | 'closing' = 'starting';
+  #refusedMs: number | undefined;
   #stopped: Promise<void> | undefined;
   #reloaded: Promise<void> = Promise.resolve();
 
@@ -206,20 +207,22 @@ class Exporter implements RunningExporter {
     const waitMs = how === 'after-scrape' ? this.#settings.finalScrapeWaitMs : 0;
     finalScrape.beginEnd(clock.monoMs() + Math.max(graceMs, waitMs));
     await this.#reloaded;
-    await stores.stopSampling();
-    log.debug('sampling has ended; events are still taken', { graceMs, waitMs });
+    await stores.stopSearching();
+    log.debug('the end has begun; locks are still watched, and events taken', { graceMs, waitMs });
     await sleep(clock, graceMs);
     await finalScrape.untilShown(() => this.#refuse());
-    this.#refuse();
-    await sleep(clock, Math.min(REFUSE_MS, graceMs));
+    const refusedMs = this.#refuse();
+    await sleep(clock, Math.max(0, refusedMs + Math.min(REFUSE_MS, graceMs) - clock.monoMs()));
     await this.#closeAll();
     finalScrape.logUnseen(waitMs > 0 ? 'warn' : 'info');
   }
 
-  /** Accepts no more events, so that counts stand still: clients keep theirs for the next exporter. */
-  #refuse(): void {
+  /** Accepts no more events, so that counts stand still: clients keep theirs for the next exporter. Returns since when. */
+  #refuse(): number {
     this.#phase = 'closing';
     for (const store of this.#parts.stores.all()) store.freeze();
+    this.#refusedMs ??= this.#context.clock.monoMs();
+    return this.#refusedMs;
   }
 
   async #closeAll(): Promise<void> {

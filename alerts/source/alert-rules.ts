@@ -34,7 +34,7 @@ const STARTERS = [
     'AcquireFailing',
   ],
   ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
-  'FindingsNotSaved',
+  ...['CannotPage', 'FindingsNotSaved'],
 ].map((name) => `${PREFIX}${name}`);
 
 /** A subset of {@link alertRules} that needs no recording rule. */

@@ -1,3 +1,4 @@
+import { INTENDED, LOSS_ALERTS, OBSTACLES } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
   bridged,
@@ -23,6 +24,7 @@ export function redisAlerts(thresholds: Thresholds): AlertSpec[] {
     notWatched(thresholds),
     notTraced(thresholds),
     unfollowed(thresholds),
+    cannotPage(thresholds),
     ...withoutExpiry(thresholds),
     ...strayKeys(thresholds),
     foreignExpired(thresholds),
@@ -184,6 +186,32 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
   };
 }
 
+/** One ticket for a store with resources for which no exporter could page even half of the time. */
+function cannotPage({ durations }: Thresholds): AlertSpec {
+  const window = duration(durations.pagingWindow);
+  const fine = INTENDED.join('|');
+  const counts = (matchers: string) => `count_over_time(redis_lock_loss_would_page${matchers}[${window}])`;
+  const scrapes = (by: string, matchers = '') => `sum by (${by}) (${counts(matchers)})`;
+  const able = `2 * ${scrapes(RESOURCE_AT, `{reason=~"${fine}"}`)}\n>=\n${scrapes(RESOURCE_AT)}`;
+  const unable = `${scrapes(RESOURCE)}\nunless\non (${RESOURCE}) (\n  ${indent(able)}\n)`;
+  const query = `group by (reason) (${counts(`{job=%q,store=%q,reason!~'${fine}'}`)})`;
+  const fixes = Object.entries(OBSTACLES).map(
+    ([reason, fix]) => `{{ if eq .Labels.reason "${reason}" }}${fix}{{ end }}`,
+  );
+  return {
+    name: 'CannotPage',
+    needs: 'watch',
+    severity: 'warning',
+    subject: 'redis',
+    signal: 'state',
+    scope: 'store',
+    expr: `count by (${STORE}) (\n  ${indent(unable)}\n) > 0`,
+    pending: durations.cannotPageFor,
+    summary: 'A lost Redis lock would not page',
+    says: `for ${duration(durations.cannotPageFor)} or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}.{{ range query (printf "${query}" $labels.job $labels.store) | sortByLabel "reason" }} For {{ .Labels.reason }}: ${fixes.join('')}.{{ end }}`,
+  };
+}
+
 /** A template that lists the values of a label in a query, which has `%q` for the alert's job and store. */
 function listOf(label: string, query: string): string {
   return `{{ range $i, $s := query (printf "group by (${label}) (${query})" $labels.job $labels.store) | sortByLabel "${label}" }}{{ if $i }}, {{ end }}{{ $s.Labels.${label} }}{{ end }}`;
@@ -288,7 +316,7 @@ function overruns(window: number, policyWindow: number): string {
   return [
     `max by (${RESOURCE}) (increase(redis_lock_overruns_total[${duration(window)}])) > 0`,
     `and\n${listed(policyWindow)}`,
-    `and\n${policy('kind="mutex"', policyWindow)}`,
+    `and\n${policy(`kind="${LOSS_ALERTS.RedisLockOverrun.listedAs}"`, policyWindow)}`,
   ].join('\n');
 }
 

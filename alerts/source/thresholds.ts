@@ -64,6 +64,8 @@ export const THRESHOLDS = {
     sampleAge: 5 * MINUTE,
     /** Whether locks are watched is judged by most scrapes of this time, because a watch that retries works for moments. */
     watchWindow: 3 * MINUTE,
+    /** Whether a loss would page is judged by most scrapes of this time, which also bridges a restart. */
+    pagingWindow: 10 * MINUTE,
 
     acquireFailingFor: 5 * MINUTE,
     acquireFailingKeep: 5 * MINUTE,
@@ -92,6 +94,8 @@ export const THRESHOLDS = {
     sampleStaleFor: 5 * MINUTE,
     sampleTruncatedFor: 15 * MINUTE,
     notWatchedFor: 5 * MINUTE,
+    /** A deploy, or a new lock that has not been released yet, passes by itself. */
+    cannotPageFor: 60 * MINUTE,
     /** An overload that comes in waves is one ticket. */
     notWatchedKeep: 5 * MINUTE,
     eventsMissingFor: 10 * MINUTE,

@@ -12,13 +12,10 @@ export function impliedFlags({ origins }: Config): string[] {
   return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
 }
 
-/** Says whether the shipped rules would page for a loss of a found resource. */
-function pagingText({ kind, page, overruns }: LogFields): string {
-  if (kind === 'cron') return 'It is meant to expire, so it never pages.';
-  if (!page) return 'A loss opens a ticket; it pages once a settings file lists it.';
-  if (kind === 'unknown') return 'No release was seen yet, so a loss opens only a ticket.';
-  const isSeen = kind === 'mutex' && overruns !== 'traced' && overruns !== 'hidden';
-  return isSeen ? 'A loss would page.' : 'The web UI says what it needs to page.';
+/** Explains a policy that does not page. */
+function policyText({ kind, page }: LogFields): string {
+  if (kind === 'cron') return ' It is meant to expire, so it never pages.';
+  return page ? '' : ' A loss opens a ticket; it pages once a settings file lists it.';
 }
 
 /** A log for a person at a terminal: a few sentences about the start, the finds, the findings and every warning. */
@@ -48,8 +45,10 @@ export function createTerminalLog(
     [MESSAGES.awaitingScrape]: () => 'Ending after a last scrape by Prometheus.',
     [MESSAGES.found]: (fields) => {
       const library = libraryById(String(fields.library))?.title ?? 'no known library';
-      return `Found ${plainText(String(fields.resource))} (${library}). ${pagingText(fields)}`;
+      return `Found ${plainText(String(fields.resource))} (${library}).${policyText(fields)}`;
     },
+    [MESSAGES.wouldPage]: ({ resource, condition }) =>
+      `A loss of ${plainText(String(resource))} would page${/^(when|if) /.test(String(condition)) ? '' : ':'} ${condition}.`,
   };
   const writer =
     (level: keyof Log) =>

@@ -259,12 +259,13 @@ export const PROCESS_OPTIONS = {
   stateDir: option('--state-dir', FOLDER, {
     count: 'optional',
     description:
-      'Folder in which findings are saved with their timelines, so that they survive a restart. Each exporter needs ' +
-      'its own. Keys and holders are saved only with --reveal-keys.',
+      'Folder in which findings, found locks and open holds are saved, so that they survive a restart. Each exporter needs ' +
+      'its own. Keys, holders and open holds are saved only with --reveal-keys, which an address alone turns on.',
   }),
   stateMaxAgeMs: option('--state-max-age', duration(1000, 31_622_400_000), {
     default: '168h',
-    description: 'Findings that are older than this are removed from --state-dir.',
+    description:
+      'Findings that are older than this, and found locks that were not in use for as long, are removed from --state-dir.',
   }),
   logLevel: option('--log-level', choice(...LOG_LEVELS), {
     default: 'info',

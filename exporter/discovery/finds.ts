@@ -1,3 +1,4 @@
+import type { Clock } from '../../contract/clock.js';
 import { OTHER_RESOURCE } from '../../contract/resource.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, type ResourcePolicy } from '../config/policy.js';
 import { type Settings, selectionOf } from '../config/settings.js';
@@ -9,9 +10,11 @@ import {
 } from '../libraries/live-selection.js';
 import { lockMatcher, matcherOf } from '../libraries/patterns.js';
 import { groupBy } from '../model/basics.js';
+import type { Found, SelectedLock } from './found.js';
 import { isOfKnownLibrary, type Kind, kindOf } from './judge.js';
-import { chooseLocks, type Found, type Plan, type SelectedLock, withoutIgnored } from './plan.js';
-import { overrunsOf, type Resource, steadyRuleFor } from './resources.js';
+import { chooseLocks, type Plan, withoutIgnored } from './plan.js';
+import { type Resource, resourceNameFor, steadyRuleFor } from './resources.js';
+import { type Find, restoreFind, type SavedFinds, saveFind } from './saved-find.js';
 import { type KeyFamily, KeyHistory, total } from './seen-keys.js';
 
 /** A lock that has not been seen to end may be meant to expire. It is watched as long as by the command before it pages. */
@@ -22,70 +25,108 @@ const LEARNING_MS = 600_000;
 const MAX_LOCKS = 500;
 const MAX_IGNORED = 200;
 
-/** Locks of one shape, with the evidence that outlasts their sample. */
-interface Find extends SelectedLock {
-  /** Monotonic time. */
-  readonly foundMs: number;
-  readonly wasReleased: boolean;
-  readonly hasExpired: boolean;
-  readonly isOfKnownLibrary: boolean;
-}
-
 export interface FoundResource extends Resource {
-  readonly locks: readonly Found[];
   /** The user selected its keys, or they are those of a known library. */
   readonly mayPage: boolean;
-  /** The expiry that ends its time as a mutex has still paged. */
+  /** It has had the kind mutex. The rules remember that for a while, so the expiry that changed its kind can page. */
   readonly wasMutex: boolean;
+  /** A key of it, one character for each byte. */
+  readonly example: string;
+  /** Monotonic time at which it last got a further pattern. */
+  readonly selectedMs: number;
 }
 
-/** The knowledge of the store that watches the finds. */
-export interface WatchedResources {
-  hasClient(resource: string): boolean;
-  hasExpired(resource: string): boolean;
-  isNormallyReleased(resource: string): boolean;
+/** Locks that are certain, and that no pattern can select. */
+export interface UnselectedLocks {
+  /** The name that their resource would have. */
+  readonly name: string;
+  readonly why: string;
+  /** They are of a known library. */
+  readonly mayPage: boolean;
 }
 
-const NOT_WATCHED: WatchedResources = {
-  hasClient: () => false,
-  hasExpired: () => false,
-  isNormallyReleased: () => false,
-};
+/** The records of the store that watches the finds. */
+export type WatchedResources = ReadonlyMap<
+  string,
+  {
+    readonly hasClient: boolean;
+    readonly isNormallyReleased: boolean;
+    readonly usedMs: number;
+    readonly ends: { readonly expired: number };
+  }
+>;
 
-/** The locks that `--discover` has found in one database. They stay until the exporter ends, however seldom they are used. */
+/** The locks that `--discover` has found in one database. They stay while the exporter runs, however seldom they are used. */
 export class Finds {
   selection: FoundSelection = NOTHING_FOUND;
   /** Without those that the user has listed. */
   resources: ReadonlyMap<string, FoundResource> = new Map();
   guesses: readonly Found[] = [];
+  unselected: readonly UnselectedLocks[] = [];
   readonly #watched: WatchedResources;
+  readonly #onDropped: () => void;
   readonly #locks = new Map<string, Find>();
   #strays: readonly string[] = [];
 
-  constructor(watched = NOT_WATCHED) {
+  /** @param onDropped called for each find for which there is no room */
+  constructor(watched: WatchedResources = new Map(), onDropped: () => void = () => {}) {
     this.#watched = watched;
+    this.#onDropped = onDropped;
   }
 
   /** Judges a sample of the keys. @param nowMs monotonic time */
   add(seen: readonly KeyFamily[], settings: Settings, nowMs: number): void {
+    this.#forgetRefuted(seen);
     const choice = chooseLocks(withoutIgnored(seen, settings.ignore), this.#merged(settings));
-    const isIgnored = matcherOf(settings.ignore);
-    for (const [id, { family }] of this.#locks)
-      if (family.keys.every(({ name }) => isIgnored(name))) this.#locks.delete(id);
-    for (const lock of choice.locks) this.#remember(lock, nowMs);
-    const locks = [...this.#locks.values()];
-    const selected = {
-      keyPatterns: [...new Set(locks.flatMap(({ patterns }) => patterns))],
-      locksOf: choice.selection.locksOf.filter((id) => locks.some(({ library }) => library?.id === id)),
-      resourceRules: rulesOf(locks, this.selection),
-    };
-    this.selection = { ...selected, ignore: [] };
-    const live = new LiveSelection(selectionOf(settings), this.selection);
+    const dropped = choice.locks.filter((lock) => !this.#remember(lock, nowMs));
+    const live = this.#select(choice.selection.locksOf, settings);
     const isFound = lockMatcher(live.foundPatterns);
     const strays = choice.others.filter(({ name }) => isFound(name)).map(({ shape }) => shape);
-    this.selection = { ...selected, ignore: this.#ignorable(strays) };
+    this.selection = { ...this.selection, ignore: this.#ignorable(strays) };
     this.resources = this.#name(live, settings, nowMs);
     this.guesses = choice.guesses;
+    const tooMany = dropped.filter(({ patterns }) => patterns.length > 0);
+    const refused = [
+      ...choice.guesses,
+      ...tooMany.map((one) => ({ ...one, obstacle: 'there are too many' })),
+    ];
+    this.unselected = refused.flatMap(({ family, obstacle: why }) =>
+      why ? [{ name: resourceNameFor(family), why, mayPage: isOfKnownLibrary(family) }] : [],
+    );
+  }
+
+  /** @param wallOf the wall time of a monotonic one */
+  save(settings: Settings, wallOf: (monoMs: number) => number): SavedFinds {
+    const live = new LiveSelection(selectionOf(settings), this.selection);
+    // Without a pattern of its own, a shape without ids may be a key that no resource's name gives away.
+    const isWholeKey = ({ family, patterns }: Find) => patterns.length === 0 && !family.shape.includes('*');
+    // The watch sees the locks that a sample misses.
+    const usedMsOf = ({ family, sampledMs }: Find) =>
+      Math.max(
+        sampledMs,
+        this.#watched.get(live.classify(Buffer.from(family.keys[0]?.name ?? '', 'latin1')))?.usedMs ??
+          sampledMs,
+      );
+    const locks = [...this.#locks.values()]
+      .filter((lock) => settings.revealKeys || !isWholeKey(lock))
+      .flatMap((lock) => saveFind(lock, { live, usedAtMs: wallOf(usedMsOf(lock)) }) ?? []);
+    const { locksOf, resourceRules, ignore } = this.selection;
+    return { locks, locksOf: [...locksOf], resourceRules: [...resourceRules], ignore: [...ignore] };
+  }
+
+  /** Takes up the finds that were in use within `--state-max-age`. The next samples judge them again. */
+  restore(saved: SavedFinds, settings: Settings, clock: Pick<Clock, 'monoMs' | 'wallMs'>): void {
+    const nowMs = clock.monoMs();
+    for (const one of saved.locks.slice(0, MAX_LOCKS)) {
+      const ageMs = Math.max(0, clock.wallMs() - one.usedAtMs);
+      const lock = restoreFind(one, { foundMs: nowMs - PROBATION_MS, sampledMs: nowMs - ageMs });
+      if (ageMs <= settings.stateMaxAgeMs) this.#locks.set(idOf(lock.family), lock);
+    }
+    this.#strays = saved.ignore;
+    this.selection = { ...NOTHING_FOUND, resourceRules: saved.resourceRules };
+    const live = this.#select(saved.locksOf, settings);
+    this.selection = { ...this.selection, ignore: this.#ignorable([]) };
+    this.resources = this.#name(live, settings, nowMs);
   }
 
   /** The policy of a found resource. The user's policy for all resources wins where it differs from the default. */
@@ -93,7 +134,7 @@ export class Finds {
     return {
       ...common,
       kind: common.kind === DEFAULT_POLICY.kind ? kind : common.kind,
-      page: common.page && (mayPage || this.#watched.hasClient(name)),
+      page: common.page && (mayPage || this.#watched.get(name)?.hasClient === true),
       pageOn: 'overruns',
     };
   }
@@ -120,11 +161,39 @@ export class Finds {
     };
   }
 
-  #remember(lock: SelectedLock, nowMs: number): void {
+  /** Selects the finds, without those that the user has ruled out. @param libraries those that are safe to select */
+  #select(libraries: readonly string[], settings: Settings): LiveSelection {
+    const isIgnored = matcherOf(settings.ignore);
+    for (const [id, { family }] of this.#locks)
+      if (family.keys.every(({ name }) => isIgnored(name))) this.#locks.delete(id);
+    const locks = [...this.#locks.values()];
+    this.selection = {
+      keyPatterns: [...new Set(locks.flatMap(({ patterns }) => patterns))],
+      locksOf: libraries.filter((id) => locks.some(({ library }) => library?.id === id)),
+      resourceRules: rulesOf(locks, this.selection),
+      ignore: [],
+    };
+    return new LiveSelection(selectionOf(settings), this.selection);
+  }
+
+  /** Forgets the saved finds whose keys are now nothing but data. */
+  #forgetRefuted(seen: readonly KeyFamily[]): void {
+    const restored = [...this.#locks].filter(([, { isRestored }]) => isRestored);
+    if (restored.length === 0) return;
+    const byShape = groupBy(seen, ({ shape }) => shape);
+    for (const [id, { family }] of restored)
+      if (byShape.get(family.shape)?.every(({ look }) => look === 'data')) this.#locks.delete(id);
+  }
+
+  /** Returns false if there is no room for it. */
+  #remember(lock: SelectedLock, nowMs: number): boolean {
     const { family } = lock;
-    const id = `${family.library?.id ?? family.look} ${family.shape}`;
+    const id = idOf(family);
     const known = this.#locks.get(id);
-    if (known === undefined && this.#locks.size >= MAX_LOCKS) return;
+    if (known === undefined && this.#locks.size >= MAX_LOCKS) {
+      this.#onDropped();
+      return false;
+    }
     const foundMs = known?.foundMs ?? nowMs;
     const libraries = [lock.library, known?.library].filter((library) => library !== undefined);
     // A token that was seen reused outweighs any sample that is too small to show that.
@@ -133,42 +202,49 @@ export class Finds {
       ...lock,
       // The sample goes on changing, also in a flush that it does not report.
       family: { ...family, keys: family.keys.map((key) => Object.assign(new KeyHistory(key.name), key)) },
-      foundMs,
+      ...{ foundMs, sampledMs: nowMs, isRestored: false },
+      selectedMs: lock.patterns.length > 0 ? nowMs : (known?.selectedMs ?? Number.NEGATIVE_INFINITY),
       library: libraries.at(isLearning ? 0 : -1),
       patterns: [...(known?.patterns ?? []), ...lock.patterns],
       wasReleased: known?.wasReleased || total(family.keys, 'released') > 0,
       hasExpired: known?.hasExpired || total(family.keys, 'expired') > 0,
       isOfKnownLibrary: known?.isOfKnownLibrary || isOfKnownLibrary(family),
     });
+    return true;
   }
 
   /** Data may appear under a pattern after it was chosen. Its shapes are left out, unless that would hide a lock too. */
   #ignorable(shapes: readonly string[]): readonly string[] {
     const names = [...this.#locks.values()].flatMap(({ family }) => family.keys.map(({ name }) => name));
-    this.#strays = [...new Set([...this.#strays, ...shapes])]
-      .filter((shape) => !names.some(matcherOf([shape])))
-      .slice(0, MAX_IGNORED);
+    const all = [...new Set([...this.#strays, ...shapes])].filter((shape) => !names.some(matcherOf([shape])));
+    this.#strays = this.#atMost(MAX_IGNORED, all);
     return this.#strays;
+  }
+
+  #atMost<T>(limit: number, items: readonly T[]): readonly T[] {
+    for (let excess = items.length - limit; excess > 0; excess -= 1) this.#onDropped();
+    return items.slice(0, limit);
   }
 
   #name(live: LiveSelection, { policies }: Settings, nowMs: number): ReadonlyMap<string, FoundResource> {
     const named = [...this.#locks.values()].flatMap((lock) => {
-      const names = new Set(lock.family.keys.map(({ name }) => live.classify(Buffer.from(name, 'latin1'))));
-      return [...names].map((name) => ({ ...lock, name }));
+      const byName = groupBy(lock.family.keys, ({ name }) => live.classify(Buffer.from(name, 'latin1')));
+      return [...byName].map(([name, [key]]) => ({ ...lock, name, example: key.name }));
     });
     const isChosen = ({ family }: Find) => family.keys.every(({ name }) => live.isChosen(name));
-    const resources = [...groupBy(named, ({ name }) => name)]
-      .filter(([name]) => !policies.has(name) && name !== OTHER_RESOURCE)
-      .slice(0, MAX_FOUND_RESOURCES)
-      .map(([name, locks]): FoundResource => {
-        const kind = this.#kindOf(name, locks, nowMs);
-        return {
-          ...{ name, locks, kind, overruns: overrunsOf(locks) },
-          isOfLibrary: locks.every(({ family }) => family.look === 'library'),
-          mayPage: locks.every((lock) => lock.isOfKnownLibrary || isChosen(lock)),
-          wasMutex: kind === 'mutex' || this.resources.get(name)?.wasMutex === true,
-        };
-      });
+    const unlisted = [...groupBy(named, ({ name }) => name)].filter(
+      ([name]) => !policies.has(name) && name !== OTHER_RESOURCE,
+    );
+    const resources = this.#atMost(MAX_FOUND_RESOURCES, unlisted).map(([name, locks]): FoundResource => {
+      const kind = this.#kindOf(name, locks, nowMs);
+      return {
+        ...{ name, locks, kind, example: locks[0].example },
+        selectedMs: Math.max(...locks.map(({ selectedMs }) => selectedMs)),
+        isOfLibrary: locks.every(({ family }) => family.look === 'library'),
+        mayPage: locks.every((lock) => lock.isOfKnownLibrary || isChosen(lock)),
+        wasMutex: kind === 'mutex' || this.resources.get(name)?.wasMutex === true,
+      };
+    });
     return new Map(resources.map((resource) => [resource.name, resource]));
   }
 
@@ -177,13 +253,17 @@ export class Finds {
     const kind = kindOf(locks.map(({ family }) => family));
     const isFixed = locks.every(({ library }) => library?.discover?.isLeader || library?.staysAfterRelease);
     if (kind === 'cron' || isFixed) return kind;
-    if (locks.some(({ wasReleased }) => wasReleased) || this.#watched.isNormallyReleased(resource))
-      return 'mutex';
+    const watched = this.#watched.get(resource);
+    if (locks.some(({ wasReleased }) => wasReleased) || watched?.isNormallyReleased) return 'mutex';
     if (kind !== 'mutex') return kind;
     const isNew = locks.every(({ foundMs }) => nowMs - foundMs < PROBATION_MS);
-    const hasExpired = locks.some((lock) => lock.hasExpired) || this.#watched.hasExpired(resource);
+    const hasExpired = locks.some((lock) => lock.hasExpired) || (watched?.ends.expired ?? 0) > 0;
     return isNew || hasExpired ? 'unknown' : 'mutex';
   }
+}
+
+function idOf({ library, look, shape }: KeyFamily): string {
+  return `${library?.id ?? look} ${shape}`;
 }
 
 /** A rule stays as it was first made. The first rule that matches wins, so the more specific ones come first. */

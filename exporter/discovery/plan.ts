@@ -5,23 +5,11 @@ import type { Library } from '../libraries/library.js';
 import { LibraryNames } from '../libraries/names.js';
 import { matcherOf, toRegExp } from '../libraries/patterns.js';
 import { type KeySelection, selectedPatterns } from '../libraries/selection.js';
+import type { Found, SelectedLock } from './found.js';
 import { judge, kindOf, libraryOf } from './judge.js';
 import { mergeFamilies } from './merge-families.js';
 import { type Naming, nameResources } from './resources.js';
 import type { KeyFamily } from './seen-keys.js';
-
-/** Keys that are, or may be, locks. */
-export interface Found {
-  readonly family: KeyFamily;
-  readonly library: Library | undefined;
-  /** The evidence, or the doubt. */
-  readonly reason: string;
-}
-
-export interface SelectedLock extends Found {
-  /** The patterns that were added for it. */
-  readonly patterns: readonly string[];
-}
 
 interface Choice {
   readonly selection: KeySelection;
@@ -69,7 +57,8 @@ export function chooseLocks(seen: readonly KeyFamily[], given: KeySelection): Ch
   for (const family of widen(certain, others)) {
     const found = { family, library: libraryOf(family), reason: judge(family).reason };
     const choice = selector.select(family, found.library);
-    if ('obstacle' in choice) refused.push({ ...found, reason: `these are locks, but ${choice.obstacle}` });
+    if ('obstacle' in choice)
+      refused.push({ ...found, ...choice, reason: `these are locks, but ${choice.obstacle}` });
     else locks.push({ ...found, patterns: choice.patterns });
   }
   const selection = selector.selection();

@@ -6,18 +6,17 @@ import {
   type ResourceRule,
 } from '../../contract/resource.js';
 import { resourceNameOf, shapeOf, steadyName } from '../libraries/key-shape.js';
-import type { Library } from '../libraries/library.js';
 import { LibraryNames } from '../libraries/names.js';
 import { createLockClassifier, type KeySelection } from '../libraries/selection.js';
 import { groupBy } from '../model/basics.js';
+import type { Found, SelectedLock as Lock } from './found.js';
 import { type Kind, kindOf } from './judge.js';
 import type { KeyFamily } from './seen-keys.js';
 
 export interface Resource {
   readonly name: string;
   readonly kind: Kind;
-  /** How a late holder shows: by events of our client, a process id in the lock, the connections, only the trace, or never. */
-  readonly overruns: 'reported' | 'seen' | 'inferred' | 'traced' | 'hidden';
+  readonly locks: readonly Found[];
   /** Its names or values are unmistakably those of a lock library. */
   readonly isOfLibrary: boolean;
 }
@@ -25,13 +24,6 @@ export interface Resource {
 export interface Naming {
   readonly rules: readonly ResourceRule[];
   readonly resources: readonly Resource[];
-}
-
-interface Lock {
-  readonly family: KeyFamily;
-  readonly library: Library | undefined;
-  /** The patterns that were added for it. */
-  readonly patterns: readonly string[];
 }
 
 /** Lists the resources as the exporter will name them, with rules where a name would be an id or hard to read. */
@@ -48,7 +40,7 @@ export function nameResources(locks: readonly Lock[], selection: KeySelection): 
     name,
     // Locks that were not seen belong to the default resource too.
     kind: name === DEFAULT_RESOURCE ? 'mutex' : kindOf(members.map(({ family }) => family)),
-    overruns: overrunsOf(members),
+    locks: members,
     isOfLibrary: members.every(({ family }) => family.look === 'library'),
   }));
   return { rules, resources: resources.slice(0, DEFAULT_RESOURCE_CAP) };
@@ -59,14 +51,7 @@ function resourcesReader(selection: KeySelection, resourceRules: readonly Resour
   return ({ keys }: KeyFamily) => [...new Set(keys.map(({ name }) => classify(Buffer.from(name, 'latin1'))))];
 }
 
-export function overrunsOf(locks: readonly Lock[]): Resource['overruns'] {
-  if (locks.every(isOwn)) return 'reported';
-  if (locks.some(({ library }) => library?.hasRunId)) return 'seen';
-  if (!locks.some(({ library }) => library?.hasNoOwnConnection)) return 'inferred';
-  return locks.some(({ library }) => library?.trace?.releasesByDelete) ? 'hidden' : 'traced';
-}
-
-function isOwn({ library }: Lock): boolean {
+export function isOwn({ library }: Found): boolean {
   return library?.isOwnClient === true;
 }
 
@@ -90,6 +75,11 @@ export function steadyRuleFor({ family, library }: Lock): ResourceRule | undefin
     family.shape,
     (others.length === 0 ? name : steadyName(family.shape)) || (library?.id ?? 'locks'),
   );
+}
+
+/** A name for locks that no rule names. */
+export function resourceNameFor({ shape, library }: KeyFamily): string {
+  return cleanResourceName(steadyName(shape) || (library?.id ?? 'locks'));
 }
 
 function ruleOf(shape: string, name: string): ResourceRule {

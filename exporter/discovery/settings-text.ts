@@ -6,12 +6,14 @@ import { writePolicy } from '../config/policy.js';
 import { writeRedisAddress, writeRedisTarget } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
 import { CAUSES } from '../findings/causes.js';
+import { type LateHolderSigns, lateHolderSigns } from '../libraries/late-holder.js';
 import { selectedPatterns } from '../libraries/selection.js';
 import { aclLine, DISCOVER_RIGHTS, type Purpose } from '../redis/rights.js';
 import type { KeysRead } from '../redis/scan.js';
 import { choosePrefixes, MAX_PREFIXES } from '../sources/watch/watched-prefixes.js';
-import { type Found, isStuck, type Plan } from './plan.js';
-import type { Resource } from './resources.js';
+import type { Found } from './found.js';
+import { isStuck, type Plan } from './plan.js';
+import { isOwn, type Resource } from './resources.js';
 import type { Gap } from './survey.js';
 
 /** Result of a search for locks. */
@@ -60,13 +62,10 @@ const KIND_REMARKS: Readonly<Record<Exclude<Resource['kind'], 'mutex'>, string>>
   unknown: 'never seen released: is it always lost (set kind: mutex), or meant to expire (set kind: cron)?',
 };
 
-const MUTEX_REMARKS: Readonly<Record<Resource['overruns'], string>> = {
-  reported: 'its client reports lost locks',
-  seen: 'pages when a holder outlives its lock; other expiries open a ticket',
-  inferred: 'pages when it expires and no client of Redis has gone away; other expiries open a ticket',
-  traced:
-    'a late holder looks like a dead one: only repeated expiries open a ticket, unless you add --trace auto',
-  hidden: 'a late holder looks like a dead one: only repeated expiries open a ticket',
+const SIGN_TEXTS: Readonly<Record<keyof LateHolderSigns, string>> = {
+  token: 'its token (--trace auto)',
+  process: 'its process',
+  connections: 'the connections',
 };
 
 const SWITCHES = [
@@ -225,10 +224,21 @@ function unwatchedLines({ selection }: Plan): string[] {
   ].map(comment);
 }
 
-function policyLine({ name, kind, overruns, isOfLibrary }: Resource): string {
-  const opensTickets = kind === 'mutex' ? overruns !== 'reported' : kind === 'unknown' && isOfLibrary;
+function policyLine({ name, kind, locks, isOfLibrary }: Resource): string {
+  const opensTickets = kind === 'mutex' ? !locks.every(isOwn) : kind === 'unknown' && isOfLibrary;
   const paging = opensTickets ? ', page-on: overruns' : '';
-  return `  ${scalar(name)}: { kind: ${kind}${paging} } # ${kind === 'mutex' ? MUTEX_REMARKS[overruns] : KIND_REMARKS[kind]}`;
+  return `  ${scalar(name)}: { kind: ${kind}${paging} } # ${kind === 'mutex' ? mutexRemark(locks) : KIND_REMARKS[kind]}`;
+}
+
+/** Names what the library can show. Whether that works on this Redis is for the running exporter to say. */
+function mutexRemark(locks: readonly Found[]): string {
+  if (locks.every(isOwn)) return 'its client reports lost locks';
+  const signs = (['token', 'process', 'connections'] as const)
+    .filter((sign) => locks.every(({ library }) => lateHolderSigns(library)[sign]))
+    .map((sign) => SIGN_TEXTS[sign]);
+  return signs.length > 0
+    ? `a late holder can show by ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(signs)}; other expiries open a ticket`
+    : 'a late holder looks like a dead one: only repeated expiries open a ticket';
 }
 
 function rightsLines(stores: Discovery['databases'], { redisUrl }: Settings): string[] {

@@ -5,8 +5,9 @@ import { discovers, type Settings } from '../config/settings.js';
 import { type FoundSelection, NOTHING_FOUND } from '../libraries/live-selection.js';
 import { type Log, MESSAGES } from '../model/log.js';
 import { DISCOVER_RIGHTS } from '../redis/rights.js';
-import { Finds, type FoundResource, type WatchedResources } from './finds.js';
-import type { Found } from './plan.js';
+import { Finds, type FoundResource, type UnselectedLocks, type WatchedResources } from './finds.js';
+import type { Found } from './found.js';
+import type { SavedFinds } from './saved-find.js';
 import type { SearchReport } from './search.js';
 import { settingsText } from './settings-text.js';
 import type { Gap } from './survey.js';
@@ -46,9 +47,15 @@ export interface DiscoveryView {
 }
 
 interface StoreDiscoveryContext {
-  readonly clock: Pick<Clock, 'monoMs'>;
+  readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
   readonly log: Log;
-  readonly watched: WatchedResources;
+  readonly coverage: {
+    readonly all: WatchedResources;
+    widened(resource: string): void;
+    setUnselected(all: readonly UnselectedLocks[], nowMs: number, isSettled: (name: string) => boolean): void;
+  };
+  /** Called for each find for which there is no room. */
+  readonly onDropped: () => void;
   readonly onSelection: (selection: FoundSelection) => void;
   readonly onPolicies: () => void;
 }
@@ -67,7 +74,7 @@ export class StoreDiscovery {
   constructor(settings: Settings, context: StoreDiscoveryContext) {
     this.#settings = settings;
     this.#context = context;
-    this.#finds = new Finds(context.watched);
+    this.#finds = new Finds(context.coverage.all, context.onDropped);
   }
 
   get selection(): FoundSelection {
@@ -81,9 +88,11 @@ export class StoreDiscovery {
   /** Keeps the finds while the Redis is the same. Calls nothing back. */
   reconfigure(settings: Settings): void {
     const isSame = writeRedisTarget(settings.redisUrl) === writeRedisTarget(this.#settings.redisUrl);
+    const { coverage, clock, onDropped } = this.#context;
     this.#settings = settings;
+    coverage.setUnselected([], clock.monoMs(), () => true);
     if (!isSame || !discovers(settings)) {
-      this.#finds = new Finds(this.#context.watched);
+      this.#finds = new Finds(coverage.all, onDropped);
       this.#report = undefined;
       this.#others.clear();
     }
@@ -92,7 +101,8 @@ export class StoreDiscovery {
 
   /** @param isOrphan whether this store reports the locks of a database that is not its own */
   apply({ databases, gaps, unread }: SearchReport, isOrphan: (db: number) => boolean): void {
-    const { clock, onSelection, onPolicies } = this.#context;
+    const { clock, coverage, onSelection, onPolicies } = this.#context;
+    const nowMs = clock.monoMs();
     const before = {
       selection: JSON.stringify(this.selection),
       policies: JSON.stringify([...this.policies]),
@@ -100,14 +110,34 @@ export class StoreDiscovery {
     this.#report = { gaps: gaps.filter((gap) => gap !== 'cut' && gap !== 'failed'), unread };
     for (const db of this.#others.keys()) if (!isOrphan(db)) this.#others.delete(db);
     for (const [db, families] of databases) {
-      if (db === this.#settings.redisUrl.db) this.#finds.add(families, this.#settings, clock.monoMs());
-      else if (isOrphan(db)) this.#findsOf(db).add(families, this.#blankSettings(), clock.monoMs());
+      if (db === this.#settings.redisUrl.db) this.#finds.add(families, this.#settings, nowMs);
+      else if (isOrphan(db)) this.#findsOf(db).add(families, this.#blankSettings(), nowMs);
     }
     this.policies = this.#policies();
+    for (const { name, selectedMs } of this.#finds.resources.values())
+      if (selectedMs === nowMs) coverage.widened(name);
+    coverage.setUnselected(this.#finds.unselected, nowMs, (name) => this.policies.has(name));
     // Policies come first, so that no expiry is judged without its own.
     if (JSON.stringify([...this.policies]) !== before.policies) onPolicies();
     if (JSON.stringify(this.selection) !== before.selection) onSelection(this.selection);
     this.#log();
+  }
+
+  /** Undefined without `--discover`. Times are rounded, so that the file changes seldom. */
+  save(): SavedFinds | undefined {
+    const { clock } = this.#context;
+    const wallOf = (monoMs: number) => Math.round((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
+    return discovers(this.#settings) ? this.#finds.save(this.#settings, wallOf) : undefined;
+  }
+
+  /** Call it before the first report. */
+  restore(saved: SavedFinds): void {
+    const { clock, onPolicies, onSelection } = this.#context;
+    if (!discovers(this.#settings)) return;
+    this.#finds.restore(saved, this.#settings, clock);
+    this.policies = this.#policies();
+    onPolicies();
+    onSelection(this.selection);
   }
 
   /** Undefined without `--discover`. */
@@ -167,11 +197,10 @@ export class StoreDiscovery {
     const { log } = this.#context;
     const isNew = (...fact: unknown[]) => this.#logged.size < this.#logged.add(JSON.stringify(fact)).size;
     const { resources = [], otherDatabases = [] } = this.view() ?? {};
-    for (const { name: resource, locks, policy, overruns } of resources) {
+    for (const { name: resource, locks, policy } of resources) {
       const { kind, page } = policy;
       const library = locks[0]?.library?.id;
-      if (isNew(resource, library, kind, page))
-        log.info(MESSAGES.found, { resource, library, kind, page, overruns });
+      if (isNew(resource, library, kind, page)) log.info(MESSAGES.found, { resource, library, kind, page });
     }
     for (const { db, resources: found } of otherDatabases)
       if (isNew(db))

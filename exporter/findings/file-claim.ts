@@ -18,11 +18,24 @@ const LOOK_MS = 250;
  */
 export class FileClaim {
   readonly #path: string;
-  readonly #clock: Pick<Clock, 'setTimer'>;
+  readonly #clock: Pick<Clock, 'setTimer' | 'monoMs'>;
+  /** The other owner's last touch, and when it was first seen. */
+  #lastSeen: { readonly touchedMs: number; readonly nowMs: number } | undefined;
 
-  constructor(file: string, clock: Pick<Clock, 'setTimer'>) {
+  constructor(file: string, clock: Pick<Clock, 'setTimer' | 'monoMs'>) {
     this.#path = `${file}.lock`;
     this.#clock = clock;
+  }
+
+  /** As {@link take}, without a wait. Call it every second until it returns true. */
+  async takeIfFree(): Promise<boolean> {
+    const claim = await this.#read();
+    const nowMs = this.#clock.monoMs();
+    if (claim === undefined) return await this.keep();
+    if (claim.touchedMs !== this.#lastSeen?.touchedMs) this.#lastSeen = { touchedMs: claim.touchedMs, nowMs };
+    if (nowMs - this.#lastSeen.nowMs < SILENCE_MS) return false;
+    await rm(this.#path, { force: true }).catch(() => {});
+    return await this.keep();
   }
 
   /** Returns false if a live process has the file. After a crash of the owner, it takes a few seconds. */

@@ -152,8 +152,8 @@ export class Findings {
     return this.#push(end, wallMs, this.list.find(expiryId), facts).shown;
   }
 
-  /** Lists a hold that Redis has dropped. Add its entry to the timeline first. */
-  addDropped(end: Expiry, facts: Partial<ShownFinding>, wallMs: number): ShownFinding {
+  /** Lists a hold that Redis has dropped, or that may have expired. Add its entry to the timeline first. */
+  addEnded(end: Expiry, facts: Partial<ShownFinding>, wallMs: number): ShownFinding {
     return this.#awaitNext(end.key, this.#push(end, wallMs, undefined, facts));
   }
 

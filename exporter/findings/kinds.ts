@@ -127,7 +127,7 @@ export const FINDING_KINDS = {
   expired: {
     title: 'Expired without a release',
     meaning:
-      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. Resources of the kind `cron` make none.',
+      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. With `certain` false, the lease of an unusually long hold ended while it was not watched, so it may also have been released. Resources of the kind `cron` make none.',
     severity: 'expiry',
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
@@ -146,6 +146,14 @@ const OVERRUN: KindRow = {
   answer: 'unsafe',
   statement: 'a lock expired while its holder was alive',
   advice: `${CHECK_WRITES} ${LONGER_LEASE} Release it on every path.`,
+};
+
+/** An expiry that may have been a release, because the lease ended in a gap of the watch. Its kind stays `expired`. */
+const UNSEEN_EXPIRY: KindRow = {
+  ...FINDING_KINDS.expired,
+  title: 'Probably expired without a release',
+  log: { level: 'info', msg: 'expired: a lock ended without a release while it was not watched' },
+  statement: 'a lock probably expired while it was not watched',
 };
 
 /** Losses whose cause is that Redis dropped the lock. They keep their kinds. */
@@ -195,7 +203,8 @@ export function kindRank(kind: string): number {
 }
 
 /** The row by which one finding is shown and logged. */
-export function rowOf({ kind, holderSeenAlive, cause }: JudgedFacts): KindRow {
+export function rowOf({ kind, holderSeenAlive, cause, certain }: JudgedFacts): KindRow {
+  if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;
   if (isDropCause(cause)) return DROPPED[kind] ?? kindRow(kind);
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }
@@ -214,7 +223,7 @@ export function isGivenUp({
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
 export function judgeFinding(finding: JudgedFacts): Judgement {
   const { kind, holderSeenAlive, certain, cause } = finding;
-  const own = rowOf({ kind, cause: cause ?? null });
+  const own = rowOf({ kind, cause: cause ?? null, certain: certain ?? null });
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
   const { answer, statement } = row;
   const advice = adviceOf(row, finding);

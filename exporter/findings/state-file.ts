@@ -9,6 +9,7 @@ import { kindRow, SEVERITIES } from './kinds.js';
 import { type KeptFinding, wholeFinding } from './list.js';
 import type { ShownFinding } from './shown-finding.js';
 import { codeOf, HEADER, readFindings, replaceFile, writeDurably, writeFinding } from './state-format.js';
+import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 /** `ok`, or why findings are not saved. */
 type SavingState = keyof typeof HINTS | 'ok';
@@ -17,10 +18,17 @@ const HINTS = {
   disk_full: 'make space in --state-dir; saving resumes by itself',
   not_writable: 'let the exporter’s user write to --state-dir; saving resumes by itself',
   not_readable: 'the file is left alone: make it readable, or move it away, and restart the exporter',
-  in_use: 'another exporter has the file: give each its own --state-dir, and restart this one',
+  in_use: 'another exporter has the file; saving begins when it has ended, or give each its own --state-dir',
   newer_format:
     'the file is left alone: run the newer exporter that wrote it, or give this one another --state-dir',
 } as const;
+
+/** The knowledge of a store's watch, which is saved beside its findings. */
+export interface SavedWatchPort {
+  save(): object;
+  /** Returns false if the content is damaged. @param isStillWatched the exporter that has saved it is running */
+  restore(content: unknown, how: { readonly isStillWatched: boolean }): boolean;
+}
 
 interface StateFileOptions {
   readonly dir: string;
@@ -28,6 +36,8 @@ interface StateFileOptions {
   readonly maxAgeMs: number;
   readonly revealKeys: boolean;
   readonly findings: Pick<Findings, 'list' | 'restore'>;
+  /** Default: only findings are saved. */
+  readonly watch?: SavedWatchPort;
   readonly clock: Clock;
   readonly log: Log;
   readonly onState: (state: SavingState) => void;
@@ -45,6 +55,10 @@ export const DEFAULT_STATE_LIMITS = {
 
 /** Pause after a failed write, and between two rewrites for the age of findings. */
 const PAUSE_MS = 10_000;
+/** The file of the watch is written this often, if it has changed. A crash loses the changes of this time. */
+const WATCH_MS = 2000;
+/** Two exporters that run side by side find the same loss within this time. */
+const SAME_FINDING_MS = 10_000;
 const UNSAVED_LOG_MS = 60_000;
 const FINDINGS_PER_TURN = 20;
 
@@ -62,18 +76,21 @@ interface FileLine {
 }
 
 /**
- * Keeps the findings of one store in a file, so that they survive a restart. Whatever goes wrong with the file costs only
- * history: no method rejects.
+ * Keeps the findings of one store in a file, and its watch in a second one, so that they survive a restart. Whatever
+ * goes wrong with the files costs only history: no method rejects.
  *
  * New and changed findings are appended. The file is rewritten from memory, by a rename, at the start, when it is full,
- * when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot be read,
- * or that another exporter has, is never written.
+ * when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot be read
+ * is never written. One that another exporter has is taken over when that has ended.
  */
 export class StateFile {
   #options: StateFileOptions;
   readonly #limits: typeof DEFAULT_STATE_LIMITS;
   readonly #path: string;
   readonly #claim: FileClaim;
+  /** Undefined if that file must be left alone. */
+  #watchPath: string | undefined;
+  #watch = { text: '', dueMs: Number.NEGATIVE_INFINITY };
   readonly #saved = new WeakMap<KeptFinding, Saved>();
   #state: SavingState | undefined;
   /** Undefined: the next write must be a rewrite. */
@@ -88,6 +105,7 @@ export class StateFile {
     this.#options = options;
     this.#limits = { ...DEFAULT_STATE_LIMITS, ...options.limits };
     this.#path = join(options.dir, `findings-${options.store}.jsonl`);
+    this.#watchPath = watchFileOf(options.dir, options.store);
     this.#claim = new FileClaim(this.#path, options.clock);
   }
 
@@ -96,15 +114,11 @@ export class StateFile {
     return this.#state;
   }
 
-  /** Lists the findings of the file. Call it once, before any finding is added. */
+  /** Lists the findings of the file, and goes on with the saved watch. Call it once, before the store starts. */
   async restore(): Promise<void> {
-    try {
-      if (await this.#claim.take()) await this.#read();
-      else this.#setState('in_use');
-    } catch (error) {
-      // Without a file there is nothing to protect, and the first write shows whether the folder can be used.
-      if (!['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '')) this.#setState('not_readable', error);
-    }
+    if (await this.#claim.take()) await this.#read();
+    else this.#setState('in_use');
+    await this.#readWatch();
     for (const kept of this.#options.findings.list.all()) this.#markSaved(kept);
     await this.save();
   }
@@ -123,6 +137,7 @@ export class StateFile {
     await this.#saving;
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
     this.#unsavedLoggedMs = Number.NEGATIVE_INFINITY;
+    this.#watch.dueMs = Number.NEGATIVE_INFINITY;
     await this.#write(Number.POSITIVE_INFINITY);
     if (this.#state !== 'in_use') await this.#claim.release();
   }
@@ -134,6 +149,7 @@ export class StateFile {
     this.#options = { ...this.#options, revealKeys };
     this.#bytes = undefined;
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
+    this.#watch.dueMs = Number.NEGATIVE_INFINITY;
     await this.save();
   }
 
@@ -145,23 +161,64 @@ export class StateFile {
     this.#options.onUnsaved();
   }
 
-  async #read(): Promise<void> {
+  /** Adds the findings of the file to the list. Returns false if the file must be left alone. */
+  async #read(): Promise<boolean> {
     const { findings, log } = this.#options;
+    const own = findings.list.all().map(({ shown }) => shown);
     let damagedLines = 0;
-    const result = await readFindings(this.#path, 4 * this.#limits.maxBytes, (finding) => {
-      if (finding === undefined) damagedLines += 1;
-      else if (!this.#isTooOld(finding.foundAtMs)) findings.restore(finding);
-    });
-    if (result !== 'ok') return this.#setState(result);
+    try {
+      const result = await readFindings(this.#path, 4 * this.#limits.maxBytes, (finding) => {
+        if (finding === undefined) damagedLines += 1;
+        else if (!this.#isTooOld(finding.foundAtMs) && !own.some((one) => isSameFinding(one, finding)))
+          findings.restore(finding);
+      });
+      if (result !== 'ok') {
+        this.#setState(result);
+        return false;
+      }
+    } catch (error) {
+      // Without a file there is nothing to protect, and the first write shows whether the folder can be used.
+      const isMissing = ['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '');
+      if (!isMissing) this.#setState('not_readable', error);
+      return isMissing;
+    }
     if (damagedLines > 0)
       log.warn('damaged lines of saved findings were skipped', { file: this.#path, damagedLines });
     log.info('findings were restored', { file: this.#path, findings: findings.list.all().length });
+    return true;
+  }
+
+  async #readWatch(): Promise<void> {
+    const { watch, log } = this.#options;
+    const file = this.#watchPath;
+    if (watch === undefined || file === undefined) return;
+    const reading = await readWatchFile(file);
+    if (reading.kind === 'foreign') {
+      this.#watchPath = undefined;
+      log.warn('finds and open holds are not saved', { file, hint: HINTS.not_readable });
+    }
+    if (
+      reading.kind === 'read' &&
+      !watch.restore(reading.content, { isStillWatched: this.#state === 'in_use' })
+    )
+      log.warn('saved finds and open holds are damaged, and were skipped', { file });
+  }
+
+  /** Returns whether the file is this exporter's now. */
+  async #takeOver(): Promise<boolean> {
+    if (!(await this.#claim.takeIfFree())) return false;
+    this.#bytes = undefined;
+    this.#watch = { text: '', dueMs: Number.NEGATIVE_INFINITY };
+    if (await this.#read()) return true;
+    await this.#claim.release();
+    return false;
   }
 
   async #write(budgetBytes: number): Promise<void> {
     const nowMs = this.#options.clock.monoMs();
     this.#logUnsaved(nowMs);
-    if (this.#state === 'not_readable' || this.#state === 'newer_format' || this.#state === 'in_use') return;
+    if (this.#state === 'not_readable' || this.#state === 'newer_format') return;
+    if (this.#state === 'in_use' && !(await this.#takeOver())) return;
     if (!(await this.#claim.keep())) return this.#setState('in_use');
     const isPaused = nowMs < this.#pausedUntilMs;
     if (this.#bytes === undefined && isPaused) return;
@@ -169,6 +226,7 @@ export class StateFile {
       const isOutdated = !isPaused && this.#isTooOld(this.#oldestMs);
       if (isOutdated) this.#pausedUntilMs = nowMs + PAUSE_MS;
       if (isOutdated || !(await this.#append(budgetBytes))) await this.#rewrite();
+      await this.#writeWatch(nowMs);
       this.#setState('ok');
     } catch (error) {
       this.#bytes = undefined;
@@ -178,6 +236,15 @@ export class StateFile {
         error,
       );
     }
+  }
+
+  async #writeWatch(nowMs: number): Promise<void> {
+    const { watch } = this.#options;
+    if (watch === undefined || this.#watchPath === undefined || nowMs < this.#watch.dueMs) return;
+    const content = watch.save();
+    const text = JSON.stringify(content);
+    if (text !== this.#watch.text) await writeWatchFile(this.#watchPath, content);
+    this.#watch = { text, dueMs: nowMs + WATCH_MS };
   }
 
   /** Returns false if the file must be rewritten instead. */
@@ -271,6 +338,12 @@ export class StateFile {
     this.#state = state;
     onState(state);
   }
+}
+
+function isSameFinding(one: ShownFinding, other: ShownFinding): boolean {
+  const isSameHold = one.lock === other.lock && one.holder.owner === other.holder.owner;
+  const isAtOnce = Math.abs(one.foundAtMs - other.foundAtMs) < SAME_FINDING_MS;
+  return one.id === other.id || (isSameHold && isAtOnce && one.kind === other.kind);
 }
 
 function textOf(lines: readonly FileLine[]): string {

@@ -83,12 +83,12 @@ export async function readFindings(
 }
 
 /** Replaces a file by a rename, so that a crash leaves the old one or the new one. */
-export async function replaceFile(path: string, lines: string): Promise<void> {
+export async function replaceFile(path: string, lines: string, header = HEADER): Promise<void> {
   const next = `${path}.new`;
   await mkdir(dirname(next), { recursive: true, mode: 0o700 });
   await rm(next, { force: true });
   try {
-    await writeDurably(next, 'wx', HEADER + lines);
+    await writeDurably(next, 'wx', header + lines);
     await rename(next, path);
   } finally {
     await rm(next, { force: true });
@@ -123,7 +123,7 @@ export function writeFinding(
   return `${JSON.stringify(revealKeys ? finding : withoutNames(finding))}\n`;
 }
 
-function parseJson(line: string): unknown {
+export function parseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {

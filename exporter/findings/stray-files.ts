@@ -1,5 +1,6 @@
 import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { z } from 'zod';
 import type { Clock, Timer } from '../../contract/clock.js';
 import type { Settings } from '../config/settings.js';
 import type { Log } from '../model/log.js';
@@ -7,10 +8,15 @@ import { FileClaim } from './file-claim.js';
 import type { WholeFinding } from './list.js';
 import { DEFAULT_STATE_LIMITS } from './state-file.js';
 import { codeOf, readFindings, replaceFile, writeFinding } from './state-format.js';
+import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs' | 'revealKeys'>;
 
-const FILE = /^findings-(.+)\.jsonl$/;
+const FILE = /^(?:findings|watch)-(.+)\.jsonl$/;
+const watchSchema = z.looseObject({
+  finds: z.looseObject({ locks: z.array(z.looseObject({ usedAtMs: z.number() })) }).optional(),
+  holds: z.array(z.unknown()),
+});
 const PAUSE_MS = { shortest: 10_000, longest: 3_600_000 };
 
 /** Applies `--state-max-age` and `--reveal-keys` to the files of stores that were renamed or removed. No method rejects. */
@@ -46,19 +52,36 @@ export class StrayFiles {
 
   /** Returns the wall time at which the next finding is too old. */
   async #tidyAll(dir: string, settings: StraySettings, stores: readonly string[]): Promise<number> {
-    const names = await readdir(dir).catch(() => []);
-    const strays = names.filter((name) => FILE.test(name) && !stores.includes(name.replace(FILE, '$1')));
+    const names: string[] = await readdir(dir).catch(() => []);
+    const strays = new Set(names.flatMap((name) => FILE.exec(name)?.[1] ?? []));
     let dueAtMs = Number.POSITIVE_INFINITY;
-    for (const file of strays.map((name) => join(dir, name))) {
+    for (const store of [...strays].filter((name) => !stores.includes(name))) {
+      const file = join(dir, `findings-${store}.jsonl`);
       const claim = new FileClaim(file, this.#clock);
       if (!(await claim.take())) continue;
       try {
-        dueAtMs = Math.min(dueAtMs, await this.#tidy(file, settings));
+        dueAtMs = Math.min(dueAtMs, await this.#tidyWatch(watchFileOf(dir, store), settings));
+        if (names.includes(basename(file))) dueAtMs = Math.min(dueAtMs, await this.#tidy(file, settings));
       } catch (error) {
         this.#log.warn('the findings of a former store cannot be tidied', { file, error: codeOf(error) });
       }
       await claim.release();
     }
+    return dueAtMs;
+  }
+
+  /** The file stays as long as one of its finds would. */
+  async #tidyWatch(file: string, { stateMaxAgeMs, revealKeys }: StraySettings): Promise<number> {
+    const reading = await readWatchFile(file);
+    if (reading.kind !== 'read') return Number.POSITIVE_INFINITY;
+    const { data: content } = watchSchema.safeParse(reading.content);
+    const dueAtMs =
+      Math.max(0, ...(content?.finds?.locks.map(({ usedAtMs }) => usedAtMs) ?? [])) + stateMaxAgeMs;
+    if (content === undefined || dueAtMs <= this.#clock.wallMs()) {
+      await rm(file);
+      return Number.POSITIVE_INFINITY;
+    }
+    if (!revealKeys && content.holds.length > 0) await writeWatchFile(file, { ...content, holds: [] });
     return dueAtMs;
   }
 

@@ -34,8 +34,8 @@ export interface Library {
   /** `process` is a random id of one run of a process, unlike a pid or a host name, which a restart may reuse. Default false. */
   readonly hasRunId?: boolean;
   /**
-   * An open connection does not show that a holder is alive: it outlives a request, as in PHP, or the lock is handed to
-   * another process. Default false.
+   * An open connection does not show that a holder is alive: it outlives a request, as in PHP, belongs to a sidecar,
+   * or the lock is handed to another process. Default false.
    */
   readonly hasNoOwnConnection?: boolean;
   /** Each lock is also stored on other, independent masters. Default false. */

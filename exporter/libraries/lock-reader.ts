@@ -21,6 +21,8 @@ export interface LockFacts {
   readonly companions: readonly Companion[];
   /** See {@link RecognisedLock}. */
   readonly isTooLarge: boolean;
+  /** The facts were saved without the details of the owner, so the next reading replaces them. Default false. */
+  readonly isPartial?: boolean;
 }
 
 /** A lock as it was read. `owner`: digest of one of the holders; `null` when the content has none. */
@@ -61,7 +63,7 @@ export class LockReader {
    */
   read(name: string, live: LiveKey, nowMs: number, before?: ReadLock): ReadLock | undefined {
     const { owner } = live;
-    if (owner !== null && owner === before?.owner && before.facts.holders <= 1)
+    if (owner !== null && owner === before?.owner && before.facts.holders <= 1 && !before.facts.isPartial)
       return { owner, facts: before.facts };
     const lock = this.#recognizer.recognise(name, live);
     if (lock?.isTooLarge) return { owner, facts: { ...UNREAD, library: lock.library?.id, isTooLarge: true } };

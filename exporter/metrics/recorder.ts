@@ -2,6 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
+import type { PagingReason } from '../model/paging.js';
 import { EVENT_FAMILIES } from './catalogue/events.js';
 import {
   type CountOwn,
@@ -155,6 +156,9 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       });
       policy.resource_library_info.publish(libraries);
     },
+    /** Replaces, for all resources, whether a loss would page. */
+    publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
+      policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),
     /** The name under which a resource is shown. */
     nameOf: (resource: string) => names.shownAs(resource),
     /** @param reason `ok`, or why findings are not saved */
@@ -184,7 +188,7 @@ class ResourceInfo {
 
   replace(policies: Policies): void {
     const shown = [...this.#shown];
-    const { resource_source_info: _, ...ofPolicies } = this.#families;
+    const { resource_source_info: _, loss_would_page: _paging, ...ofPolicies } = this.#families;
     for (const family of Object.values(ofPolicies)) family.clear();
     this.#policies = policies;
     this.#shown.clear();

@@ -68,6 +68,15 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly mayBeRelease: boolean;
   /** When its holder was granted it or last renewed it. Only the watch knows that, and not for a shared lock. */
   readonly sign?: TimeSpan | undefined;
+  /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
+  readonly isUnseen?: boolean;
+}
+
+/** The lease of a hold ended while it was not watched, so it was released or has expired. */
+export interface PossibleExpiry {
+  readonly expiry: ExpiredEvent;
+  /** It is known to have been held for this long. */
+  readonly openMs: number;
 }
 
 /** Something happened between these two monotonic times. */
@@ -115,7 +124,11 @@ export type ObservedEvent =
   | ExpiredEvent
   | DroppedEvent
   // A hold is no longer followed. With `hasEnded` it is over or out of sight, and nothing shows how it ended.
-  | (Observation & { readonly kind: 'unwatched'; readonly hasEnded: boolean });
+  | (Observation & {
+      readonly kind: 'unwatched';
+      readonly hasEnded: boolean;
+      readonly lapse?: PossibleExpiry;
+    });
 
 /** One thing that happened to a hold, from any source. Every source passes these to `Store`. */
 export type HoldEvent = ClientEvent | ObservedEvent;

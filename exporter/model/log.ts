@@ -12,6 +12,7 @@ export const MESSAGES = {
   notTracing: 'the trace is off',
   awaitingScrape: 'waiting for a scrape of the last counts',
   found: 'locks were found, and are watched',
+  wouldPage: 'a loss would page',
 } as const;
 
 /** Facts beside a message. Never a secret, a token or a full key. */

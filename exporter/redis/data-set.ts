@@ -10,12 +10,15 @@ export interface DataSet {
   readonly fullFlushes: number;
   /** Calls of FLUSHDB, on any database. */
   readonly flushes: number;
+  /** False if the server shows no calls of commands, so that both counts say nothing. */
+  readonly countsFlushes: boolean;
+  readonly isReplica?: boolean;
   /** Calls of MIGRATE. Set only for a cluster node. */
   readonly migrations?: number;
   /** Keys of the database that is sampled. */
   readonly keys: number;
-  /** Keys that the server has evicted, from any database. */
-  readonly evicted: number;
+  /** Keys that the server has evicted, from any database. Undefined if it does not say. */
+  readonly evicted: number | undefined;
   /** The `maxmemory-policy`, if it lets the server evict locks. */
   readonly evictionPolicy?: string | undefined;
   /** Number of the connection over which this was read. */
@@ -36,14 +39,24 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
     const replies = await redis.batch(SECTIONS);
     failIfUnavailable(replies);
     if (!replies.every(Buffer.isBuffer))
-      return { name: null, fullFlushes: 0, flushes: 0, keys: 0, evicted: 0, connection };
+      return {
+        name: null,
+        fullFlushes: 0,
+        flushes: 0,
+        countsFlushes: false,
+        keys: 0,
+        evicted: undefined,
+        connection,
+      };
     const info = new Info(replies.join('\n'));
     const data = {
       name: nameOf(info),
       fullFlushes: info.calls('flushall'),
       flushes: info.calls('flushdb'),
+      countsFlushes: info.hasCalls,
+      isReplica: info.isReplica,
       keys: info.keysByDatabase().get(db) ?? 0,
-      evicted: info.number('evicted_keys') ?? 0,
+      evicted: info.number('evicted_keys'),
       evictionPolicy: evictionPolicyOf(info),
       connection,
     };
@@ -87,10 +100,10 @@ export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Ori
   return { kind: sources.every((field) => info.number(field) === 0) ? 'empty' : 'other', uptimeMs };
 }
 
-/** Locks have a TTL, so the `volatile-` policies evict them too. Without `maxmemory` nothing is evicted. */
+/** Locks have a TTL, so the `volatile-` policies evict them too. With `maxmemory` 0 nothing is evicted; some managed servers do not show it. */
 function evictionPolicyOf(info: Info): string | undefined {
   const policy = info.id('maxmemory_policy');
-  return policy === 'noeviction' || !info.number('maxmemory') ? undefined : policy;
+  return policy === 'noeviction' || info.number('maxmemory') === 0 ? undefined : policy;
 }
 
 /** The name does not reveal evictions or mass deletion of single keys. */

@@ -26,6 +26,16 @@ export class Info {
     return isClusterNode(this.#text);
   }
 
+  /** Section `replication`. */
+  get isReplica(): boolean {
+    return this.id('role') === 'slave';
+  }
+
+  /** Whether the server shows the calls of any command. Section `commandstats`. */
+  get hasCalls(): boolean {
+    return this.#find('(cmdstat_)') !== undefined;
+  }
+
   /** A field whose value is one short word. */
   id(name: string): string | undefined {
     return this.#find(`${name}:([\\w-]{1,40})\\r?$`);

@@ -29,6 +29,9 @@ export interface SourcePorts {
   readonly heldKeys: HeldKeys;
   readonly heldPort: HeldSamplePort & LeaseEndPort;
   readonly trace: TracePort;
+  readonly shortestLeaseMs: (resource: string) => number | undefined;
+  /** Counts an entry for which a table had no room. */
+  readonly countDropped: (table: 'interrupted' | 'connections') => void;
 }
 
 interface SourcesContext extends ConnectionContext, SourcePorts {
@@ -47,6 +50,8 @@ export interface RedisSources {
   readonly view: KeyspaceView;
   /** Whether the settings select this key. */
   selects(name: string): boolean;
+  /** Since when every change of this key is read. Undefined unless the user's own settings have it watched. */
+  watchedSinceMs(name: string): number | undefined;
   /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
   handOver(next: RedisSources | undefined): void;
   /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
@@ -81,7 +86,10 @@ export function createSources(
     state: () => sweep.sampler.state(),
   });
   const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? selection.classify(key);
-  const view = new KeyspaceView(classifyKey, context.emit, new LockReader(recognizer));
+  const view = new KeyspaceView(classifyKey, context.emit, new LockReader(recognizer), {
+    shortestLeaseMs: context.shortestLeaseMs,
+    onTooMany: () => context.countDropped('interrupted'),
+  });
   const server = context.servers.join(settings, clock);
   const keys = context.servers.keys.join(() => view.size, settings.sampleMaxKeys);
   const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError };
@@ -111,7 +119,10 @@ export function createSources(
   });
 
   const isWatching = settings.sampleMode === 'watch';
-  const connections = isWatching && settings.watchConnections ? new ConnectionWatch(shared) : undefined;
+  const connections =
+    isWatching && settings.watchConnections
+      ? new ConnectionWatch({ ...shared, onTooMany: () => context.countDropped('connections') })
+      : undefined;
   const running = [sweep, isWatching ? watch : undefined, tracing, connections];
   return {
     sampler: sweep.sampler,
@@ -121,6 +132,7 @@ export function createSources(
     names: new HolderNames({ ...shared, isTraced: settings.trace !== 'off' }),
     view,
     selects: (name) => lockKeys.matches(name),
+    watchedSinceMs: (name) => (selection.isGiven(name) ? watch.watchedSinceMs(name) : undefined),
     handOver: (next) => {
       for (const { name } of view.all()) if (!next?.selects(name)) view.vanish(name);
       next?.view.inherit(view);

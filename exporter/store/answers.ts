@@ -7,7 +7,7 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Timeline } from '../findings/timeline.js';
 import { keepKey, type ShownKey, withoutNames } from '../model/revealed.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
-import { judgeFindingPaging } from './paging.js';
+import { judgeFindingPaging } from './records/paging.js';
 import { heldKeysMatching, type Matcher } from './search.js';
 import type { StoreStatus } from './status.js';
 import type { Store } from './store.js';
@@ -78,10 +78,9 @@ export function createAnswers(
       const kept = findings.list.find(id);
       if (kept === undefined) return undefined;
       const { resource } = kept.shown;
-      const paging = judgeFindingPaging(kept.shown, {
+      const paging = judgeFindingPaging(kept.shown, of.coverage.all.get(resource), {
         ...of.policyFacts(resource),
         wasMutex: of.discovery.wasMutex(resource),
-        sources: of.history.sources.get(resource) ?? [],
       });
       return reveal({ ...linked(wholeFinding(kept)), paging });
     },
@@ -100,6 +99,7 @@ export function createAnswers(
         status,
         resources,
         recent,
+        records: of.coverage.all,
         findings: findings.shown(),
         troubles,
         kindOf,

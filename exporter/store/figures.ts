@@ -3,6 +3,11 @@ import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
 import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../model/counts.js';
 import type { Source } from '../model/events.js';
 import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../model/figures.js';
+import { SIGNS, type Sign } from '../model/verdict.js';
+import type { Coverage } from './records/coverage.js';
+
+/** A gap of the watch is not among them, because the verdict of the next exporter begins after it. */
+const LASTING_SIGNS = SIGNS.filter(({ count }) => count !== 'unwatchedS');
 
 type Totals = ReadonlyMap<string, ResourceTotals>;
 
@@ -15,46 +20,30 @@ export interface RecentCounts {
 interface HistoryContext {
   readonly store: string;
   readonly readTotals: () => Totals;
-  /** Whether the resource's locks have the token of a client that does not report here. */
-  readonly reportsElsewhere: (resource: string) => boolean;
+  readonly coverage: Pick<Coverage, 'shown'>;
 }
 
 /**
- * The last 15 minutes of each resource. It copies the counters once per step, so an event costs nothing here, and the
+ * The counters of the last 15 minutes. It copies them once per step, so an event costs nothing here, and the
  * cardinality limit of the metrics bounds its size.
  */
-export class ResourceHistory {
+export class CountHistory {
   readonly #context: HistoryContext;
   /** The counters at the start of each step, the oldest first. */
   #marks: { readonly atMs: number; readonly totals: Totals }[];
-  #sources = new Map<string, Source[]>();
-  /** When each resource last had no source that sees every hold. */
-  readonly #blindAtMs = new Map<string, number>();
 
   constructor(context: HistoryContext, nowMs: number) {
     this.#context = context;
     this.#marks = [{ atMs: nowMs, totals: new Map() }];
   }
 
-  /** The present sources of each resource that was seen, and is still selected. */
-  get sources(): ReadonlyMap<string, readonly Source[]> {
-    return this.#sources;
+  /** The time that the counts cover. */
+  periodMs(nowMs: number): number {
+    return nowMs - (this.#marks[0]?.atMs ?? nowMs);
   }
 
-  /**
-   * Call it every second, with the present sources of all resources.
-   * @param isSweeping all selected keys are read, so a resource without a source is no longer selected, and is left out
-   */
-  tick(
-    nowMs: number,
-    sources: readonly (readonly [resource: string, source: Source])[],
-    { isSweeping = false } = {},
-  ): void {
-    this.#sources = new Map([...this.#sources.keys()].map((resource) => [resource, []]));
-    for (const [resource, source] of sources)
-      this.#sources.set(resource, [...(this.#sources.get(resource) ?? []), source]);
-    for (const [resource, own] of this.#sources) if (!followsHolds(own)) this.#blindAtMs.set(resource, nowMs);
-    if (isSweeping) this.#sources = new Map([...this.#sources].filter(([, own]) => own.length > 0));
+  /** Call it every second. */
+  tick(nowMs: number): void {
     const lastMs = this.#marks.at(-1)?.atMs ?? nowMs;
     const due = Math.floor((nowMs - lastMs) / STEP_MS);
     if (due < 1) return;
@@ -70,20 +59,35 @@ export class ResourceHistory {
     const all = [...this.#marks.map(({ totals }) => totals), this.#context.readTotals()];
     const stepsOf = (resource: string) =>
       all.slice(1).map((end, at) => increase(all[at]?.get(resource) ?? {}, end.get(resource) ?? {}));
+    const resources = this.#context.coverage.shown().map(([resource]) => resource);
     return {
-      periodMs: nowMs - (this.#marks[0]?.atMs ?? nowMs),
-      steps: new Map([WHOLE_STORE, ...this.#sources.keys()].map((resource) => [resource, stepsOf(resource)])),
+      periodMs: this.periodMs(nowMs),
+      steps: new Map([WHOLE_STORE, ...resources].map((resource) => [resource, stepsOf(resource)])),
     };
   }
 
+  /** For each resource, the counts of the verdict that have risen, with the start of the last step in which they did. */
+  lastRisen(nowMs: number): ReadonlyMap<string, readonly (readonly [CountName, monoMs: number])[]> {
+    const marks = [...this.#marks, { atMs: nowMs, totals: this.#context.readTotals() }];
+    const risenOf = (resource: string, { count }: Sign) => {
+      const valueAt = (at: number) => marks[at]?.totals.get(resource)?.[count] ?? 0;
+      const step = this.#marks.findLast((_, at) => valueAt(at + 1) > valueAt(at));
+      return step ? [[count, step.atMs] as const] : [];
+    };
+    return new Map(
+      this.#context.coverage
+        .shown()
+        .map(([resource]) => [resource, LASTING_SIGNS.flatMap((sign) => risenOf(resource, sign))]),
+    );
+  }
+
   figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
-    const { store, reportsElsewhere } = this.#context;
-    return [...this.#sources].map(([resource, sources]) => {
+    const { store, coverage } = this.#context;
+    return coverage.shown().map(([resource, { sources = [], reportsElsewhere, watchedSinceMs = nowMs }]) => {
       const steps = allSteps.get(resource) ?? [];
-      const blindAtMs = this.#blindAtMs.get(resource) ?? Number.NEGATIVE_INFINITY;
       return {
-        ...{ store, resource, sources, reportsElsewhere: reportsElsewhere(resource), periodMs },
-        followedMs: followsHolds(sources) ? Math.min(periodMs, nowMs - blindAtMs) : 0,
+        ...{ store, resource, sources, reportsElsewhere, periodMs },
+        followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(

@@ -6,13 +6,13 @@ import type { StoreMetrics } from '../metrics/recorder.js';
 import { countingSource } from '../model/events.js';
 import type { SweptKey } from '../sources/client/held-keys.js';
 import type { Ledger } from '../sources/client/ledger.js';
-import type { ResourceSources } from './resource-sources.js';
+import type { Coverage } from './records/coverage.js';
 
 export interface KeyJoinOptions {
   readonly clock: Clock;
   readonly metrics: StoreMetrics;
   readonly onInternalError: (error: unknown) => void;
-  readonly sources: ResourceSources;
+  readonly coverage: Coverage;
   /** The keys of the present sample; none while there is no good one. */
   readonly sampledKeys: () => Iterable<SweptKey>;
 }
@@ -80,7 +80,7 @@ export class KeyJoin {
   }
 
   #joinKey(key: SweptKey, standings: Map<string, StandingCounts>): void {
-    const { clock, sources } = this.#options;
+    const { clock, coverage } = this.#options;
     const { owner, leftMs, lastSeenUs: seenUs, expiresUs, resource, reports } = key;
     const seen = { owner, leftMs, seenUs, expiresUs };
     const { standing, finding } = this.#ledger.judgeKey(seen, clock.monoMs());
@@ -90,12 +90,15 @@ export class KeyJoin {
       counts = {
         resource,
         unreported: 0,
-        orphans: sources.hasClient(resource) ? 0 : undefined,
+        orphans: coverage.hasClient(resource) ? 0 : undefined,
         reportingWithoutExpiry: 0,
       };
       standings.set(resource, counts);
     }
-    const source = countingSource({ source: 'sweep', owner: owner ?? undefined, reports, resource }, sources);
+    const source = countingSource(
+      { source: 'sweep', owner: owner ?? undefined, reports, resource },
+      coverage,
+    );
     if (source !== 'client') counts.unreported += 1;
     else if (leftMs === null) counts.reportingWithoutExpiry += 1;
     if (standing === 'orphan') counts.orphans = (counts.orphans ?? 0) + 1;

@@ -1,12 +1,13 @@
 import { lockId } from '../../contract/lock-id.js';
 import { entryOfObserved } from '../findings/timeline.js';
 import { libraryById } from '../libraries/all.js';
+import { lateHolderSigns } from '../libraries/late-holder.js';
 import type { DroppedEvent, ExpiredEvent, ObservedEvent } from '../model/events.js';
 import type { TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
 import type { HotKeys } from './hot-locks.js';
-import { ReleaseHabits } from './release-habits.js';
-import type { TraceCoverage } from './trace-coverage.js';
+import type { Coverage } from './records/coverage.js';
+import type { TraceReach } from './records/trace-reach.js';
 import { UnknownEnds, type UnknownEndsContext } from './unknown-ends.js';
 import { UnreleasedHolds, type UnreleasedHoldsContext } from './unreleased-holds.js';
 
@@ -15,7 +16,8 @@ export interface ObservedHoldsContext
     Pick<UnknownEndsContext, 'tracedSinceUs'> {
   readonly store: string;
   readonly hotKeys: HotKeys;
-  readonly coverage: TraceCoverage;
+  readonly coverage: Coverage;
+  readonly reach: TraceReach;
   readonly connections: () => ConnectionWatch | undefined;
 }
 
@@ -26,7 +28,6 @@ export interface ObservedHoldsContext
 export class ObservedHolds {
   readonly #context: ObservedHoldsContext;
   readonly unreleased: UnreleasedHolds;
-  readonly habits = new ReleaseHabits();
   readonly #unknownEnds: UnknownEnds;
 
   constructor(context: ObservedHoldsContext) {
@@ -43,15 +44,20 @@ export class ObservedHolds {
 
   /** Applies a change that the watch or a sweep has read. */
   read(event: ObservedEvent, trace: TraceAnswer): void {
-    const { clock, metrics, coverage, hotKeys } = this.#context;
-    const isTraced = coverage.covers(event, trace.tracedSinceUs);
+    const { clock, metrics, coverage, reach, hotKeys } = this.#context;
+    const record = coverage.of(event.resource);
+    const isTraced = reach.covers(event, trace.tracedSinceUs);
     this.unreleased.changeRead(event);
     const connections = this.#connectionsFor(event);
-    if (connections) metrics.countOverruns(event.resource, 0);
-    if (event.kind === 'release' || (event.kind === 'expired' && !event.mayBeRelease))
-      this.habits.ended(event.resource, event.kind);
+    if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
+    if (event.kind === 'release') record.ended('released', event.holdMs);
+    if (event.kind === 'expired' && !event.mayBeRelease) record.ended('expired');
     if (event.kind === 'unwatched' && event.hasEnded)
       this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
+    if (event.kind === 'unwatched' && event.lapse) {
+      const isOverdue = event.lapse.openMs > record.ends.longestMs;
+      this.unreleased.mayHaveExpired(this.#lockOf(event.key), event.lapse.expiry, { ...trace, isOverdue });
+    }
     if (event.kind === 'dropped') this.#dropped(event);
     else if (event.kind === 'expired') {
       const lock = this.#lockOf(event.key);
@@ -66,44 +72,42 @@ export class ObservedHolds {
   }
 
   traced(event: TracedEvent): void {
-    const { metrics, findings, coverage } = this.#context;
+    const { metrics, findings, reach } = this.#context;
     const { resource } = event;
-    if (event.streamMode === 'always') coverage.reached(event.serverId, event.serverUs);
-    if (event.kind === 'release' || event.kind === 'ended') this.#unknownEnds.traced(event.key);
+    if (event.streamMode === 'always') reach.reached(event.serverId, event.serverUs);
+    if (event.kind === 'release' || event.kind === 'ended') this.#unknownEnds.traced(event);
     if ('end' in event) this.#afterEnd(event);
     else if ('attempts' in event) {
-      if (coverage.knowsCalls(resource)) metrics.tracedCalls.record(event);
+      if (reach.knowsCalls(resource)) metrics.tracedCalls.record(event);
     } else if (event.kind === 'blind_spot') {
-      if (event.hides === 'calls') coverage.callsUnknown(resource);
-      else if (event.hides === 'holds') coverage.misread(resource);
-      else coverage.tokenless(resource);
+      if (event.hides === 'calls') reach.callsUnknown(resource);
+      else if (event.hides === 'holds') reach.misread(resource);
+      else reach.tokenless(resource);
     } else if (event.kind === 'acquire') {
-      coverage.granted(resource);
+      reach.granted(resource);
       findings.holderSeen(event);
-      if (!coverage.isMisread(resource)) this.#count(event);
-    } else if (event.kind !== 'unwatched' && !coverage.isMisread(resource)) this.#count(event);
+      if (!reach.isMisread(resource)) this.#count(event);
+    } else if (event.kind !== 'unwatched' && !reach.isMisread(resource)) this.#count(event);
   }
 
   /** A key that is meant to expire, or a lock that is handed on, ends while all connections are open too. */
   #connectionsFor({ resource, library }: ObservedEvent): ConnectionWatch | undefined {
     const connections = this.#context.connections();
     if (connections === undefined || this.#context.kindOf(resource) !== 'mutex') return undefined;
-    const isJudged = this.habits.isNormallyReleased(resource) && !libraryById(library)?.hasNoOwnConnection;
-    return isJudged ? connections : undefined;
+    const isJudged = this.#context.coverage.of(resource).isNormallyReleased;
+    return isJudged && lateHolderSigns(libraryById(library)).connections ? connections : undefined;
   }
 
   #dropped(event: DroppedEvent): void {
-    const { clock, hotKeys } = this.#context;
+    const { clock, coverage, hotKeys } = this.#context;
     const lock = this.#lockOf(event.key);
     hotKeys.applyWatched(event, lock, clock.monoMs());
-    this.unreleased.dropped(lock, event, {
-      isNormallyReleased: this.habits.isNormallyReleased(event.resource),
-    });
+    this.unreleased.dropped(lock, event, coverage.of(event.resource));
   }
 
   #count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
-    const { clock, metrics, coverage, hotKeys, leaseUse, note } = this.#context;
-    if (event.source === 'trace' && coverage.isPartial) metrics.recordAsWatched(event);
+    const { clock, metrics, reach, hotKeys, leaseUse, note } = this.#context;
+    if (event.source === 'trace' && reach.isPartial) metrics.recordAsWatched(event);
     else metrics.recordEvent(event);
     if (event.kind === 'release') leaseUse.add(event, clock.wallMs());
     // A sweep knows neither when holds began nor how many it missed. Only the end of a watched hold has a lease.
@@ -114,13 +118,13 @@ export class ObservedHolds {
   }
 
   #afterEnd(event: TracedEvent & UnreleasedEvent): void {
-    const { clock, coverage, hotKeys } = this.#context;
+    const { clock, coverage, reach, hotKeys } = this.#context;
     const lock = this.#lockOf(event.key);
     if (event.kind === 'ended' && event.streamMode === 'always')
       hotKeys.applyWatched(event.end, lock, clock.monoMs());
-    if (event.kind === 'lost') this.habits.cameBack(event.resource);
-    if (event.kind === 'lost' && event.proof === 'token') coverage.lostWithToken(event.resource);
-    else if (event.kind === 'lost') coverage.tokenless(event.resource);
+    if (event.kind === 'lost') coverage.of(event.resource).ends.cameBack = true;
+    if (event.kind === 'lost' && event.proof === 'token') reach.lostWithToken(event.resource);
+    else if (event.kind === 'lost') reach.tokenless(event.resource);
     this.unreleased.traced(lock, event);
   }
 

@@ -9,7 +9,7 @@ import { StoreDiscovery } from '../discovery/store-discovery.js';
 import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
 import { FindingLog } from '../findings/log.js';
-import { StateFile } from '../findings/state-file.js';
+import { type SavedWatchPort, StateFile } from '../findings/state-file.js';
 import {
   amendEntries,
   entryOfEvent,
@@ -17,7 +17,6 @@ import {
   type TimelineEntry,
   Timelines,
 } from '../findings/timeline.js';
-import { libraryById } from '../libraries/all.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { type ClientEvent, countingSource, type ObservedEvent } from '../model/events.js';
 import type { CountedFigures, ResourceFigures } from '../model/figures.js';
@@ -27,16 +26,18 @@ import type { ReportPort } from '../sources/client/ingest.js';
 import { type FreedHold, Ledger } from '../sources/client/ledger.js';
 import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
-import { ResourceHistory } from './figures.js';
+import { awaitEarlierHolders } from './earlier-expiries.js';
+import { CountHistory } from './figures.js';
 import { HotKeys, type HotReport } from './hot-locks.js';
 import { KeyJoin } from './key-join.js';
 import { LeaseUseLog } from './lease-use.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
 import { ObservedHolds } from './observed-holds.js';
-import { judgePaging } from './paging.js';
-import { ResourceSources } from './resource-sources.js';
-import { TraceCoverage } from './trace-coverage.js';
-import { WatchGaps } from './watch-gaps.js';
+import { Coverage } from './records/coverage.js';
+import type { PolicyFacts } from './records/paging.js';
+import { PagingReport } from './records/paging-report.js';
+import { TraceReach } from './records/trace-reach.js';
+import { restoreWatch, saveWatch } from './saved-watch.js';
 
 export interface StoreContext {
   readonly clock: Clock;
@@ -63,27 +64,28 @@ export class Store implements ReportPort {
   readonly ledger: Ledger;
   readonly timelines = new Timelines();
   readonly findings: Findings;
-  readonly history: ResourceHistory;
+  readonly coverage: Coverage;
+  readonly history: CountHistory;
   readonly leaseUse: LeaseUseLog;
   readonly stateFile: StateFile | undefined;
   readonly discovery: StoreDiscovery;
   /** Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
   readonly #context: StoreContext;
-  readonly #sources: ResourceSources;
   #nameResource: ReturnType<typeof createResourceNamer>;
   readonly #hotKeys: HotKeys;
   /** The report that the hot-lock metrics currently show. */
   #shownHot: HotReport;
   readonly #findingLog: FindingLog;
   readonly #keyJoin: KeyJoin;
-  readonly #coverage: TraceCoverage;
+  readonly #reach: TraceReach;
   readonly #observed: ObservedHolds;
-  readonly #gaps: WatchGaps;
+  readonly #paging: PagingReport;
   readonly #memory: MemoryShare;
   /** Evictions that the counters of the process include, by table. */
   readonly #countedEvictions = new Map<string, number>();
   #timer: Timer | undefined;
+  #stopped: Promise<void> | undefined;
 
   constructor(settings: Settings, context: StoreContext) {
     const { clock, log, metrics } = context;
@@ -92,13 +94,9 @@ export class Store implements ReportPort {
     this.#context = context;
     this.sinceAtMs = clock.wallMs();
     this.ledger = new Ledger({}, store);
-    this.#sources = new ResourceSources((owner) => this.ledger.hasOwner(owner));
-    const reportsElsewhere = (name: string) =>
-      this.#sources.hasResource(name) && !this.#sources.hasClient(name);
-    this.history = new ResourceHistory(
-      { store, readTotals: metrics.readTotals, reportsElsewhere },
-      clock.monoMs(),
-    );
+    const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
+    this.coverage = coverage;
+    this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.#nameResource = createResourceNamer(settings);
     this.#hotKeys = new HotKeys(clock.monoMs());
@@ -116,45 +114,39 @@ export class Store implements ReportPort {
         this.stateFile?.evicted(kept);
       },
     });
-    this.#coverage = new TraceCoverage({
-      metrics,
+    this.#reach = new TraceReach({
+      ...{ coverage, metrics },
       monoMs: () => clock.monoMs(),
-      hasClient: (resource) => this.#sources.hasClient(resource),
       needsNoWindow: (resource) => this.#expiresByDesign(resource),
     });
+    this.#paging = new PagingReport(this, { clock, log, metrics, reach: this.#reach });
     this.#observed = new ObservedHolds({
       ...{ store, clock, metrics, findings: this.findings, leaseUse: this.leaseUse },
       hotKeys: this.#hotKeys,
       findingLog: this.#findingLog,
-      coverage: this.#coverage,
+      coverage,
+      reach: this.#reach,
       connections: () => this.sampling?.connections,
       kindOf: (resource) => this.policyOf(resource).kind,
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
     });
-    const { habits } = this.#observed;
     this.discovery = new StoreDiscovery(settings, {
-      clock,
-      log,
-      watched: {
-        hasClient: (resource) => this.#sources.hasClient(resource),
-        hasExpired: (resource) => habits.hasExpired(resource),
-        isNormallyReleased: (resource) => habits.isNormallyReleased(resource),
-      },
+      ...{ clock, log, coverage },
+      onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
       onSelection: (found) => this.sampling?.setFound(found),
       onPolicies: () => this.#publishPolicies(),
     });
-    this.#gaps = new WatchGaps(metrics.countUnwatched);
     const onUnsaved = metrics.countUnsaved;
     const saving = { store, maxAgeMs, revealKeys, clock, log, onState: metrics.publishSaving, onUnsaved };
+    const watch: SavedWatchPort = {
+      save: () => saveWatch(this, context),
+      restore: (content, how) => restoreWatch(this, content, { ...context, ...how }),
+    };
     this.stateFile =
-      dir === undefined ? undefined : new StateFile({ ...saving, dir, findings: this.findings });
+      dir === undefined ? undefined : new StateFile({ ...saving, dir, findings: this.findings, watch });
     const sampledKeys = () => this.sampling?.sampler.sweptKeys() ?? [];
-    this.#keyJoin = new KeyJoin(
-      { ...context, sources: this.#sources, sampledKeys },
-      this.ledger,
-      this.#publishAll,
-    );
+    this.#keyJoin = new KeyJoin({ ...context, coverage, sampledKeys }, this.ledger, this.#publishAll);
     this.#memory = context.memory.join({ ...this, findings: this.findings.list });
     this.#connect();
   }
@@ -163,6 +155,7 @@ export class Store implements ReportPort {
   start(): void {
     this.#tickLater();
     this.sampling?.start();
+    awaitEarlierHolders(this, this.#observed.unreleased, this.#context.clock);
   }
 
   /** Applies new settings, and keeps counts, holds and findings. Samplers are replaced only if they must be. */
@@ -183,8 +176,9 @@ export class Store implements ReportPort {
     this.sampling?.start();
   }
 
-  /** Ends the detectors, so that the counts stand still. Safe to repeat. */
+  /** Ends the sources and the detectors, so that the counts stand still. Safe to repeat. */
   freeze(): void {
+    this.#stopped ??= this.sampling?.stop();
     this.#timer?.cancel();
     this.#keyJoin.stop();
     this.#findingLog.end();
@@ -193,7 +187,7 @@ export class Store implements ReportPort {
   /** Ends everything, and saves the last findings. Never rejects. */
   async close(): Promise<void> {
     this.freeze();
-    await this.sampling?.stop();
+    await this.#stopped;
     this.sampling?.close();
     await this.stateFile?.close();
     this.#memory.leave();
@@ -209,7 +203,7 @@ export class Store implements ReportPort {
     const events = reported.map(this.#nameResource);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
-      this.#sources.reported(event.resource);
+      this.coverage.of(event.resource).hasClient = true;
       if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
       if (event.kind === 'release') this.leaseUse.add(event, wallMs);
     });
@@ -229,7 +223,7 @@ export class Store implements ReportPort {
 
   applyHolds(part: HoldsPart, batch: BatchFacts): void {
     const holds = part.holds.map(this.#nameResource);
-    for (const { resource } of holds) this.#sources.reported(resource);
+    for (const { resource } of holds) this.coverage.of(resource).hasClient = true;
     this.#publishAll(this.ledger.applyHolds({ ...part, holds }, batch));
   }
 
@@ -244,9 +238,9 @@ export class Store implements ReportPort {
   /** Applies an event of sweep, watch or trace. If a client counts for its hold, only the `observed_` counters change. */
   applyObserved(event: ObservedEvent | TracedEvent): void {
     const seen = (this.settings.revealKeys && this.sampling?.names.named(event)) || event;
-    this.#sources.observed(seen);
+    this.coverage.of(seen.resource).observed(seen, this.#context.clock.monoMs());
     if (!('streamMode' in seen)) this.#applyRead(seen);
-    else if (countingSource(seen, this.#sources) === 'trace') this.#observed.traced(seen);
+    else if (countingSource(seen, this.coverage) === 'trace') this.#observed.traced(seen);
   }
 
   /** A person freed the lock of this owner. Returns the hold, if its client reports here. */
@@ -276,7 +270,7 @@ export class Store implements ReportPort {
     this.#observed.tick(nowMs);
     this.#findingLog.tick(nowMs);
     metrics.publishHolders(this.ledger.holders());
-    this.#publishSources();
+    this.#updateCoverage(nowMs);
     this.hotLocks();
     this.#memory.apply();
     this.#countEvicted();
@@ -299,7 +293,7 @@ export class Store implements ReportPort {
   }
 
   /** The policy of a resource, and where it comes from. */
-  policyFacts(resource: string) {
+  policyFacts(resource: string): PolicyFacts {
     const isDiscovered = this.discovery.policies.has(resource);
     return {
       policy: this.policyOf(resource),
@@ -310,31 +304,16 @@ export class Store implements ReportPort {
 
   /** Adds what the sources know of a resource besides its counts. */
   describe(figures: CountedFigures): ResourceFigures {
-    const { resource, sources, notOwned, lost, followedMs } = figures;
-    const { library, leaseMs = 0 } = this.#sources.locksOf(resource);
-    const { tracing, connections } = this.sampling ?? {};
-    const reason = tracing?.state().reason ?? 'ok';
-    const hasUnfollowed = this.#coverage.hasUnfollowed(resource);
+    const { resource, notOwned, lost } = figures;
+    const reason = this.sampling?.tracing.state().reason ?? 'ok';
+    const { reason: _, ...paging } = this.#paging.of(resource);
     return {
       ...figures,
-      ...(hasUnfollowed && { notOwned: notOwned || null, lost: lost || null }),
+      ...(this.#reach.hasUnfollowed(resource) && { notOwned: notOwned || null, lost: lost || null }),
       traceProblem: reason === 'ok' ? null : reason,
-      library: library ?? null,
+      library: this.coverage.of(resource).library ?? null,
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
-      paging: judgePaging({
-        ...{
-          sources,
-          hasUnfollowed,
-          library: libraryById(library),
-          isTraceAsked: this.settings.trace !== 'off',
-        },
-        ...this.policyFacts(resource),
-        isNormallyReleased: this.#observed.habits.isNormallyReleased(resource),
-        connections: connections && {
-          state: connections.state,
-          calmShare: connections.calmShare(leaseMs, followedMs),
-        },
-      }),
+      paging,
     };
   }
 
@@ -352,7 +331,7 @@ export class Store implements ReportPort {
       seen.kind === 'expired' && seen.owner !== undefined && this.ledger.hasReturned(seen.owner);
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
     this.#context.metrics.recordObserved(event);
-    if (countingSource(event, this.#sources) !== event.source) return;
+    if (countingSource(event, this.coverage) !== event.source) return;
     const trace = this.sampling?.tracing.observed(event) ?? NOT_TRACED;
     this.#observed.read(event, trace);
     for (const confirmed of trace.confirmed) this.applyObserved(confirmed);
@@ -377,26 +356,28 @@ export class Store implements ReportPort {
     return {
       emit: (event) => this.applyObserved(event),
       heldKeys: ledger.heldKeys,
+      shortestLeaseMs: (resource) => this.coverage.all.get(resource)?.shortestLeaseMs,
+      countDropped: (table) => metrics.count('exporter_ledger_evicted_total', 1, table),
       trace: {
         emit: (event) => this.applyObserved(event),
         traceChanged: (state) => {
           metrics.publishTracing(state);
-          this.#coverage.modeIs(state.mode);
+          this.#reach.modeIs(state.mode);
         },
         countStream: metrics.countTraceStream,
         countUnfollowed: (reason, resource) => {
-          this.#coverage.unfollowed(resource);
+          this.#reach.unfollowed(resource);
           // Such keys may be meant to expire, and would keep a ticket open forever.
           if (reason !== 'time_share' || this.policyOf(resource).kind !== 'unknown')
             metrics.countUnfollowed(reason);
         },
-        claimWindow: (resource) => this.#observed.habits.claimWindow(resource, clock.monoMs()),
+        claimWindow: (resource) => this.coverage.of(resource).claimWindow(clock.monoMs()),
         countEvicted: () => metrics.count('exporter_ledger_evicted_total', 1, 'trace'),
         needsNoWindow: (resource) => this.#expiresByDesign(resource),
       },
       port: {
         ...metrics,
-        watchWasBlind: (sinceMs) => this.#gaps.add(sinceMs, clock.monoMs()),
+        watchWasBlind: (sinceMs) => this.coverage.wasBlind(sinceMs, clock.monoMs()),
         publishSample: (sample) => {
           metrics.publishSample(sample);
           this.#keyJoin.sampled();
@@ -423,8 +404,12 @@ export class Store implements ReportPort {
 
   #tickLater(): void {
     this.#timer = this.#context.clock.setTimer(() => {
-      this.tick();
       this.#tickLater();
+      try {
+        this.tick();
+      } catch (error) {
+        this.#context.onInternalError(error);
+      }
     }, TICK_MS);
   }
 
@@ -489,19 +474,24 @@ export class Store implements ReportPort {
       this.#note(lock, entryOfFinding(finding, wallMs));
   }
 
-  #publishSources(): void {
-    const { clock, metrics } = this.#context;
-    const isSweeping = this.settings.sampleMode !== 'held' && this.sampling?.sampler.state().status === 'ok';
-    const watches = (key: string) => this.sampling?.watch.watches(key) ?? false;
-    const mode = this.sampling?.tracing.state().mode ?? 'off';
-    this.#coverage.modeIs(mode);
-    const traces = (resource: string, key: string) =>
-      this.#coverage.sourcesOf(resource, mode, { isWatched: watches(key) });
-    const selects = (key: string) => this.sampling?.selects(key) ?? false;
-    const sources = this.#sources.list({ isSweeping, selects, watches, traces }, metrics.nameOf);
-    metrics.publishSources(sources, (resource) => this.#sources.locksOf(resource).library);
-    this.history.tick(clock.monoMs(), sources, { isSweeping });
-    this.#gaps.tick(clock.monoMs(), this.history.sources);
+  #updateCoverage(nowMs: number): void {
+    const { coverage, sampling } = this;
+    const watches = (key: string) => sampling?.watch.watches(key) ?? false;
+    const mode = sampling?.tracing.state().mode ?? 'off';
+    this.#reach.modeIs(mode);
+    coverage.tick(nowMs, {
+      isSweeping: this.settings.sampleMode !== 'held' && sampling?.sampler.state().status === 'ok',
+      selects: (key) => sampling?.selects(key) ?? false,
+      watches,
+      watchedSinceMs: (key) => sampling?.watchedSinceMs(key),
+      traces: (resource, key) => this.#reach.sourcesOf(resource, mode, { isWatched: watches(key) }),
+    });
+    this.#context.metrics.publishSources(
+      coverage.shown().flatMap(([name, { sources = [] }]) => sources.map((one) => [name, one] as const)),
+      (resource) => coverage.of(resource).library,
+    );
+    this.history.tick(nowMs);
+    this.#paging.tick(nowMs);
   }
 
   #countEvicted(): void {

@@ -55,9 +55,9 @@ export class Stores {
     metrics.settingsApplied(list.map(sampledBy));
   }
 
-  /** Ends all reading of Redis. Events are still accepted. Never rejects. */
-  async stopSampling(): Promise<void> {
-    await Promise.all([this.#searches.apply([]), ...this.all().map(({ sampling }) => sampling?.stop())]);
+  /** Ends the search for further locks. Never rejects. */
+  async stopSearching(): Promise<void> {
+    await this.#searches.apply([]);
   }
 
   /** A person freed the lock of this owner. Returns whether its client reports here. */

@@ -4,6 +4,7 @@ import type { Observation } from '../model/events.js';
 const TRACE_LAG_MS = 3000;
 const MAX_WAITING = 20_000;
 const MAX_ENDED_KEYS = 50_000;
+const MAX_ENDS_EACH = 8;
 
 export interface UnknownEndsContext {
   readonly count: (resource: string) => void;
@@ -11,34 +12,45 @@ export interface UnknownEndsContext {
   readonly tracedSinceUs: (key: string) => number | undefined;
 }
 
-interface Waiting extends Pick<Observation, 'resource' | 'key'> {
-  readonly tracedSinceUs: number;
+interface Waiting extends Pick<Observation, 'resource' | 'key' | 'owner' | 'serverUs'> {
+  readonly tracedSinceUs: number | undefined;
   readonly dueMs: number;
 }
 
+type TracedEnd = Pick<Observation, 'owner' | 'serverUs'>;
+
 /**
- * Counts the ends that the watch cannot explain, unless the trace has seen them. That is decided within seconds, by the
- * stream of that time, so a trace that comes back later vouches for nothing that it missed.
+ * Counts the ends that the watch cannot explain, unless the trace has seen them. That is decided within seconds: by the
+ * traced end of that very hold, or, for a hold that was never read, by a stream that has not broken since.
  */
 export class UnknownEnds {
   readonly #context: UnknownEndsContext;
   #waiting: Waiting[] = [];
-  /** Keys with a traced end, in this period and in the one before. */
-  #ended = { now: new Set<string>(), before: new Set<string>(), untilMs: 0 };
+  /** The traced ends of each key, in this period and in the one before. */
+  #ended = { now: new Map<string, TracedEnd[]>(), before: new Map<string, TracedEnd[]>(), untilMs: 0 };
 
   constructor(context: UnknownEndsContext) {
     this.#context = context;
   }
 
   /** @param tracedSinceUs start of the stream that counts for this hold; undefined if there is none */
-  add({ resource, key }: Observation, tracedSinceUs: number | undefined, nowMs: number): void {
+  add(
+    { resource, key, owner, serverUs }: Observation,
+    tracedSinceUs: number | undefined,
+    nowMs: number,
+  ): void {
+    const end = { resource, key, owner, serverUs, tracedSinceUs, dueMs: nowMs + TRACE_LAG_MS };
+    if (this.#isSeen(end)) return;
     if (tracedSinceUs === undefined || this.#waiting.length >= MAX_WAITING) this.#context.count(resource);
-    else this.#waiting.push({ resource, key, tracedSinceUs, dueMs: nowMs + TRACE_LAG_MS });
+    else this.#waiting.push(end);
   }
 
-  /** The trace has seen a hold of this key end. */
-  traced(key: string): void {
-    if (this.#ended.now.size < MAX_ENDED_KEYS) this.#ended.now.add(key);
+  /** The trace has seen a hold end. */
+  traced({ key, owner, serverUs }: Observation): void {
+    const { now } = this.#ended;
+    const ends = now.get(key) ?? [];
+    if (ends.length === 0 && now.size < MAX_ENDED_KEYS) now.set(key, ends);
+    if (ends.push({ owner, serverUs }) > MAX_ENDS_EACH) ends.shift();
   }
 
   /** Call it every second. */
@@ -46,12 +58,20 @@ export class UnknownEnds {
     const { now, before, untilMs } = this.#ended;
     const waiting = this.#waiting;
     this.#waiting = waiting.filter(({ dueMs }) => dueMs > nowMs);
-    for (const { resource, key, tracedSinceUs, dueMs } of waiting) {
+    for (const end of waiting) {
+      const { resource, key, tracedSinceUs, dueMs } = end;
       if (dueMs > nowMs) break;
-      const isTraced =
+      const isUnbroken =
         (now.has(key) || before.has(key)) && this.#context.tracedSinceUs(key) === tracedSinceUs;
-      if (!isTraced) this.#context.count(resource);
+      if (!isUnbroken && !this.#isSeen(end)) this.#context.count(resource);
     }
-    if (nowMs >= untilMs) this.#ended = { now: new Set(), before: now, untilMs: nowMs + 3 * TRACE_LAG_MS };
+    if (nowMs >= untilMs) this.#ended = { now: new Map(), before: now, untilMs: nowMs + 3 * TRACE_LAG_MS };
+  }
+
+  /** Whether the trace saw this owner's hold end after the watch had last read it. */
+  #isSeen({ key, owner, serverUs }: Waiting): boolean {
+    const { now, before } = this.#ended;
+    const ends = [...(now.get(key) ?? []), ...(before.get(key) ?? [])];
+    return owner !== undefined && ends.some((end) => end.owner === owner && end.serverUs >= serverUs);
   }
 }

@@ -82,7 +82,7 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * report the same hold in any order. They meet in one record, so it counts once and its finding does not depend on the order.
  *
  * `end` begins as `unconfirmed`:
- * - `unconfirmed`: only a window of the trace has shown it. A window has not seen the whole hold, so the end is taken
+ * - `unconfirmed`: only a window of the trace has shown it, or its lease ended in a gap of the watch. A window has not seen the whole hold, so the end is taken
  *   from the watch, from an unbroken stream, or from the holder's late command, whichever comes first.
  * - `expired`: its lease ran out. It gets a timeline entry and a finding.
  * - `meant_to_expire`: its resource or its library ends healthy holds that way. It gets only the timeline entry.
@@ -94,8 +94,8 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * `holder` only moves down this list, because stronger evidence wins:
  * - `unknown`: it died, or worked on without the lock.
  * - `likely_alive`: its connection came back without a token. The finding becomes `likely_lost`.
- * - `run_alive`: its process used any lock after the expiry or, if its lock names no process, no connection of Redis
- *   went away. That is an overrun, which marks the finding.
+ * - `run_alive`: its process used any lock after the expiry, or no connection of Redis went away.
+ *   That is an overrun, which marks the finding.
  * - `token_seen`: it came back with its token. The finding becomes `lost`, whatever the end was.
  * Each kind of evidence has a counter, which counts also if stronger evidence came first.
  *
@@ -150,12 +150,42 @@ export class UnreleasedHolds {
     // A process that never releases such a lock goes on to use others, so that proves nothing.
     if (hold.end !== 'expired' || this.#context.kindOf(hold.resource) === 'unknown') return;
     if (run !== undefined) this.#awaitRun(hold, run);
-    else
-      connections?.ask(expiry.sign, (evidence) => {
-        hold.connections = evidence;
-        this.#amend(hold);
-        if (evidence === 'open') this.#overrun(hold, hold.endUs + CLOSING_MS * US_PER_MS);
-      });
+    connections?.ask(expiry.sign, (evidence) => {
+      if (hold.aliveUs !== undefined) return;
+      hold.connections = evidence;
+      this.#amend(hold);
+      if (evidence === 'open') this.#overrun(hold, hold.endUs + CLOSING_MS * US_PER_MS);
+    });
+  }
+
+  /**
+   * Applies a hold whose lease ended while it was not watched. Only its token can prove a loss.
+   * @param isOverdue it had outlasted every hold that was seen released, so it gets a finding
+   */
+  mayHaveExpired(
+    lock: string,
+    expiry: ExpiredEvent,
+    { isFollowed, isOverdue }: { readonly isFollowed: boolean; readonly isOverdue: boolean },
+  ): void {
+    const { clock, findings, findingLog, note, kindOf } = this.#context;
+    const hold = this.#holdOf(lock, expiry);
+    if (hold.finding || !isOverdue || kindOf(hold.resource) === 'cron') return;
+    if (isFollowed) hold.trace ??= { holder: 'awaited' };
+    hold.end = 'expired';
+    note(lock, entryOfObserved(expiry, clock.wallMs()), expiry.key);
+    const facts = { certain: false, ...holderFacts(hold) };
+    const finding = findings.addEnded({ ...expiry, lock }, facts, clock.wallMs());
+    findingLog.write(finding, clock.monoMs());
+    hold.finding = withoutNames(finding);
+  }
+
+  /** Takes up an expiry that an earlier exporter has listed, so that its holder's return changes that finding. */
+  restore(finding: ShownFinding, expiry: ExpiredEvent): void {
+    Object.assign(this.#holdOf(finding.lock, expiry), {
+      end: 'expired',
+      length: 'counted',
+      finding: withoutNames(finding),
+    });
   }
 
   /** Applies a lock that Redis has dropped. Only one of a mutex that is normally released is certain to have had a holder. */
@@ -185,7 +215,7 @@ export class UnreleasedHolds {
     note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);
     if (kindOf(resource) === 'cron') return;
     const facts = { kind: hold.isLost ? 'lost' : 'likely_lost', certain: hold.isLost, cause } as const;
-    const finding = findings.addDropped({ ...end, lock }, facts, clock.wallMs());
+    const finding = findings.addEnded({ ...end, lock }, facts, clock.wallMs());
     findingLog.write(finding, clock.monoMs());
     hold.finding = withoutNames(finding);
   }
@@ -370,6 +400,7 @@ export class UnreleasedHolds {
 
   #overrun(hold: UnreleasedHold, aliveUs: number): void {
     const { clock, metrics, findings, findingLog } = this.#context;
+    if (hold.aliveUs !== undefined) return;
     metrics.countOverruns(hold.resource, 1);
     learn(hold, 'run_alive');
     hold.aliveUs = aliveUs;

@@ -8,6 +8,7 @@ import { groupBy } from '../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../model/figures.js';
 import { ANSWERS, type Answer, SIGNS } from '../model/verdict.js';
 import { type RecentCounts, sumOf } from './figures.js';
+import type { ResourceRecord } from './records/record.js';
 import type { StoreStatus } from './status.js';
 import { byUrgency, type Trouble } from './troubles.js';
 
@@ -49,6 +50,7 @@ export interface VerdictInput {
   readonly status: StoreStatus;
   readonly resources: readonly CountedFigures[];
   readonly recent: RecentCounts;
+  readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
   /** The latest first. */
   readonly findings: readonly ShownFinding[];
   readonly troubles: readonly Trouble[];
@@ -67,7 +69,7 @@ export function judgeStore(all: VerdictInput): Verdict {
   const { store } = status;
   const found = findingReasons(input);
   const unread = unreadReason(status);
-  const counted = [WHOLE_STORE, ...resources.map(({ resource }) => resource)].flatMap((resource) =>
+  const counted = [WHOLE_STORE, ...input.records.keys()].flatMap((resource) =>
     countedReasons(resource, input, found),
   );
   const blind = unread
@@ -164,6 +166,7 @@ function narrowed(input: VerdictInput): VerdictInput {
   return {
     ...input,
     resources: chosen(input.resources),
+    records: new Map([...input.records].filter(([name]) => (input.resource ?? name) === name)),
     findings: chosen(input.findings),
     troubles: chosen(input.troubles),
   };
@@ -188,14 +191,17 @@ function findingReasons({ findings, status: { store }, nowMs }: VerdictInput): R
   });
 }
 
-/** The gravest count of a resource that its findings do not explain. Counters also cover findings that a storm has evicted. */
+/** The gravest count of a resource that its findings do not explain. Counters also cover findings that a storm has evicted, and reach back across a restart. */
 function countedReasons(
   resource: string,
-  { recent, status: { store } }: VerdictInput,
+  { recent, records, nowMs, status: { store } }: VerdictInput,
   found: readonly Reason[],
 ): Reason[] {
   const steps = recent.steps.get(resource) ?? [];
-  const sign = SIGNS.find(({ count }) => sumOf(steps, count) > 0);
+  const earlier = records.get(resource)?.earlierCounts;
+  const sign = SIGNS.find(
+    ({ count }) => sumOf(steps, count) > 0 || nowMs - (earlier?.[count] ?? -Infinity) < RECENT_MS,
+  );
   if (sign === undefined) return [];
   const { answer, statement, advice } = sign;
   if (resource === WHOLE_STORE) return [{ answer, statement, advice, store }];
@@ -261,9 +267,19 @@ function emptyReasons({ status: { store }, resources, resource, discovery }: Ver
 /** Why the present sources of a resource do not show how its holds end. */
 function sourceReason(
   figures: VerdictInput['resources'][number],
-  { status }: VerdictInput,
+  { status, records }: VerdictInput,
 ): Reason | undefined {
   const { store, resource, reportsElsewhere } = figures;
+  const unselected = records.get(resource)?.unselected;
+  if (unselected)
+    return {
+      store,
+      resource,
+      ...unknown(
+        'locks were found that are not watched',
+        `The search cannot select them, because ${unselected.why}. Select them with --key-pattern, or leave them out with --ignore.`,
+      ),
+    };
   // A resource keeps the source `client` after its last client has gone.
   const sources = figures.sources.filter((source) => source !== 'client' || status.producers > 0);
   if (!followsHolds(sources))

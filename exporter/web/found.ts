@@ -1,5 +1,5 @@
 import type { FoundResource } from '../discovery/finds.js';
-import type { Found } from '../discovery/plan.js';
+import type { Found } from '../discovery/found.js';
 import { keysText } from '../discovery/settings-text.js';
 import type { DiscoveryView } from '../discovery/store-discovery.js';
 import type { Answers } from '../http/answers.js';
@@ -25,7 +25,7 @@ export function foundSection(answers: Pick<Answers, 'discoveries'>, view: View):
 ${found.resources.length > 0 && resourcesTable(found, store)}
 ${found.otherDatabases.map(otherDatabase)}
 ${found.guesses.length > 0 && guessesTable(found.guesses)}
-<p class="note">The exporter keeps looking. <a href="${link}">This settings file</a> lists all locks that it knows; with <code>--config locks.yml</code> it need not find them again after a restart.</p>`;
+<p class="note">The exporter keeps looking. <a href="${link}">This settings file</a> lists all locks that it knows; <code>--config locks.yml</code> or <code>--state-dir</code> keeps them across a restart.</p>`;
     return all.size > 1
       ? html`<details><summary>Found in Redis <small>${count}</small></summary>${body}</details>`
       : html`<section><h2>Found in Redis <small>${count}</small></h2>${body}</section>`;

@@ -47,7 +47,10 @@ interface Unmeasured {
 
 const WATCH: Unmeasured = { needs: '--sample-mode watch' };
 const CLIENT: Unmeasured = { needs: 'the lock client' };
-const FULL_TRACE: Unmeasured = { needs: '--trace auto', ifTraced: 'a trace that runs all the time' };
+const FULL_TRACE: Unmeasured = {
+  needs: '--trace auto',
+  ifTraced: 'a call while the trace runs all the time',
+};
 const TRACE: Unmeasured = { needs: '--trace auto', ifTraced: 'a running trace, and random tokens' };
 
 const NUMBERS: readonly (readonly [title: string, cell: (row: ResourceFigures) => Html | Unmeasured])[] = [

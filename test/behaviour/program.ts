@@ -75,10 +75,11 @@ export function recordFindingLog(recording: Recording, exporter: ExporterProcess
   recording.json('log lines of findings', `[${lines.join()}]`);
 }
 
-/** Records the files of a --state-dir. A finding is appended again when it changes, so only its last line counts. */
+/** Records the files of a --state-dir. A finding is appended again when it changes, so only its last line counts. The watch's file depends on timing, so only its header is recorded. */
 export function recordState(recording: Recording, folder: string): void {
   for (const name of readdirSync(folder).sort()) {
-    const lines = readFileSync(join(folder, name), 'utf8').trim().split('\n');
+    const all = readFileSync(join(folder, name), 'utf8').trim().split('\n');
+    const lines = name.startsWith('watch-') ? all.slice(0, 1) : all;
     const latest = new Map(lines.map((line) => [(JSON.parse(line) as { id?: string }).id, line]));
     recording.json(`state file ${name}`, `[${[...latest.values()].join()}]`);
   }

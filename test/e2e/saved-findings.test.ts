@@ -1,4 +1,6 @@
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import {
@@ -20,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-async function start(dir: string, program?: ExporterProgram): Promise<ExporterProcess> {
+async function start(dir: string, program?: ExporterProgram, more: string[] = []): Promise<ExporterProcess> {
   const flags = [
     '--redis-url',
     server.url,
@@ -29,7 +31,7 @@ async function start(dir: string, program?: ExporterProgram): Promise<ExporterPr
     '--reveal-keys',
     '--shutdown-grace=0s',
   ];
-  const exporter = await startExporterProcess([...flags, '--state-dir', dir], program);
+  const exporter = await startExporterProcess([...flags, ...more, '--state-dir', dir], program);
   onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
   await exporter.process.stdout.next(/every change of a lock is seen/);
   return exporter;
@@ -90,3 +92,34 @@ it('a full disk costs only history, and the exporter says so', async () => {
   expect(await exporter.value('redis_lock_state_file_up', { reason: 'disk_full' })).toBe(0);
   expect(await ask(exporter, 'findings')).toMatch(new RegExp(`${id}[^]*not being saved \\(disk_full\\)`));
 });
+
+it.each(['before', 'during'])(
+  'a lock that expires %s a restart is lost when its holder comes back',
+  async (when) => {
+    const [dir, redis, key, token] = [folder(), server.client(), `order:${when}`, 'f'.repeat(32)];
+    const first = await start(dir, undefined, ['--trace=always']);
+    const listed = async ({ localUrl }: ExporterProcess, path: string) =>
+      (await httpGet(`${localUrl}/api/v1/${path}`)).body;
+    await redis.set(key, token, 'PX', 6000, 'NX');
+    const saved = () => readFileSync(join(dir, 'watch-default.jsonl'), 'utf8');
+    await waitFor(() => saved().includes(key), { what: 'the hold to be saved' });
+    if (when === 'before') await first.process.stdout.next(/"msg":"expired/);
+    await first.process.kill('SIGINT');
+    expect(saved()).not.toContain(token);
+    await waitFor(async () => (await redis.exists(key)) === 0, { what: 'the expiry' });
+
+    const second = await start(dir, undefined, ['--trace=always']);
+    const unlock = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) end return 0";
+    await waitFor(async () => (await listed(second, 'findings')).includes(key), { what: 'the finding' });
+    await waitFor(
+      async () => {
+        await redis.eval(unlock, 1, key, token);
+        return (await listed(second, 'verdict')).includes('"answer":"unsafe"');
+      },
+      { what: 'the loss', everyMs: 300 },
+    );
+    expect(JSON.parse(await listed(second, 'findings')).findings).toMatchObject([
+      { kind: 'lost', key, certain: true },
+    ]);
+  },
+);

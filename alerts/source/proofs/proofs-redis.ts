@@ -199,6 +199,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
   notWatched(),
   notTraced(),
   unfollowed(),
+  cannotPage(),
   ...overrun(),
   ...locksExpired(),
 ];
@@ -258,6 +259,44 @@ function notWatched(): Proof {
       'Redis is down': [
         ...watching(until(100, 'starting')),
         ...byReason('redis_lock_up', until(99, 'connection')),
+      ],
+    },
+    skip: IS_GAUGE,
+  };
+}
+
+function cannotPage(): Proof {
+  const paging = (reasonAt: (now: number) => string, instance?: string, resource = 'stock') =>
+    byReason('redis_lock_loss_would_page', reasonAt, instance).map((line) => ({
+      ...line,
+      labels: { ...line.labels, resource },
+    }));
+  const until = (end: number, reason: string) => (now: number) => (now >= ONSET && now < end ? reason : 'ok');
+  const changing = (now: number) => until(MINUTES + 1, now % 2 === 0 ? 'churn' : 'refused')(now);
+  return {
+    alert: 'CannotPage',
+    why: 'Unable from minute 70 on, for changing reasons. That is most of the window from minute 75 on, for an hour.',
+    lines: [...paging(changing), ...paging(() => 'ok', undefined, 'order')],
+    notYet: 134,
+    firesAt: 135,
+    labels: { ...WARNING, subject: 'redis' },
+    scope: 'store',
+    says: 'for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: 1. For churn: connections come and go, so use --trace auto. For refused: give the Redis user +info +client|list, or use --trace auto.',
+    alsoFires: {
+      'it is able in every fourth scrape': paging((now) => (now % 4 === 1 ? 'ok' : 'churn')),
+      'a second exporter is unable too': [
+        ...paging(() => 'churn'),
+        ...paging(() => 'replica', SECOND.instance),
+      ],
+    },
+    silent: {
+      'the settings ask for no page': paging(() => 'settings'),
+      'churn for fifty minutes': paging(until(ONSET + 50, 'churn')),
+      'able in two of three scrapes': paging((now) => (now % 3 === 0 ? 'churn' : 'ok')),
+      'one of three exporters would page': [
+        ...paging(() => 'refused'),
+        ...paging(() => 'refused', SECOND.instance),
+        ...paging(() => 'ok', '10.0.0.3:9722'),
       ],
     },
     skip: IS_GAUGE,

@@ -92,9 +92,10 @@ export const OTHERS: readonly Library[] = [
     name: /^lock\|\|(?<resource>.+?)\|\|/s,
     read: valueLike(/^(?<name>.+)$/s),
     isTokenReused: true,
+    hasNoOwnConnection: true,
     shows: ['name'],
     expiry: 'given by the caller, never renewed',
-    note: 'The resource is the id of the application.',
+    note: 'The resource is the id of the application. The sidecar holds the connection, so only the trace shows a late holder.',
     unlock: PLAIN,
   },
   {

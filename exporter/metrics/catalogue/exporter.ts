@@ -1,6 +1,7 @@
 import { EVENT_KINDS } from '../../../contract/wire/event.js';
 import { DROP_REASONS } from '../../../contract/wire/outcomes.js';
 import { BATCH_RESULTS, REJECT_REASONS } from '../../../contract/wire/refusals.js';
+import { OBSTACLES } from '../../model/paging.js';
 import type { FamilyTable } from './spec.js';
 
 const OWN = { sources: [], created: 'eager' } as const;
@@ -113,8 +114,11 @@ export const EXPORTER_FAMILIES = {
   exporter_ledger_evicted_total: {
     ...COUNTER,
     labels: ['table'],
-    seeds: [['holds'], ['ended'], ['producers'], ['timeline'], ['findings'], ['overruns'], ['trace']],
-    help: 'Entries evicted at a size limit, by table: running and ended holds, clients, timeline entries, findings, expiries and processes kept to find lost locks, keys and holds of the trace. Findings may be missed.',
+    seeds: [
+      ...['holds', 'ended', 'producers', 'timeline', 'findings', 'overruns', 'trace'],
+      ...['resources', 'finds', 'interrupted', 'connections'],
+    ].map((table) => [table]),
+    help: 'Entries evicted at a size limit, by table: running and ended holds, clients, timeline entries, findings, expiries and processes kept to find lost locks, keys and holds of the trace, records of resources, finds of the search, holds that wait for the watch to return, and expiries that wait for a list of connections. Findings may be missed.',
   },
   exporter_values_refused_total: {
     ...COUNTER,
@@ -180,6 +184,17 @@ export const POLICY_FAMILIES = {
     unit: 'info',
     labels: [...RESOURCE, 'source'],
     help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": sweeps work, and have found its keys. A metric that none of these sources can know is absent.',
+  },
+  loss_would_page: {
+    ...POLICY,
+    created: 'lazy',
+    unit: 'boolean',
+    labels: [...RESOURCE, 'reason'],
+    help: `1 with reason="ok" if a holder that outlives its lock would page now, by the shipped alerts. Else 0, with "settings" if the settings ask for no page, or with the obstacle: ${Object.keys(
+      OBSTACLES,
+    )
+      .map((reason) => `"${reason}"`)
+      .join(', ')}. Absent if the lock client of the resource reports elsewhere.`,
   },
   resource_library_info: {
     ...POLICY,

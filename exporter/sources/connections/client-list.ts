@@ -16,6 +16,8 @@ export interface ListedClient {
   readonly idleMs: number;
   /** Redis resets `idle` also when it writes by itself, as to a subscriber or at the timeout of BLPOP. */
   readonly isIdleOwn: boolean;
+  /** Redis never writes to it by itself, so it can show that its host is alive. */
+  readonly canShowLife: boolean;
   /** A subscriber that sends no other commands, and so takes no lock. */
   readonly isListener: boolean;
 }
@@ -47,6 +49,7 @@ function parseClient(line: string): ListedClient | undefined {
     ageMs: age * MS_PER_SECOND,
     idleMs: idle * MS_PER_SECOND,
     isIdleOwn: !WRITTEN_TO.test(flags) && (flags.includes('b') || !BLOCKING.test(command)),
+    canShowLife: !WRITTEN_TO.test(flags),
     isListener: flags.includes('P') && field('resp') !== '3' && /subscribe$|^ping$/.test(command),
   };
 }

@@ -20,6 +20,7 @@ export interface Connection {
   /** It has certainly taken no lock after this time. */
   silentMs: number;
   isListener: boolean;
+  canShowLife: boolean;
 }
 
 /** Connections that may have been open within this span are gone. */
@@ -145,7 +146,7 @@ function update(
   now: TimeSpan,
   previous?: TimeSpan,
 ): Connection {
-  const { host, role, ageMs, idleMs, isIdleOwn, isListener } = client;
+  const { host, role, ageMs, idleMs, isIdleOwn, isListener, canShowLife } = client;
   const notBeforeMs = Math.max(previous?.fromMs ?? -Infinity, now.fromMs - ageMs - MS_PER_SECOND);
   const connection = known ?? {
     host,
@@ -154,8 +155,10 @@ function update(
     activeMs: -Infinity,
     silentMs: Infinity,
     isListener: false,
+    canShowLife,
   };
   connection.role = role;
+  connection.canShowLife = canShowLife;
   if (!isListener || !connection.isListener) connection.silentMs = now.untilMs - idleMs + MS_PER_SECOND;
   connection.isListener = isListener;
   if (isIdleOwn) connection.activeMs = Math.max(connection.activeMs, now.fromMs - idleMs - MS_PER_SECOND);

@@ -13,6 +13,8 @@ export interface ConnectionWatchOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
   readonly clock: Clock;
   readonly log: Log;
+  /** Called for each expiry that is not judged, because too many wait. */
+  readonly onTooMany: () => void;
   readonly onInternalError: (error: unknown) => void;
 }
 
@@ -36,6 +38,9 @@ export const CONNECTION_HINTS: Readonly<Record<Exclude<ConnectionsState, 'ok'>, 
   starting: 'wait until Redis answers',
   refused: `give the Redis user ${COMMANDS.info} ${COMMANDS.connections}, or use --trace auto`,
   too_many_clients: `Redis has more than ${MAX_CLIENTS} clients, so use --trace auto`,
+  replica: 'this Redis is a replica, and the holders connect to its master; use the address of the master',
+  incomplete_list:
+    'CLIENT LIST shows only some of the clients, as behind several proxies, so use --trace auto',
 };
 
 /**
@@ -53,6 +58,7 @@ export class ConnectionWatch {
   readonly #questions = new Set<Question>();
   #timer: Timer | undefined;
   #logged: ConnectionsState | undefined;
+  #hasWarnedOfAddress = false;
 
   constructor(options: ConnectionWatchOptions) {
     this.#options = options;
@@ -61,6 +67,28 @@ export class ConnectionWatch {
   get state(): ConnectionsState {
     const states = [...this.#nodes.values()].map(({ state }) => state);
     return states.length === 0 ? 'starting' : (states.find((state) => state !== 'ok') ?? 'ok');
+  }
+
+  /** The shortest time after which a master is known to close an idle connection. */
+  get idleTimeoutMs(): number | undefined {
+    const known = [...this.#nodes.values()].flatMap(({ idleTimeoutMs }) => idleTimeoutMs ?? []);
+    return known.length > 0 ? Math.min(...known) : undefined;
+  }
+
+  /** Whether several connections of applications are open, and all have the same address. */
+  get hasOneAddress(): boolean {
+    const [only, ...others] = applicationHosts(this.#logs());
+    return only !== undefined && only.length > this.#logs().length && others.length === 0;
+  }
+
+  /** Whether a host that was active in the last `periodMs` has no connection that could show that it is alive. */
+  hasSilentHost(periodMs: number): boolean {
+    const sinceMs = this.#options.clock.monoMs() - periodMs;
+    return applicationHosts(this.#logs()).some(
+      (own) =>
+        own.every(({ canShowLife }) => !canShowLife) &&
+        own.some(({ isListener, silentMs }) => !isListener && silentMs >= sinceMs),
+    );
   }
 
   start(): void {
@@ -77,7 +105,9 @@ export class ConnectionWatch {
 
   /** Asks about a lock that has just expired. The answer `silent` may be followed by `open`; every other is final. */
   ask(sign: TimeSpan | undefined, answer: Question['answer']): void {
-    if (sign === undefined || this.#questions.size >= MAX_QUESTIONS) answer('unseen');
+    const isFull = this.#questions.size >= MAX_QUESTIONS;
+    if (isFull) this.#options.onTooMany();
+    if (sign === undefined || isFull) answer('unseen');
     else
       this.#questions.add({ sign, answer, expiredMs: this.#options.clock.monoMs(), silentHosts: undefined });
   }
@@ -104,6 +134,7 @@ export class ConnectionWatch {
     const { clock, deployment, onInternalError } = this.#options;
     this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
     this.#logState();
+    this.#warnOfAddress();
     this.#answerAll();
     const set = await deployment.knownNodes().catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
@@ -130,6 +161,14 @@ export class ConnectionWatch {
     }
   }
 
+  #warnOfAddress(): void {
+    if (this.#hasWarnedOfAddress || !this.hasOneAddress) return;
+    this.#hasWarnedOfAddress = true;
+    this.#options.log.warn('all clients of Redis have one address', {
+      hint: 'if it is that of a proxy or a service mesh, a host that dies can page; there, set --watch-connections=false and rely on the trace',
+    });
+  }
+
   #logState(): void {
     const { state } = this;
     if (state === 'starting' || state === this.#logged) return;
@@ -141,6 +180,11 @@ export class ConnectionWatch {
         hint: CONNECTION_HINTS[state],
       });
   }
+}
+
+function applicationHosts(logs: readonly ConnectionLog[]): (readonly Connection[])[] {
+  const connections = logs.flatMap(({ open }) => [...open]).filter(({ role }) => role === 'application');
+  return [...groupBy(connections, ({ host }) => host).values()];
 }
 
 function doubtAbout(sign: TimeSpan, logs: readonly ConnectionLog[]): ConnectionEvidence | undefined {

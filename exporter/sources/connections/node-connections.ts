@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
+import { MS_PER_SECOND } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isTransient, redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
@@ -6,8 +7,17 @@ import { msToMultiple } from '../schedule.js';
 import { parseClientList } from './client-list.js';
 import { ConnectionLog } from './connection-log.js';
 
-/** `starting`: Redis has not answered yet, or not any more. `refused`: it allows no INFO or no CLIENT LIST. */
-export type ConnectionsState = 'ok' | 'starting' | 'refused' | 'too_many_clients';
+/**
+ * `starting`: Redis has not answered yet, or not any more. `refused`: it allows no INFO or no CLIENT LIST. `replica`: the
+ * holders are not its clients. `incomplete_list`: its list has fewer clients than it counts.
+ */
+export type ConnectionsState =
+  | 'ok'
+  | 'starting'
+  | 'refused'
+  | 'too_many_clients'
+  | 'replica'
+  | 'incomplete_list';
 
 export interface NodeConnectionsOptions {
   readonly clock: Clock;
@@ -23,25 +33,36 @@ export const MAX_CLIENTS = 2000;
 const COUNT_MS = { calm: 200, afterBrief: 40 };
 const AFTER_BRIEF_MS = 60_000;
 const LIST_MS = 1000;
-/** Asking more often would fill the server's ACL LOG. */
-const REFUSED_MS = 300_000;
+/** Also without a change, because a host's last activity and the idle timeout decide whether a loss would page. */
+const REVIEW_MS = 30_000;
+/** The pause in a state that lasts. Asking more often would fill the server's ACL LOG, or list its clients in vain. */
+const PAUSE_MS: Readonly<Partial<Record<ConnectionsState, number>>> = {
+  refused: 300_000,
+  incomplete_list: 60_000,
+  replica: 5000,
+};
 /** Before Redis 7, INFO takes one section. */
 const COUNT = [
   ['INFO', 'clients'],
   ['INFO', 'stats'],
 ] as const;
+const LIST = [...COUNT, ['CLIENT', 'LIST'], ['INFO', 'replication']] as const;
 
 /** Feeds the {@link ConnectionLog} of one master. */
 export class NodeConnections {
   readonly log = new ConnectionLog();
   state: ConnectionsState = 'starting';
+  /** The time after which Redis closes an idle connection. Undefined if it never does, or does not say. */
+  idleTimeoutMs: number | undefined;
   readonly #node: SampledNode;
   readonly #options: NodeConnectionsOptions;
   #timer: Timer | undefined;
   #connection = -1;
   #connected: number | undefined;
   #briefMs = Number.NEGATIVE_INFINITY;
-  #refusedMs = Number.NEGATIVE_INFINITY;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  #timeoutDueMs = Number.NEGATIVE_INFINITY;
+  #wasShort = false;
 
   constructor(node: SampledNode, options: NodeConnectionsOptions) {
     this.#node = node;
@@ -69,16 +90,17 @@ export class NodeConnections {
     const { clock, onListed } = this.#options;
     const { redis } = this.#node;
     const fromMs = clock.monoMs();
-    if (redis.connections() !== this.#connection) this.#fail('starting');
-    if (this.state === 'refused' && fromMs - this.#refusedMs < REFUSED_MS) return;
+    if (redis.connections() !== this.#connection) {
+      this.#fail('starting');
+      this.#timeoutDueMs = fromMs;
+    }
+    if (fromMs < this.#pausedUntilMs) return;
     this.#connection = redis.connections();
     const isListing = this.#isListDue(fromMs);
-    const answer = await this.#node
-      .ask(isListing ? [...COUNT, ['CLIENT', 'LIST']] : COUNT)
-      .catch(ignoreFailure);
+    const answer = await this.#node.ask(isListing ? LIST : COUNT).catch(ignoreFailure);
     if (this.#timer === undefined) return;
     if (answer === undefined || answer.replies.some(isPassing)) return this.#fail('starting');
-    const [clients, stats, list] = answer.replies;
+    const [clients, stats, list, replication] = answer.replies;
     const connected = Info.of(clients)?.number('connected_clients');
     const received = Info.of(stats)?.number('total_connections_received');
     if (connected === undefined || received === undefined) return this.#fail('refused');
@@ -88,22 +110,38 @@ export class NodeConnections {
     if (!isListing) return this.log.counted(counts);
     const listed = Buffer.isBuffer(list) ? parseClientList(list.toString('latin1')) : undefined;
     if (listed === undefined) return this.#fail('refused');
+    if (Info.of(replication)?.isReplica) return this.#fail('replica');
+    // One short list may be a client that left between two commands.
+    const wasShort = this.#wasShort;
+    this.#wasShort = listed.filter(({ role }) => role !== 'replica').length < connected;
+    if (this.#wasShort) return this.#fail(wasShort ? 'incomplete_list' : 'starting');
     if (this.log.listed(listed, counts)) this.#briefMs = fromMs;
     this.state = 'ok';
     onListed();
+    if (fromMs >= this.#timeoutDueMs) await this.#readTimeout();
+  }
+
+  /** A server that refuses is not asked again on this connection. */
+  async #readTimeout(): Promise<void> {
+    const answer = await this.#node.ask([['CONFIG', 'GET', 'timeout']]).catch(ignoreFailure);
+    const [reply] = answer?.replies ?? [];
+    if (answer === undefined || isPassing(reply)) return;
+    const isKnown = Array.isArray(reply);
+    this.idleTimeoutMs = (isKnown && Number(String(reply[1])) * MS_PER_SECOND) || undefined;
+    this.#timeoutDueMs = isKnown ? this.#options.clock.monoMs() + REVIEW_MS : Number.POSITIVE_INFINITY;
   }
 
   #isListDue(nowMs: number): boolean {
     const { listedMs, hasChanged } = this.log;
     if (listedMs === undefined) return this.#connected !== undefined && this.#connected <= MAX_CLIENTS;
-    return nowMs - listedMs >= LIST_MS && (hasChanged || this.#options.needsList());
+    return nowMs - listedMs >= (hasChanged || this.#options.needsList() ? LIST_MS : REVIEW_MS);
   }
 
   #fail(state: Exclude<ConnectionsState, 'ok'>): void {
     this.state = state;
     this.#connected = undefined;
     this.log.interrupt();
-    if (state === 'refused') this.#refusedMs = this.#options.clock.monoMs();
+    this.#pausedUntilMs = this.#options.clock.monoMs() + (PAUSE_MS[state] ?? Number.NEGATIVE_INFINITY);
   }
 }
 

@@ -35,6 +35,9 @@ const EXPIRY_MARGIN = { ms: 250, leaseShare: 0.1 };
 /** A key that was last seen with this share of its lease left, and is gone after its expiry, was not released in between. */
 const EXPIRED_SHARE = 0.1;
 
+/** A hold that is gone within this share of the shortest known lease has not expired. */
+const BRIEF_SHARE = 0.5;
+
 /** A release that keeps the expiry moves it by the writer's delay. A renewal moves it by a part of the lease. */
 export const KEPT_EXPIRY_SHARE = 0.1;
 
@@ -68,6 +71,14 @@ export function whyVanished(key: KnownKey, goneUs: number): 'released' | 'expire
 
 export function isLate({ serverUs, notBeforeUs }: ChangeTime): boolean {
   return serverUs - notBeforeUs > LATE_MS * US_PER_MS;
+}
+
+/**
+ * Whether a hold that began and ended unread cannot have reached its expiry. A late one is judged by the other leases of
+ * its resource.
+ */
+export function wasBrief(time: ChangeTime, shortestLeaseMs = 0): boolean {
+  return !isLate(time) || time.serverUs - time.notBeforeUs < BRIEF_SHARE * shortestLeaseMs * US_PER_MS;
 }
 
 /** Whether the hold was certainly over before the change, so that the same token means a new hold. */

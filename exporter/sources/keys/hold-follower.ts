@@ -7,7 +7,7 @@ import {
   type TimeSpan,
 } from '../../model/events.js';
 import { type ChangeTime, isLate, mayBeRelease } from './expired-or-released.js';
-import type { KnownKey, ReadingTime } from './known-key.js';
+import { expiryMonoMs, type KnownKey, type ReadingTime } from './known-key.js';
 
 /** Receives every change of a lock that is read from Redis. */
 export type EmitEvent = (event: ObservedEvent) => void;
@@ -123,6 +123,20 @@ export class HoldFollower {
   vanished(key: KnownKey): void {
     if (key.hold?.state !== 'released')
       this.#emit({ kind: 'unwatched', hasEnded: true, ...observe(key, key.hold ? 'watch' : 'sweep') });
+    key.hold = undefined;
+  }
+
+  /** The hold was open at the monotonic time `openMs`, and is gone after its lease. */
+  mayHaveExpired(key: KnownKey, openMs: number): void {
+    const expiresMs = expiryMonoMs(key);
+    if (expiresMs === null || key.facts.staysAfterRelease || key.facts.holders > 1) {
+      this.vanished(key);
+      return;
+    }
+    const end = unmeasuredEnd(key, 'watch', Number.POSITIVE_INFINITY);
+    const expiry = { kind: 'expired', mayBeRelease: false, isUnseen: true, ...end } as const;
+    const lapse = { expiry, openMs: Math.min(openMs, expiresMs) - key.heldSince.monoMs };
+    this.#emit({ kind: 'unwatched', hasEnded: true, lapse, ...observe(key, 'watch') });
     key.hold = undefined;
   }
 

@@ -25,6 +25,8 @@ export interface InterruptedHold {
   /** No change of it was waiting to be read, so it was open at `heardMs`. */
   readonly wasOpen: boolean;
   continuity: Continuity;
+  /** It waits for a stream until this time. */
+  readonly untilMs: number;
 }
 
 /** The server behind a new stream. */
@@ -45,8 +47,7 @@ const UPTIME_ERROR_MS = 1100;
 /** Compares the server with the one from before an interruption. */
 export function continuityOf({ data, heardMs, isSudden }: Interruption, now: ServerNow): Continuity {
   if (!data?.name || !now.data.name) return 'unknown';
-  if (data.name === now.data.name)
-    return wasFlushed(data, now.data) || data.evicted !== now.data.evicted ? 'unknown' : 'same';
+  if (data.name === now.data.name) return hasKeptAll(data, now.data) ? 'same' : 'unknown';
   if (runOf(data) === runOf(now.data)) return 'unknown';
   const downMs = startMsOf(now) - heardMs;
   if (now.origin.kind === 'promoted' && downMs <= UPTIME_ERROR_MS) return 'failover';
@@ -57,6 +58,13 @@ export function continuityOf({ data, heardMs, isSudden }: Interruption, now: Ser
 /** Monotonic time at which the server's run began, to within a second. */
 export function startMsOf({ origin, monoMs }: ServerNow): number {
   return monoMs - origin.uptimeMs;
+}
+
+/** A count that the server leaves out proves nothing. */
+function hasKeptAll(before: DataSet, now: DataSet): boolean {
+  const mayHaveEvicted =
+    now.evicted === undefined ? now.evictionPolicy !== undefined : now.evicted !== before.evicted;
+  return now.countsFlushes && !wasFlushed(before, now) && !mayHaveEvicted;
 }
 
 function runOf({ name }: DataSet): string | undefined {

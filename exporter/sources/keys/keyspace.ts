@@ -1,3 +1,4 @@
+import type { Clock } from '../../../contract/clock.js';
 import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { LockReader, type ReadLock, UNREAD } from '../../libraries/lock-reader.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
@@ -6,8 +7,8 @@ import { type DroppedEvent, expiryUs, isRenewal } from '../../model/events.js';
 import {
   type ChangeTime,
   hadExpired,
-  isLate,
   isRewritten,
+  wasBrief,
   whyEnded,
   whyVanished,
 } from './expired-or-released.js';
@@ -16,7 +17,6 @@ import {
   continuityOf,
   INTERRUPTED_MS,
   type InterruptedHold,
-  type Interruption,
   type ServerNow,
   startMsOf,
 } from './interruption.js';
@@ -33,6 +33,7 @@ import {
   readingOf,
   updateKey,
 } from './known-key.js';
+import { restoreHold, type SavedHold } from './saved-hold.js';
 
 /** The watch reads a lock within this time after its expiry. */
 const WATCH_LAG_MS = 5000;
@@ -42,6 +43,13 @@ const MAX_INTERRUPTED = 10_000;
 /** The part of locks that are hidden until a sweep or the watch finds them again. */
 const NOWHERE = new KeyspacePart();
 NOWHERE.end = { kind: 'left' };
+
+export interface ViewHooks {
+  /** The shortest lease that a lock of this resource is known to have had. */
+  readonly shortestLeaseMs?: (resource: string) => number | undefined;
+  /** Called for each hold that cannot wait for the next stream, because there are too many. */
+  readonly onTooMany?: () => void;
+}
 
 /**
  * State of all lock keys, from sample to sample. A key stays known until a whole round through its part of the keyspace has
@@ -54,6 +62,7 @@ export class KeyspaceView {
   readonly #classify: (key: Buffer) => string;
   readonly #reader: LockReader;
   readonly #follower: HoldFollower;
+  readonly #hooks: ViewHooks;
   readonly #keys = new Map<string, KnownKey>();
   readonly #interrupted = new Map<string, InterruptedHold>();
 
@@ -65,7 +74,9 @@ export class KeyspaceView {
     classify: (key: Buffer) => string,
     emit: EmitEvent,
     reader = new LockReader(new LockRecognizer()),
+    hooks: ViewHooks = {},
   ) {
+    this.#hooks = hooks;
     this.#classify = classify;
     this.#reader = reader;
     this.#follower = new HoldFollower(emit);
@@ -152,12 +163,13 @@ export class KeyspaceView {
     return key;
   }
 
-  /** Records a hold that began and ended before its key was read. It was released, unless it was read late or may be evicted. */
+  /** Records a hold that began and ended before its key was read. It was released, unless it may have expired or been evicted. */
   missed(part: KeyspacePart, name: string, time: ChangeTime): void {
     if (this.#reader.isHelper(name)) return;
     const unread = { type: null, leftMs: null, owner: null, facts: UNREAD, time };
     const key = newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, unread);
-    if (isLate(time) || part.isEvicting) this.#follower.vanished(key);
+    if (part.isEvicting || !wasBrief(time, this.#hooks.shortestLeaseMs?.(key.resource)))
+      this.#follower.vanished(key);
     else this.#follower.ended(key, 'released', time);
   }
 
@@ -187,9 +199,28 @@ export class KeyspaceView {
   }
 
   /** Keeps a followed hold for the next stream of changes. A sweep cannot say what a restart or failover did to it. */
-  interrupt(key: KnownKey, interruption: Interruption, { wasOpen }: { readonly wasOpen: boolean }): void {
-    if (this.#interrupted.has(key.name) || this.#interrupted.size >= MAX_INTERRUPTED) return;
-    this.#interrupted.set(key.name, { key: { ...key }, interruption, wasOpen, continuity: 'unknown' });
+  interrupt(hold: InterruptedHold): void {
+    if (this.#interrupted.has(hold.key.name)) return;
+    if (this.#interrupted.size >= MAX_INTERRUPTED) this.#hooks.onTooMany?.();
+    else this.#interrupted.set(hold.key.name, { ...hold, key: { ...hold.key } });
+  }
+
+  /** The holds that wait for the next stream. */
+  interrupted(): Iterable<InterruptedHold> {
+    return this.#interrupted.values();
+  }
+
+  /** Takes up the holds that an earlier exporter has saved. Their holders may have released them at any time since. */
+  restore(holds: readonly SavedHold[], clock: Pick<Clock, 'monoMs' | 'wallMs'>): void {
+    const untilMs = clock.monoMs() + INTERRUPTED_MS;
+    for (const saved of holds) {
+      const place = { resource: this.resourceOf(saved.key), part: NOWHERE };
+      const { key, interruption } = restoreHold(saved, place, clock);
+      this.interrupt({ key, interruption, untilMs, wasOpen: false, continuity: 'unknown' });
+      key.hold = undefined;
+      this.#keys.set(key.name, key);
+      this.#follower.found(key, { isHandover: false });
+    }
   }
 
   get hasInterrupted(): boolean {
@@ -353,7 +384,9 @@ export class KeyspaceView {
     }
     const isSameData = interrupted ? interrupted.continuity === 'same' : isOfSameData(key, time);
     const how = isSameData ? whyEnded(key, time) : undefined;
-    if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
+    if (how === undefined && isSameData && interrupted?.key.owner === key.owner)
+      this.#follower.mayHaveExpired(interrupted.key, interrupted.interruption.heardMs);
+    else if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
     else this.#follower.ended(key, how, time);
     this.#remove(name);
   }
@@ -366,8 +399,7 @@ export class KeyspaceView {
   }
 
   #awaitsWatch({ name }: KnownKey, nowMs: number): boolean {
-    const heardMs = this.#interrupted.get(name)?.interruption.heardMs;
-    if (heardMs !== undefined && nowMs - heardMs >= INTERRUPTED_MS) this.#interrupted.delete(name);
+    if (nowMs >= (this.#interrupted.get(name)?.untilMs ?? Infinity)) this.#interrupted.delete(name);
     return this.#interrupted.has(name);
   }
 

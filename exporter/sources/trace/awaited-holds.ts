@@ -26,6 +26,8 @@ interface Awaited {
   readonly sent: Set<'lapsed' | 'lost' | 'last'>;
   /** Why no stream covered a part of the wait, in which the holder may have come back unseen. */
   gap: UnfollowedReason | undefined;
+  /** Its lease ended while it was not watched, so its gap is no fault of the trace. */
+  isUnseen?: boolean;
   /** The event with which the last stream gave it up. */
   cutShort: TraceEvent | undefined;
   /** A holder that a reading found in its place. */
@@ -111,11 +113,12 @@ export class AwaitedHolds {
   }
 
   /** The watch has reported an expiry. Returns false if the hold is not in the table. */
-  expired({ key, owner, serverUs }: ExpiredEvent): boolean {
+  expired({ key, owner, serverUs, isUnseen = false }: ExpiredEvent): boolean {
     const awaited = this.#ofExpiry(key, owner, serverUs);
     if (awaited === undefined) return false;
     this.#confirm(awaited);
     awaited.certainty = 'expired';
+    awaited.isUnseen = isUnseen;
     return true;
   }
 
@@ -299,7 +302,7 @@ export class AwaitedHolds {
     if (event.kind === 'silent' || event.kind === 'unfollowed') {
       if (sent.has('last')) return;
       sent.add('last');
-      if (gap && !sent.has('lost')) onUnfollowed(gap, hold.resource);
+      if (gap && !sent.has('lost') && !awaited.isUnseen) onUnfollowed(gap, hold.resource);
       emit(gap ? { ...event, kind: 'unfollowed' } : event);
       return;
     }

@@ -1,5 +1,5 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
-import type { ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
+import type { ExpiredEvent, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
 import type { TraceAnswer, TracedEvent } from '../../model/traced-events.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
@@ -237,6 +237,8 @@ export interface Tracing {
   state(): TraceState;
   /** Takes each event of the watch and the sweep whose hold no client reports. Emits nothing while it runs. */
   observed(event: ObservedEvent): TraceAnswer;
+  /** Looks for the holder of a lock whose expiry the watch has not seen. */
+  awaitHolder(expiry: ExpiredEvent): void;
   /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
   tracedSinceUs(key: string): number | undefined;
 }

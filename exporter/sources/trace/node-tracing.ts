@@ -68,6 +68,8 @@ interface Stream {
 const RETRY_MS = { connection: 1000, no_server_limit: 5000, refused: 15_000 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
+/** A holder may come back right after a restart or a failover, so `auto` then measures the server sooner. */
+const URGENT_SAMPLE_MS = 100;
 /** Between its windows, `auto` checks this often that one could open, so that its state is true. */
 const RECHECK_MS = 5000;
 /** A stream that is open anyway can wait this long for a token at no cost to Redis. */
@@ -109,7 +111,7 @@ export class NodeTracing {
   #endsBy: UnfollowedReason | undefined;
   /** Undefined until a check has passed. */
   #checkedMs: number | undefined;
-  #sampleMs = Number.NEGATIVE_INFINITY;
+  #sampledMs = Number.NEGATIVE_INFINITY;
   #isCluster = false;
   #connection: number;
   #serverId: string | undefined;
@@ -194,7 +196,8 @@ export class NodeTracing {
       this.#seedOrOpen(hold.key);
     }
     // Without the right to read a lock, its token is not known.
-    else if (!this.follows(expiry)) port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
+    else if (!this.follows(expiry) && !expiry.isUnseen)
+      port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
   }
 
   /** Takes a renewal, or an end that is no expiry. */
@@ -283,11 +286,12 @@ export class NodeTracing {
 
   async #sampleIfDue(auto: AutoMode): Promise<void> {
     const { clock, server } = this.#options;
-    if (clock.monoMs() < this.#sampleMs) return;
+    const isUrgent = !auto.isMeasured && this.awaitsHolder;
+    if (clock.monoMs() < this.#sampledMs + (isUrgent ? URGENT_SAMPLE_MS : SAMPLE_EVERY_MS)) return;
     const connection = this.#connection;
-    this.#sampleMs = Infinity;
+    this.#sampledMs = Infinity;
     const totals = await server.readTotals(this.node);
-    this.#sampleMs = clock.monoMs() + SAMPLE_EVERY_MS;
+    this.#sampledMs = clock.monoMs();
     if (totals && connection === this.node.redis.connections())
       auto.add(totals, { ...this.#totals }, clock.monoMs());
   }

@@ -1,7 +1,7 @@
 import type { Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
-import { type ObservedEvent, TRACE_MODES } from '../../model/events.js';
+import { type ExpiredEvent, type ObservedEvent, TRACE_MODES } from '../../model/events.js';
 import type { Log } from '../../model/log.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
@@ -38,6 +38,8 @@ export class StoreTracing implements Tracing {
   readonly #nodes = new PerMaster<NodeTracing>();
   /** Events for the answer of {@link observed}, which keeps them so that the store is not entered twice at once. */
   readonly #confirmed: TracedEvent[] = [];
+  /** Expiries from before the start, until their masters are known. */
+  readonly #unplaced: ExpiredEvent[] = [];
   #isAnswering = false;
   #state = STARTING;
   #refreshMs = -Infinity;
@@ -88,7 +90,8 @@ export class StoreTracing implements Tracing {
       this.#isAnswering = false;
     }
     const tracedSinceUs = node?.tracedSinceUs;
-    const isFollowed = event.kind === 'expired' && node?.follows(event) === true;
+    const expiry = event.kind === 'expired' ? event : event.kind === 'unwatched' && event.lapse?.expiry;
+    const isFollowed = expiry ? expiry.isUnseen === true || node?.follows(expiry) === true : false;
     const isUnfollowed =
       event.kind === 'expired' &&
       !isFollowed &&
@@ -104,6 +107,12 @@ export class StoreTracing implements Tracing {
     return this.#nodes.of(key)?.tracedSinceUs;
   }
 
+  awaitHolder(expiry: ExpiredEvent): void {
+    const node = this.#nodes.of(expiry.key);
+    if (node) node.expired(expiry);
+    else this.#unplaced.push(expiry);
+  }
+
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
     const { port } = this.#options;
     const { kind, key, source } = event;
@@ -115,7 +124,8 @@ export class StoreTracing implements Tracing {
         .catch(this.#options.onInternalError);
     if (kind !== 'acquire' && kind !== 'renew') this.#leases.delete(key);
     else if (!this.#leases.update(key)) port.countEvicted();
-    if (kind === 'expired') {
+    if (kind === 'unwatched' && event.lapse) this.awaitHolder(event.lapse.expiry);
+    else if (kind === 'expired') {
       if (event.mayBeRelease) return;
       if (node) node.expired(event);
       else port.countUnfollowed('starting', event.resource);
@@ -155,6 +165,7 @@ export class StoreTracing implements Tracing {
     );
     for (const node of [...replaced, ...this.#nodes.values()]) node.handOver((key) => this.#nodes.of(key));
     for (const node of replaced) void node.close('connection');
+    for (const expiry of this.#unplaced.splice(0)) this.#nodes.of(expiry.key)?.expired(expiry);
   }
 
   #publish(): void {
@@ -190,6 +201,7 @@ export function makeTracing(
     return {
       state: () => state,
       observed: () => NOT_TRACED,
+      awaitHolder: () => {},
       tracedSinceUs: () => undefined,
       start: () => {},
       stop: async () => {},

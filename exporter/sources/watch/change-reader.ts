@@ -6,7 +6,7 @@ import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import { ExpiryQueue } from '../expiry-queue.js';
 import { type ChangeTime, isLate } from '../keys/expired-or-released.js';
-import type { Interruption } from '../keys/interruption.js';
+import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../keys/interruption.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
 import {
   expiryMonoMs,
@@ -202,16 +202,21 @@ export class ChangeReader {
     this.#resumedMs.set(resource, this.#options.clock.monoMs());
   }
 
-  /** Leaves the followed holds to the next reader. Call it before {@link close}. */
-  interrupt(data: Interruption['data'], { isLost }: { readonly isLost: boolean }): void {
-    const { view, clock } = this.#options;
+  /** The followed holds, as the next reader would get them if this one ended now. */
+  *openHolds(data: Interruption['data'], { isLost = false } = {}): Iterable<InterruptedHold> {
     const heardMs = this.#heardMs;
-    const interruption = { data, heardMs, isSudden: isLost && clock.monoMs() - heardMs <= LAG_MS };
+    const isSudden = isLost && this.#options.clock.monoMs() - heardMs <= LAG_MS;
+    const [interruption, untilMs] = [{ data, heardMs, isSudden }, heardMs + INTERRUPTED_MS];
     const pending = this.#pending();
     for (const key of this.#ownKeys()) {
       const wasOpen = pending.get(key.name)?.lastMs === undefined;
-      if (this.#isCurrent(key)) view.interrupt(key, interruption, { wasOpen });
+      if (this.#isCurrent(key)) yield { key, interruption, wasOpen, continuity: 'unknown', untilMs };
     }
+  }
+
+  /** Leaves the followed holds to the next reader. Call it before {@link close}. */
+  interrupt(data: Interruption['data'], how: { readonly isLost: boolean }): void {
+    for (const hold of this.openHolds(data, how)) this.#options.view.interrupt(hold);
   }
 
   /** Drops pending changes, and hides the locks that no sweep has found. */

@@ -46,10 +46,11 @@ export class Evictions {
   /** Call it about every second. Rejects only with `StepFailure`. */
   async review(data: DataSet, subscription: Subscription & { readonly host: SampledNode }): Promise<void> {
     // The policy was changed since the last review, so ends were not checked.
-    if (!this.#arePossible && data.evicted > (this.#count ?? data.evicted))
+    const { evicted, evictionPolicy } = data;
+    if (!this.#arePossible && evicted !== undefined && evicted > (this.#count ?? evicted))
       for (const follower of this.#followers) follower.missedEnds();
-    this.#counted(data.evicted);
-    this.#arePossible = data.evictionPolicy !== undefined;
+    this.#arePossible = evictionPolicy !== undefined;
+    if (evicted !== undefined || this.#arePossible) this.#counted(evicted);
     this.#areNamed = this.#arePossible && (await this.#subscribe(subscription));
   }
 

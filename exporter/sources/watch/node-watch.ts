@@ -3,7 +3,7 @@ import { readOrigin } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import type { WatchMethod } from '../../redis/subscription.js';
-import type { ServerNow } from '../keys/interruption.js';
+import type { InterruptedHold, ServerNow } from '../keys/interruption.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import type { ChangeStream } from './change-stream.js';
@@ -76,6 +76,14 @@ export class NodeWatch {
   /** Whether the changes of this resource are read. */
   follows(resource: string): boolean {
     return this.#following !== undefined && !this.#following.follower.account.isAside(resource);
+  }
+
+  get isOnReplica(): boolean {
+    return this.#following?.stream.data?.isReplica === true;
+  }
+
+  openHolds(): Iterable<InterruptedHold> {
+    return this.#following?.follower.reader.openHolds(this.#following.stream.data) ?? [];
   }
 
   /** Follows a lock that a sweep has found. */

@@ -3,6 +3,7 @@ import type { KeyPattern } from '../../libraries/patterns.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
+import type { InterruptedHold } from '../keys/interruption.js';
 import { NodeWatch, type NodeWatchOptions, type WatchReason } from './node-watch.js';
 import { WatchedPrefixes } from './watched-prefixes.js';
 
@@ -44,10 +45,14 @@ export class LiveWatch {
   #hasStarted = false;
   /** Monotonic time since which the changes of some master are missed. */
   #blindSinceMs: number | undefined;
+  /** Monotonic time since which the changes of every master are read. */
+  #workingSinceMs: number | undefined;
+  readonly #firstPrefixes: readonly string[];
 
   constructor(options: LiveWatchOptions) {
     this.#options = options;
     this.#prefixes = new WatchedPrefixes(options.patterns, options.mayWatchAllKeys, options);
+    this.#firstPrefixes = this.#prefixes.watched;
   }
 
   /** Whether every change of every lock is seen now. */
@@ -58,6 +63,24 @@ export class LiveWatch {
   /** Whether the changes of this key are read now. @param name one character for each byte */
   watches(name: string): boolean {
     return this.#watchOf(name)?.follows(this.#options.view.resourceOf(name)) ?? false;
+  }
+
+  /** Since when every change of this key is read. Undefined if it is not, or if its prefix was added later. */
+  watchedSinceMs(name: string): number | undefined {
+    return this.#firstPrefixes.some((prefix) => name.startsWith(prefix)) ? this.#workingSinceMs : undefined;
+  }
+
+  get isOnReplica(): boolean {
+    return [...this.#nodes.values()].some((node) => node.isOnReplica);
+  }
+
+  /** The holds that are followed now, and those that wait for a stream. */
+  *openHolds(): Iterable<InterruptedHold> {
+    const waiting = [...this.#options.view.interrupted()];
+    const names = new Set(waiting.map(({ key }) => key.name));
+    yield* waiting;
+    for (const node of this.#nodes.values())
+      for (const hold of node.openHolds()) if (!names.has(hold.key.name)) yield hold;
   }
 
   /** Continues the gap of the watch that this one replaces. */
@@ -159,7 +182,9 @@ export class LiveWatch {
   #publish(): void {
     const reason = this.#reason();
     if (this.#blindSinceMs !== undefined) this.#options.port.watchWasBlind(this.#blindSinceMs);
-    if (WORKING.has(reason) || reason === 'lagging') this.#blindSinceMs = undefined;
+    const isReading = WORKING.has(reason) || reason === 'lagging';
+    if (isReading) this.#blindSinceMs = undefined;
+    this.#workingSinceMs = isReading ? (this.#workingSinceMs ?? this.#options.clock.monoMs()) : undefined;
     if (reason === this.#published) return;
     this.#published = reason;
     this.#options.port.watchChanged(reason, WORKING.has(reason) ? this.#options.clock.wallMs() : undefined);

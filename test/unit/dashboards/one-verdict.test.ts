@@ -23,6 +23,10 @@ type Bench = ReturnType<typeof simulatedStore>;
 interface Situation {
   /** The policy of the resource `stock`. */
   readonly policy?: string;
+  /** Further settings. */
+  readonly config?: string;
+  /** Happens at the start. */
+  readonly before?: (bench: Bench) => void;
   /** Happens once, after healthy holds. */
   readonly once?: (bench: Bench) => unknown;
   /** Happens before each scrape. */
@@ -197,12 +201,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
 };
 
 /** Plays ten minutes, and returns what Prometheus has scraped and what the web UI shows at the end. */
-async function play({ policy = '', once, always }: Situation) {
-  const bench = simulatedStore(`resources: { stock: { ${policy} } }`);
+async function play({ policy = '', config = '', before, once, always }: Partial<Situation>) {
+  const bench = simulatedStore(`resources: { stock: { ${policy} } }\n${config}`);
   const { clock, metrics } = bench;
   const values = new Map<string, string[]>();
+  before?.(bench);
   await clock.advance(500);
   await bench.healthy();
+  let promised: { row: string | undefined; gauge: boolean } | undefined;
   // Counters that appear late show 0 first, as --first-increment-hold makes them.
   for (let scrape = 0; scrape <= SCRAPES; scrape += 1) {
     const series = await readSeries(metrics);
@@ -216,7 +222,11 @@ async function play({ policy = '', once, always }: Situation) {
         );
     for (const [name, all] of values) all.push(String(series.get(name) ?? 'stale'));
     if (scrape === SCRAPES) break;
-    if (scrape === 1) await once?.(bench);
+    if (scrape === 1) {
+      const gauge = [...series].some(([name, value]) => name.includes('loss_would_page') && value === 1);
+      promised = { row: bench.answers().resources().resources[0]?.paging.pages, gauge };
+      await once?.(bench);
+    }
     await clock.advance(2000);
     always?.(bench);
     await clock.advance(SCRAPE_MS - 2000);
@@ -224,13 +234,20 @@ async function play({ policy = '', once, always }: Situation) {
   const answers = bench.answers();
   const page = overviewPage(answers, {}, clock.wallMs());
   const { answer } = answers.verdict();
+  const paged = answers.findings().findings.map(({ id }) => answers.finding(id)?.paging);
   await bench.store.close();
   expect(bench.faults).toEqual([]);
   const scraped = [...values].map(([name, all]) => ({
     series: name.includes('{') ? name.replace('{', `{${TARGET},`) : `${name}{${TARGET}}`,
     values: all.join(' '),
   }));
-  return { page, answer, input_series: [...scraped, { series: `up{${TARGET}}`, values: `1x${SCRAPES}` }] };
+  return {
+    page,
+    answer,
+    promised,
+    paged,
+    input_series: [...scraped, { series: `up{${TARGET}}`, values: `1x${SCRAPES}` }],
+  };
 }
 
 function tileQuery(words: string) {
@@ -279,8 +296,50 @@ it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %
     alertsQuery('page="true"', pages),
     ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
   ];
+  await expectOfRules(shown.input_series, queries);
+});
+
+const CONNECTIONS = 'watch-connections: true';
+const withClients =
+  (clients: Bench['server']['clients']) =>
+  ({ server }: Bench) => {
+    server.clients = clients;
+  };
+
+it.each<[string, Partial<Situation>, string | undefined]>([
+  ['calm connections', { config: CONNECTIONS }, 'Overrun'],
+  ['no --watch-connections', {}, undefined],
+  ['page: false', { config: CONNECTIONS, policy: 'page: false' }, undefined],
+  ['a leader', { config: CONNECTIONS, policy: 'kind: leader' }, undefined],
+  ['a cron job', { config: CONNECTIONS, policy: 'kind: cron' }, undefined],
+  ['no right to list clients', { config: CONNECTIONS, before: withClients('refused') }, undefined],
+  ['churn', { config: CONNECTIONS, before: withClients('churn') }, undefined],
+  ['a lock client', { before: HEALTHY_CLIENT, once: reports(acquired(), lost()) }, 'Lost'],
+  [
+    'a lock client with page: false',
+    { policy: 'page: false', before: HEALTHY_CLIENT, once: reports(acquired(), lost()) },
+    undefined,
+  ],
+])(
+  'the web UI, the gauge and the finding promise the page that the rules send, with %s',
+  async (_, own, alert) => {
+    const shown = await play({ once: (bench) => take(bench, 4000), ...own });
+    const pages = alert !== undefined;
+    expect(shown.promised).toEqual({
+      row: pages ? 'yes' : expect.stringMatching(/no|at_times/),
+      gauge: pages,
+    });
+    expect(shown.paged.flatMap((one) => (one?.pages ? [one.text] : []))).toEqual(
+      pages ? [`RedisLock${alert}`] : [],
+    );
+    expect(shown.answer === 'safe').toBe(false);
+    await expectOfRules(shown.input_series, [alertsQuery('page="true"', pages ? [alert] : [])]);
+  },
+);
+
+async function expectOfRules(input_series: readonly object[], queries: readonly object[]): Promise<void> {
   const promql_expr_test = queries.map((query) => ({ ...query, eval_time: '10m' }));
-  const tests = [{ interval: '30s', input_series: shown.input_series, promql_expr_test }];
+  const tests = [{ interval: '30s', input_series, promql_expr_test }];
   const dir = makeTempDir('verdict');
   try {
     const file = join(dir.path, 'tests.yml');
@@ -290,4 +349,4 @@ it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %
   } finally {
     dir.remove();
   }
-});
+}

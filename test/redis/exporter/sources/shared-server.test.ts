@@ -56,6 +56,7 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
   const sampling = connectSources(reading.config.settings, {
     clock,
     servers,
+    ...{ shortestLeaseMs: () => undefined, countDropped: () => {} },
     random: Math.random,
     readFile: () => 'word',
     log: createLog('error', () => {}, clock),

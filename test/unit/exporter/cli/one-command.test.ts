@@ -65,9 +65,9 @@ describe('the output of the start', () => {
       library: 'redisson',
       kind: 'mutex',
       page: true,
-      overruns: 'seen',
     });
-    log.info(MESSAGES.found, { resource: 'upload', kind: 'mutex', page: false, overruns: 'inferred' });
+    log.info(MESSAGES.wouldPage, { resource: 'order', condition: 'when its process uses a lock again' });
+    log.info(MESSAGES.found, { resource: 'upload', kind: 'mutex', page: false });
     return { reload: async () => {}, stop: async () => {} };
   };
 
@@ -77,7 +77,8 @@ describe('the output of the start', () => {
       'Open http://127.0.0.1:9723/ to see your locks. Prometheus scrapes port 9722.',
       'An address alone means --redis-url --discover --watch-connections --reveal-keys.',
       'Cannot read cache:6379: connect ECONNREFUSED; check the address, and that Redis runs. Trying again.',
-      'Found order (Redisson). A loss would page.',
+      'Found order (Redisson).',
+      'A loss of order would page when its process uses a lock again.',
       'Found upload (no known library). A loss opens a ticket; it pages once a settings file lists it.',
       '',
     ]);

@@ -19,7 +19,16 @@ interface Client {
 async function bench() {
   const clock = new FakeClock();
   const clients = new Map<number, Client>();
-  const server = { received: 0, connects: 1, others: 0, lists: 0, refusal: undefined as Error | undefined };
+  const server = {
+    received: 0,
+    connects: 1,
+    others: 0,
+    lists: 0,
+    refusal: undefined as Error | undefined,
+    role: 'master',
+    timeout: '0' as string | Error,
+    dropped: 0,
+  };
   const seconds = (sinceMs: number) => Math.floor(clock.monoMs() / 1000) - Math.floor(sinceMs / 1000);
   const line = ([id, { host, openedMs, activeMs, name = '', flags = 'N', cmd = 'set' }]: [number, Client]) =>
     `id=${id} addr=${host}:${id} laddr=10.0.0.9:6379 name=${name} age=${seconds(openedMs)} idle=${seconds(activeMs)} flags=${flags} cmd=${cmd}\n`;
@@ -27,6 +36,8 @@ async function bench() {
     const connected = [...clients.values()].filter(({ flags }) => flags !== 'S').length + server.others;
     if (what === 'clients') return `connected_clients:${connected}\r\n`;
     if (what === 'stats') return `total_connections_received:${server.received}\r\n`;
+    if (what === 'replication') return `role:${server.role}\r\n`;
+    if (what === 'GET') return server.timeout instanceof Error ? server.timeout : ['timeout', server.timeout];
     server.lists += 1;
     return server.refusal ?? Buffer.from([...clients].map(line).join(''));
   };
@@ -46,6 +57,7 @@ async function bench() {
       }),
     },
     log: { info: () => {}, warn: (_: string, fields: unknown) => warnings.push(fields) } as never,
+    onTooMany: () => void server.dropped++,
     onInternalError: (error) => expect.unreachable(String(error)),
   });
   const connect = (host: string, more: Partial<Client> = {}) => {
@@ -207,4 +219,79 @@ it('never calls a holder alive that has exited, or whose host has died', async (
     }),
     { numRuns: runs(60) },
   );
+});
+
+it('waits for a holder that was killed at the expiry to close its connection', async () => {
+  const { clock, holder, connect, sign, ask } = await bench();
+  const neighbour = connect('10.0.0.1');
+  await clock.advance(3000);
+  holder.send();
+  const granted = sign();
+  await clock.advance(5000);
+  const answers = ask(granted);
+  for (let atMs = 0; atMs < 5000; atMs += 100) {
+    if (atMs === 900) holder.close();
+    neighbour.send();
+    await clock.advance(100);
+  }
+  expect(answers).toEqual(['closed']);
+});
+
+it.each([
+  ['replica', { role: 'slave' }],
+  ['incomplete_list', { others: 1 }],
+])('gives no evidence, and says why, with the state %s', async (state, change) => {
+  const { overrun, server, watch, warnings, clock } = await bench();
+  Object.assign(server, change);
+  expect(await overrun()).toEqual(['unseen']);
+  expect([watch.state, warnings]).toEqual([state, [expect.objectContaining({ reason: state })]]);
+  Object.assign(server, { role: 'master', others: 0 });
+  await clock.advance(65_000);
+  expect((await overrun()).at(-1)).toBe('open');
+});
+
+it('does not ask for an incomplete list every second', async () => {
+  const { server, clock } = await bench();
+  Object.assign(server, { others: 1, lists: 0 });
+  await clock.advance(50_000);
+  expect(server.lists).toBe(2);
+});
+
+it('warns once if all clients have one address, and stays on', async () => {
+  const { overrun, connect, watch, warnings, clock } = await bench();
+  connect('10.0.0.1');
+  await clock.advance(3000);
+  expect([(await overrun()).at(-1), watch.hasOneAddress, warnings.length]).toEqual(['open', true, 1]);
+  connect('10.0.0.2');
+  await clock.advance(3000);
+  expect(watch.hasOneAddress).toBe(false);
+});
+
+it.each([
+  ['300', 300_000],
+  ['0', undefined],
+  [new Error('NOPERM no'), undefined],
+])('reads the idle timeout %s', async (timeout, idleTimeoutMs) => {
+  const { server, watch, clock } = await bench();
+  server.timeout = timeout;
+  await clock.advance(65_000);
+  expect([watch.state, watch.idleTimeoutMs]).toEqual(['ok', idleTimeoutMs]);
+});
+
+it.each([
+  ['only tracks keys', [{ flags: 't' }], true],
+  ['subscribes and commands on one connection', [{ flags: 'P', cmd: 'get' }], true],
+  ['only listens', [{ flags: 'P', cmd: 'subscribe' }], false],
+  ['has a plain connection too', [{ flags: 't' }, {}], false],
+])('knows whether a host that %s can show no life', async (_, connections, isSilent) => {
+  const { connect, watch, clock } = await bench();
+  for (const more of connections) connect('10.0.0.2', more);
+  await clock.advance(3000);
+  expect(watch.hasSilentHost(60_000)).toBe(isSilent);
+});
+
+it('counts the expiries for which it has no room', async () => {
+  const { ask, sign, server } = await bench();
+  const answers = Array.from({ length: 1002 }, () => ask(sign()));
+  expect([answers.flat(), server.dropped]).toEqual([['unseen', 'unseen'], 2]);
 });

@@ -1,23 +1,28 @@
 import { describe, expect, it } from 'vitest';
 import { selectionOf } from '../../../../exporter/config/settings.js';
 import { Allowance } from '../../../../exporter/discovery/allowance.js';
+import { savedFindsSchema } from '../../../../exporter/discovery/saved-find.js';
 import { StoreDiscovery } from '../../../../exporter/discovery/store-discovery.js';
 import type { Gap } from '../../../../exporter/discovery/survey.js';
 import { LiveSelection } from '../../../../exporter/libraries/live-selection.js';
 import { prefixPattern } from '../../../../exporter/libraries/patterns.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { WatchedPrefixes } from '../../../../exporter/sources/watch/watched-prefixes.js';
+import { Coverage } from '../../../../exporter/store/records/coverage.js';
+import { makeMetrics } from '../metrics/page-reader.js';
 import { bytes, range, Story, settingsOf, UUID } from './story.js';
 
 /** A store with `--discover`, which is given one sample after the other. */
-function start(yaml = '') {
+function start(yaml = '', wallMs = 1_796_000_000_000) {
   const settings = settingsOf(yaml, '--discover');
   const selection = new LiveSelection(selectionOf(settings));
-  const state = { nowMs: 0, hasExpired: false, lines: [] as string[] };
+  const state = { nowMs: 0, dropped: 0, lines: [] as string[] };
+  const coverage = new Coverage({ metrics: makeMetrics(), hasOwner: () => false });
   const discovery = new StoreDiscovery(settings, {
-    clock: { monoMs: () => state.nowMs },
+    clock: { monoMs: () => state.nowMs, wallMs: () => wallMs + state.nowMs },
     log: createLog('info', (line) => state.lines.push(line), { wallMs: () => 0 }),
-    watched: { hasClient: () => false, hasExpired: () => state.hasExpired, isNormallyReleased: () => false },
+    coverage,
+    onDropped: () => void state.dropped++,
     onSelection: (found) => selection.setFound(found),
     onPolicies: () => {},
   });
@@ -28,7 +33,14 @@ function start(yaml = '') {
   };
   const resourceOf = (key: string) =>
     selection.lockKeys.matches(bytes(key)) ? selection.classify(Buffer.from(key)) : undefined;
-  return { discovery, state, see, resourceOf, policyOf: (name: string) => discovery.policies.get(name) };
+  return {
+    discovery,
+    coverage,
+    state,
+    see,
+    resourceOf,
+    policyOf: (name: string) => discovery.policies.get(name),
+  };
 }
 
 const using =
@@ -107,7 +119,7 @@ describe('policies', () => {
   });
 
   it('a lock without a release is a mutex only after a while, and only until it expires', () => {
-    const { see, state, policyOf, discovery } = start();
+    const { see, state, policyOf, discovery, coverage } = start();
     const kindAfter = (write: (story: Story) => void) => {
       see(write);
       return policyOf('settle')?.kind;
@@ -116,7 +128,7 @@ describe('policies', () => {
     expect(discovery.wasMutex('settle')).toBe(false);
     state.nowMs += 30_000;
     expect(kindAfter(() => {})).toBe('mutex');
-    state.hasExpired = true;
+    coverage.of('settle').ended('expired');
     expect(kindAfter(() => {})).toBe('unknown');
     expect(discovery.wasMutex('settle')).toBe(true);
     expect(kindAfter(using('settle:2:lock'))).toBe('mutex');
@@ -209,4 +221,50 @@ it('the allowance is paid back by waiting, and is not saved up without limit', (
   expect(allowance.isSpent).toBe(true);
   nowMs += 60_000;
   expect(allowance).toMatchObject({ isSpent: false, isRested: true });
+});
+
+describe('a saved find', () => {
+  const DAY_MS = 86_400_000;
+  function restarted(afterMs: number, yaml = '') {
+    const first = start();
+    first.see(using('report:17', 'report:18', 'user:ann:lock', 'user:bob:lock', 'lock:secret'));
+    const text = JSON.stringify(first.discovery.save());
+    const next = start(yaml, 1_796_000_000_000 + afterMs);
+    next.discovery.restore(savedFindsSchema.parse(JSON.parse(text)));
+    return { ...next, first, text };
+  }
+
+  it('is watched at once, under its name and policy, and has no key or token', () => {
+    const { first, resourceOf, policyOf, text } = restarted(DAY_MS);
+    expect([resourceOf('report:99'), resourceOf('user:eve:lock')]).toEqual(['report', 'user']);
+    expect(policyOf('report')).toEqual({ ...first.policyOf('report'), kind: 'mutex', page: true });
+    expect(text).not.toMatch(/report:1[78]|ann|bob|secret|[0-9a-f]{32}/);
+  });
+
+  it('is dropped when it was not in use for --state-max-age, or is ruled out', () => {
+    expect(restarted(8 * DAY_MS).resourceOf('report:99')).toBeUndefined();
+    expect(restarted(0, 'ignore: ["report:*"]').policyOf('report')).toBeUndefined();
+  });
+
+  it('is dropped when its keys hold data now, and not for a doubt', () => {
+    const { see, resourceOf } = restarted(0);
+    see((story) => story.set('report:5', story.token(), 30_000));
+    expect(resourceOf('report:99')).toBe('report');
+    see((story) => story.set('report:5', '{"rows": []}', null));
+    expect(resourceOf('report:99')).toBeUndefined();
+  });
+});
+
+it('records locks that no pattern can select, until they are ruled out', () => {
+  const { see, coverage, discovery } = start();
+  see((story) => {
+    story.use(['order:17', 'order:18']);
+    story.set('order:17:total', '{"sum": 3}', null);
+  });
+  expect(coverage.of('order').unselected).toMatchObject({
+    mayPage: true,
+    why: expect.stringMatching(/other keys/),
+  });
+  discovery.reconfigure(settingsOf('ignore: ["order:*"]', '--discover'));
+  expect(coverage.of('order').unselected).toBeUndefined();
 });

@@ -250,8 +250,36 @@ describe('a file that another process has claimed', () => {
   it('is taken over after a crash', async () => {
     await saveExpiries('order:1');
     expect(await startBeside(false)).toMatchObject({ saving: 'ok', findings: { length: 2 } });
-    expect(readdirSync(dir)).toEqual(['findings-orders.jsonl']);
+    expect(readdirSync(dir)).toEqual(['findings-orders.jsonl', 'watch-orders.jsonl']);
   });
+
+  it.each(['has ended', 'has crashed'])(
+    'is taken over, with its findings, once that process %s',
+    async (how) => {
+      await saveExpiries('order:1');
+      const second = await saveExpiries('order:2');
+      await second.store.stateFile?.close();
+      const saved = readFileSync(path, 'utf8');
+      const bench = await saveExpiries();
+      bench.store.findings.list.limitTo({ grave: 9, expiries: 0 });
+      bench.store.findings.list.limitTo({ grave: 9, expiries: 9 });
+      writeFileSync(`${path}.lock`, 'another process');
+      await bench.expire('order:3');
+      await bench.save();
+      expect([bench.store.stateFile?.state, readFileSync(path, 'utf8')]).toEqual(['in_use', saved]);
+      if (how === 'has ended') rmSync(`${path}.lock`);
+      for (let turn = 0; turn < 2; turn += 1) {
+        await bench.save();
+        await bench.clock.advance(3000);
+      }
+      expect(bench.store.stateFile?.state).toBe('ok');
+      expect(
+        readFileSync(path, 'utf8')
+          .match(/order:\d/g)
+          ?.sort(),
+      ).toEqual(['order:1', 'order:2', 'order:3']);
+    },
+  );
 
   it('is given up by its first owner', async () => {
     const first = await saveExpiries('order:1');

@@ -10,12 +10,15 @@ const STORY_MS = 8000;
 const SEEN_MS = 1200;
 const between = (min: number, max: number) => fc.integer({ min, max });
 
-const HOLD = fc.record({
+const HOLD_FIELDS = {
   key: between(1, 5),
   atMs: between(1, STORY_MS),
   leaseMs: between(1500, 6000),
   renewals: between(0, 1),
   usedPercent: between(1, 75),
+};
+const HOLD = fc.record({
+  ...HOLD_FIELDS,
   isReleased: fc.oneof({ weight: 30, arbitrary: fc.constant(true) }, fc.constant(false)),
 });
 const KINDS = ['flush', 'other flush', 'eviction', 'empty', 'loaded', 'replica', 'cut', 'reload'] as const;
@@ -128,3 +131,71 @@ it('locks that are all released in time are safe', async () => {
     { numRuns: runs(15) },
   );
 });
+
+it('no time with a loss is called safe, whenever the search finds the locks and the exporter restarts', async () => {
+  const config = '{ discover: true, reveal-keys: true }';
+  const seen = { safe: 0, safeAfterLoss: 0, other: 0 };
+  const stories = fc.record({
+    holds: fc.array(fc.record({ ...HOLD_FIELDS, isReleased: fc.boolean() }), { minLength: 1, maxLength: 3 }),
+    foundAtMs: between(1, 2 * STORY_MS),
+    restart: fc.option(fc.record({ atMs: between(1, 2 * STORY_MS), forMs: fc.constantFrom(30, 3000) })),
+  });
+  await fc.assert(
+    fc.asyncProperty(stories, async ({ holds, foundAtMs, restart }) => {
+      let bench = simulatedStore(config);
+      const { clock, server } = bench;
+      await clock.advance(500);
+      await bench.healthy();
+      for (const [index, { key, atMs, leaseMs, usedPercent, isReleased }] of holds.entries()) {
+        const lock = [`pay:${key}`, String(index).padStart(32, 'f')] as const;
+        clock.setTimer(() => server.take(...lock, leaseMs), atMs);
+        if (isReleased) clock.setTimer(() => server.release(...lock), atMs + (leaseMs * usedPercent) / 100);
+      }
+      clock.setTimer(() => bench.find('pay:1', 'pay:2'), foundAtMs);
+      let knewOfLoss = false;
+      if (restart) {
+        await clock.advance(restart.atMs);
+        knewOfLoss = bench.store.findings.shown().length > 0;
+        const earlier = bench.end();
+        await clock.advance(restart.forMs);
+        bench = simulatedStore(config, earlier);
+      }
+      await clock.advance(2 * STORY_MS + 5000);
+      bench.find('pay:1', 'pay:2');
+      server.take('pay:9', 'e'.repeat(32), 60_000);
+      await clock.advance(10_000);
+      const { answer, sinceAtMs } = bench.answers().verdict();
+      const sinceMs = sinceAtMs - clock.wallMs() + clock.monoMs();
+      void bench.store.close();
+      expect(bench.faults).toEqual([]);
+      const losses = server.holds.flatMap(({ end }) => (end?.how === 'expired' ? [end.atMs] : []));
+      if (knewOfLoss || losses.some((atMs) => atMs >= sinceMs)) expect(answer).not.toBe('safe');
+      seen[answer !== 'safe' ? 'other' : losses.length > 0 ? 'safeAfterLoss' : 'safe'] += 1;
+    }),
+    { numRuns: runs(80) },
+  );
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(0);
+});
+
+it.each([
+  [30_000, 'safe'],
+  [1500, 'unknown'],
+])(
+  'an exporter that stands still for one second in five calls leases of %i ms %s',
+  async (leaseMs, answer) => {
+    const bench = simulatedStore();
+    const { clock, server } = bench;
+    await clock.advance(500);
+    for (let turn = 0; turn < 200; turn += 1) {
+      if (turn % 20 === 10) server.stall(1000);
+      const lock = [`lock:stock:${turn % 7}`, String(turn).padStart(32, 'f')] as const;
+      server.take(...lock, leaseMs);
+      await clock.advance(150);
+      server.release(...lock);
+      await clock.advance(100);
+    }
+    await clock.advance(5000);
+    expect([bench.answers().verdict().answer, bench.faults]).toEqual([answer, []]);
+    void bench.store.close();
+  },
+);

@@ -4,7 +4,8 @@ import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import { createMetrics } from '../../../../exporter/metrics/metrics.js';
 import type { Source } from '../../../../exporter/model/events.js';
 import { RECENT_MS, STEPS } from '../../../../exporter/model/figures.js';
-import { ResourceHistory } from '../../../../exporter/store/figures.js';
+import { CountHistory } from '../../../../exporter/store/figures.js';
+import { Coverage } from '../../../../exporter/store/records/coverage.js';
 
 function createBench() {
   const options = {
@@ -14,7 +15,9 @@ function createBench() {
     processMetrics: false,
   };
   const metrics = createMetrics(options).addStore('s', { byResource: new Map(), byDefault: DEFAULT_POLICY });
-  const history = new ResourceHistory({ store: 's', ...metrics, reportsElsewhere: () => false }, 0);
+  const coverage = new Coverage({ metrics, hasOwner: () => false });
+  const history = new CountHistory({ store: 's', ...metrics, coverage }, 0);
+  coverage.of('order').key = 'order:1';
   const release = (peakUse: number) =>
     metrics.recordEvent({
       ...{ kind: 'release', outcome: 'released', source: 'watch', resource: 'order', key: 'order:1' },
@@ -27,8 +30,12 @@ function createBench() {
       },
       ...{ serverUs: 0, sinceUs: 0, holdMs: 1000 * peakUse, leaseMs: 1000, renewals: 0, peakUse },
     });
-  const figuresAt = (nowMs: number, source: Source = 'watch') => {
-    history.tick(nowMs, [['order', source]]);
+  const figuresAt = (nowMs: number, source: Source = 'watch', sinceMs: number | null = 0) => {
+    coverage.tick(nowMs, {
+      ...{ isSweeping: true, selects: () => true, watches: () => source === 'watch', traces: () => [] },
+      watchedSinceMs: () => sinceMs ?? undefined,
+    });
+    history.tick(nowMs);
     return history.figures(nowMs)[0];
   };
   return { release, figuresAt };
@@ -54,5 +61,15 @@ it('forgets holds after 15 minutes, also across a long pause', () => {
 it('does not count the time in which a resource was only swept as followed', () => {
   const { figuresAt } = createBench();
   expect(figuresAt(50_000, 'sweep')).toMatchObject({ followedMs: 0, holds: null, renewals: null });
-  expect(figuresAt(60_000)).toMatchObject({ followedMs: 10_000, periodMs: 60_000 });
+  figuresAt(51_000);
+  expect(figuresAt(60_000)).toMatchObject({ followedMs: 9000, periodMs: 60_000 });
+});
+
+it.each([
+  ['that the settings select', 2000, 58_000],
+  ['that was found late', null, 10_000],
+])('a resource %s is followed since its keys are watched', (_, sinceMs, followedMs) => {
+  const { figuresAt } = createBench();
+  figuresAt(50_000, 'watch', sinceMs);
+  expect(figuresAt(60_000, 'watch', sinceMs)?.followedMs).toBe(followedMs);
 });

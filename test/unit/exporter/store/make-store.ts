@@ -56,6 +56,7 @@ export function makeStore(options: TestStoreOptions = {}) {
   const trace = { mode: 'off', sinceUs: undefined as number | undefined, follows: false };
   const tracing = {
     state: () => ({ mode: trace.mode, reason: 'ok' }),
+    awaitHolder: () => {},
     observed: () => ({ tracedSinceUs: trace.sinceUs, isFollowed: trace.follows, confirmed: [] }),
   };
   let ports: SourcePorts | undefined;
@@ -73,7 +74,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     connect: (_, given) => {
       ports = given;
       const sampler = { state: () => redis, sweptKeys: sampledKeys };
-      const watch = { isComplete: true, watches: () => redis.isWatched };
+      const watch = { isComplete: true, watches: () => redis.isWatched, openHolds: () => [] };
       const names = { named: (event: unknown) => event, ofProcess: () => undefined };
       return {
         sampler,
@@ -81,6 +82,8 @@ export function makeStore(options: TestStoreOptions = {}) {
         tracing,
         names,
         selects: () => true,
+        view: { restore() {}, values: () => [] },
+        watchedSinceMs: () => 0,
         start() {},
         async stop() {},
         close() {},

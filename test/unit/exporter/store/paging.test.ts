@@ -1,46 +1,87 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
-import { libraryById } from '../../../../exporter/libraries/all.js';
-import { judgeFindingPaging, judgePaging, type PagingFacts } from '../../../../exporter/store/paging.js';
-import { ReleaseHabits } from '../../../../exporter/store/release-habits.js';
+import { judgeFindingPaging, judgePaging } from '../../../../exporter/store/records/paging.js';
+import { ResourceRecord } from '../../../../exporter/store/records/record.js';
+
+type Facts = Parameters<typeof judgePaging>[1];
+type Connections = NonNullable<Facts['connections']>;
+type Case = Partial<Facts> & { record?: Partial<ResourceRecord> };
 
 const POLICY = { ...DEFAULT_POLICY, pageOn: 'overruns' } as const;
-const AS_DISCOVERED: PagingFacts = {
-  ...{ policy: POLICY, isListed: true, sources: ['watch', 'sweep'], library: libraryById('redis-py') },
-  ...{ isNormallyReleased: true, hasUnfollowed: false, connections: { state: 'ok', calmShare: 1 } },
+const CALM: Connections = {
+  ...{ state: 'ok', idleTimeoutMs: undefined, hasOneAddress: false },
+  ...{ calmShare: () => 1, hasSilentHost: () => false },
 };
-const TRACED = { sources: ['trace', 'watch'], connections: undefined } as const;
+const AS_DISCOVERED: Facts = {
+  ...{ policy: POLICY, isListed: true, isFound: false, hasUnfollowed: false, connections: CALM },
+  ...{ isTraceAsked: false, isWatchAsked: true, isReplica: false, periodMs: 900_000 },
+};
+const ENDS = { released: 3, expired: 0, cameBack: false, longestMs: 100 };
+const recordOf = (own: Partial<ResourceRecord> = {}) =>
+  Object.assign(
+    new ResourceRecord(),
+    { sources: ['watch'], library: 'redis-py', leaseMs: 6000, ends: ENDS },
+    own,
+  );
+const connected = (own: Partial<Connections>): Case => ({ connections: { ...CALM, ...own } });
+const traced = (library = 'redis-py'): Case => ({
+  record: { sources: ['trace', 'watch'], library },
+  connections: undefined,
+});
+const unselected = (mayPage: boolean): Case => ({
+  record: { sources: [], unselected: { why: '', mayPage, untilMs: 0 } },
+});
 
-it.each<[string, Partial<PagingFacts>, string, RegExp]>([
-  ['calm connections', {}, 'yes', /stay open, as they did 100% of the time/],
-  ['churn', { connections: { state: 'ok', calmShare: 0.4 } }, 'at_times', /40% .*--trace auto/],
-  ['constant churn', { connections: { state: 'ok', calmShare: 0 } }, 'no', /0% .*--trace auto/],
-  ['no permission', { connections: { state: 'refused', calmShare: 0 } }, 'no', /\+client\|list/],
+it.each<[string, Case, string, RegExp]>([
+  ['calm connections', {}, 'yes ok', /stay open, as they did 100% of the time$/],
+  ['one address', connected({ hasOneAddress: true }), 'yes ok', /may be a proxy/],
+  ['churn', connected({ calmShare: () => 0.4 }), 'at_times churn', /40% .*--trace auto/],
+  ['constant churn', connected({ calmShare: () => 0 }), 'no churn', /0% .*--trace auto/],
+  ['no permission', connected({ state: 'refused' }), 'no refused', /\+client\|list/],
+  ['a replica', connected({ state: 'replica' }), 'no replica', /master/],
+  ['a short list', connected({ state: 'incomplete_list' }), 'no incomplete_list', /only some/],
+  ['a short idle timeout', connected({ idleTimeoutMs: 5000 }), 'no idle_timeout', /idle for 5 ?s/],
+  ['a long idle timeout', connected({ idleTimeoutMs: 300_000 }), 'yes ok', /stay open/],
+  ['a host that cannot show life', connected({ hasSilentHost: () => true }), 'no silent_host', /a host/],
   [
     'churn, with a trace that is off',
-    { connections: { state: 'ok', calmShare: 0.4 }, isTraceAsked: true },
-    'at_times',
+    { ...connected({ calmShare: () => 0.4 }), isTraceAsked: true },
+    'at_times churn',
     /40% of the time$/,
   ],
-  ['no setting', { connections: undefined }, 'no', /^add --watch-connections, or add --trace/],
-  ['too few releases', { isNormallyReleased: false }, 'no', /three releases/],
-  ['a resource that is not listed', { isListed: false }, 'no', /list it/],
-  ['keys that are only swept', { sources: ['sweep'] }, 'no', /not watched/],
-  ['page: false', { ...TRACED, policy: { ...POLICY, page: false } }, 'no', /page: false/],
-  ['a cron job', { ...TRACED, policy: { ...POLICY, kind: 'cron' } }, 'no', /kind: mutex/],
-  ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no', /^only three expiries/],
-  ['a lock client', { sources: ['client'], isListed: false }, 'yes', /reports/],
-  ['Redisson', { library: libraryById('redisson'), connections: undefined }, 'yes', /its process/],
-  ['PHP', { library: libraryById('laravel') }, 'no', /^add --trace auto$/],
-  ['the trace', TRACED, 'yes', /token/],
-  ['a trace that gave up', { ...TRACED, hasUnfollowed: true }, 'at_times', /did not wait/],
-  ['a traced plain DEL', { ...TRACED, library: libraryById('shedlock') }, 'no', /^add --watch-connections$/],
-])('says whether a lost lock would page, with %s', (_, facts, pages, text) => {
-  expect(judgePaging({ ...AS_DISCOVERED, ...facts })).toMatchObject({
-    pages,
-    text: expect.stringMatching(text),
-  });
+  ['no setting', { connections: undefined }, 'no needs_trace', /^add --watch-connections, or add --trace/],
+  ['too few releases', { record: { ends: { ...ENDS, released: 2 } } }, 'no few_releases', /three releases/],
+  ['a resource that is not listed', { isListed: false }, 'no settings', /list it/],
+  ['keys that are only swept', { record: { sources: ['sweep'] } }, 'no not_watched', /not watched/],
+  [
+    '--sample-mode sweep',
+    { record: { sources: ['sweep'] }, isWatchAsked: false },
+    'no settings',
+    /not watched/,
+  ],
+  ['locks that no pattern selects', unselected(true), 'no not_selected', /--key-pattern/],
+  ['such locks of no known library', unselected(false), 'no settings', /--key-pattern/],
+  ['page: false', { ...traced(), policy: { ...POLICY, page: false } }, 'no settings', /page: false/],
+  ['a cron job', { ...traced(), policy: { ...POLICY, kind: 'cron' } }, 'no settings', /kind: mutex/],
+  ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no needs_trace', /^only three/],
+  ['a lock client', { record: { sources: ['client'] }, isListed: false }, 'yes ok', /reports/],
+  [
+    'Redisson',
+    { record: { library: 'redisson' }, connections: undefined },
+    'yes ok',
+    /its process .* again$/,
+  ],
+  ['Redisson and calm connections', { record: { library: 'redisson' } }, 'yes ok', /again, or if all/],
+  ['PHP', { record: { library: 'laravel' } }, 'no needs_trace', /^add --trace auto$/],
+  ['a sidecar', { record: { library: 'dapr' } }, 'no needs_trace', /^add --trace auto$/],
+  ['the trace', traced(), 'yes ok', /token/],
+  ['the trace of a replica', { ...traced(), isReplica: true }, 'no replica', /master/],
+  ['a trace that gave up', { ...traced(), hasUnfollowed: true }, 'at_times unfollowed', /did not wait/],
+  ['a traced plain DEL', traced('shedlock'), 'no needs_trace', /^add --watch-connections$/],
+])('says whether a lost lock would page, with %s', (_, { record, ...facts }, answer, words) => {
+  const { pages, reason, text } = judgePaging(recordOf(record), { ...AS_DISCOVERED, ...facts });
+  expect([`${pages} ${reason}`, text]).toEqual([answer, expect.stringMatching(words)]);
 });
 
 it.each([
@@ -49,21 +90,33 @@ it.each([
   ['unknown', false, /not been seen released.*kind: mutex/],
 ] as const)('says why an expiry of the kind %s does not page (was a mutex: %s)', (kind, wasMutex, text) => {
   const facts = { ...AS_DISCOVERED, policy: { ...POLICY, kind }, isFound: true, wasMutex };
-  expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, facts)).toEqual({
+  expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, recordOf(), facts)).toEqual({
     pages: false,
     text: expect.stringMatching(text),
   });
 });
 
+it.each([
+  [{ kind: 'lost', loss: null }, false],
+  [{ kind: 'overlap' }, false],
+  [{ kind: 'expired', holderSeenAlive: true }, false],
+  [{ kind: 'split_brain', certain: true }, true],
+])('with page: false, the finding %j pages: %s', (finding, pages) => {
+  const pagesWith = (page: boolean) =>
+    judgeFindingPaging(finding as ShownFinding, recordOf(), { ...AS_DISCOVERED, policy: { ...POLICY, page } })
+      .pages;
+  expect([pagesWith(true), pagesWith(false)]).toEqual([true, pages]);
+});
+
 it('gives keys that only ever expire a window every ten minutes, until a holder shows up', () => {
-  const habits = new ReleaseHabits();
+  const record = new ResourceRecord();
   const claims = (...minutes: number[]) =>
     minutes.map((minute) => {
-      const hasWindow = habits.claimWindow('throttle', minute * 60_000);
-      habits.ended('throttle', 'expired');
+      const hasWindow = record.claimWindow(minute * 60_000);
+      record.ended('expired');
       return hasWindow;
     });
   expect(claims(0, 1, 2, 3, 11, 12, 13)).toEqual([true, true, true, false, false, true, false]);
-  habits.cameBack('throttle');
+  record.ends.cameBack = true;
   expect(claims(14, 15)).toEqual([true, true]);
 });

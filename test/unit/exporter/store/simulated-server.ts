@@ -20,6 +20,8 @@ export class SimulatedServer {
   policy = 'noeviction';
   /** The exporter is notified of each evicted key. */
   namesEvictions = false;
+  /** The one application is connected all the time, unless a test changes this. */
+  clients: 'calm' | 'refused' | 'churn' = 'calm';
   readonly #clock: FakeClock;
   readonly #keys = new Map<string, TrueHold>();
   readonly #listeners = new Set<{ handlers: ChangeHandlers; channel?: string | undefined; lose(): void }>();
@@ -28,6 +30,7 @@ export class SimulatedServer {
   #connection = 1;
   #downs = 0;
   #cuts = 0;
+  #stalledUntilMs = 0;
 
   constructor(clock: FakeClock) {
     this.#clock = clock;
@@ -85,6 +88,11 @@ export class SimulatedServer {
     this.cut(downMs + 1);
   }
 
+  /** The exporter hears nothing for this time, and then all at once. */
+  stall(forMs: number): void {
+    this.#stalledUntilMs = this.#clock.monoMs() + forMs;
+  }
+
   /** Only the exporter loses its connections. */
   cut(forMs: number): void {
     this.#cuts += 1;
@@ -137,7 +145,10 @@ export class SimulatedServer {
           const flags = [Buffer.alloc(0), Buffer.from(this.namesEvictions ? 'Ke' : '')];
           return {
             costUs: 0,
-            replies: commands.map(([name]) => (name === 'CONFIG' ? flags : Buffer.from(this.#info()))),
+            replies: commands.map(([name, what]) => {
+              if (name === 'CONFIG') return flags;
+              return what === 'LIST' ? this.#clientList() : Buffer.from(this.#info());
+            }),
           };
         }),
       listen: (handlers: ChangeHandlers) => this.#listen(handlers),
@@ -170,7 +181,18 @@ export class SimulatedServer {
   #answer<T>(reply: () => T): Promise<T> {
     if (this.#cuts > 0) return Promise.reject(new StepFailure('connection'));
     const value = reply();
-    return new Promise((resolve) => this.#clock.setTimer(() => resolve(value), 1));
+    return new Promise((resolve) => this.#deliver(() => resolve(value)));
+  }
+
+  /** With churn, the application has a new connection every second. */
+  #clientId(): number {
+    return this.clients === 'churn' ? 1 + Math.floor(this.#clock.monoMs() / 1000) : 1;
+  }
+
+  #clientList(): Buffer | Error {
+    if (this.clients === 'refused') return new Error('NOPERM no permissions');
+    const age = this.clients === 'churn' ? 0 : 1_000_000;
+    return Buffer.from(`id=${this.#clientId()} addr=10.0.0.1:1 name= age=${age} idle=0 flags=N cmd=get\n`);
   }
 
   #info(): string {
@@ -180,6 +202,7 @@ export class SimulatedServer {
       uptime_in_seconds: Math.floor(this.#clock.monoMs() / 1000) - Math.floor(startMs / 1000),
       ...{ loading: 0, aof_enabled: 0, rdb_last_load_keys_loaded: loaded, rdb_last_load_keys_expired: 0 },
       ...{ evicted_keys: evicted, maxmemory: 1, maxmemory_policy: this.policy },
+      ...{ connected_clients: 1, total_connections_received: this.#clientId() },
       ...{ cmdstat_flushdb: `calls=${flushes}`, db0: `keys=${this.#keys.size}` },
     };
     return Object.entries(fields)
@@ -188,7 +211,11 @@ export class SimulatedServer {
   }
 
   #publish(names: readonly string[] | null): void {
-    for (const { handlers } of this.#listeners) this.#clock.setTimer(() => handlers.onNames(names), 1);
+    for (const { handlers } of this.#listeners) this.#deliver(() => handlers.onNames(names));
+  }
+
+  #deliver(message: () => void): void {
+    this.#clock.setTimer(message, Math.max(1, this.#stalledUntilMs - this.#clock.monoMs()));
   }
 
   #names(): string[] {

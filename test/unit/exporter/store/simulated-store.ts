@@ -1,21 +1,32 @@
 import { loadConfig } from '../../../../exporter/config/load.js';
 import { policiesOf } from '../../../../exporter/config/settings.js';
+import { type WholeFinding, wholeFinding } from '../../../../exporter/findings/list.js';
 import { answersFrom } from '../../../../exporter/http/answers.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { createSources } from '../../../../exporter/sources/redis-sources.js';
 import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
 import type { Sampler } from '../../../../exporter/sources/sweep/sampler.js';
 import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
+import { restoreWatch, saveWatch } from '../../../../exporter/store/saved-watch.js';
 import { statusOfStores } from '../../../../exporter/store/status.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { Stores } from '../../../../exporter/store/stores.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { ObservedEvents } from '../../../support/observed-events.js';
+import { Story } from '../discovery/story.js';
 import { makeMetrics } from '../metrics/page-reader.js';
 import { START_MS } from './make-store.js';
 import { SimulatedServer } from './simulated-server.js';
 
 const SWEEP_MS = 7000;
+
+/** What an exporter leaves to the next, as in `--state-dir`. */
+interface EarlierRun {
+  readonly clock: FakeClock;
+  readonly server: SimulatedServer;
+  readonly watch: string;
+  readonly findings: readonly WholeFinding[];
+}
 
 function settingsOf(config: string) {
   const reading = loadConfig({ argv: ['--config', 'x.yml'], env: {}, readFile: () => config });
@@ -24,9 +35,9 @@ function settingsOf(config: string) {
 }
 
 /** A store with its real sweep and watch, on a simulated Redis. Locks are named as `lock:stock:1`. */
-export function simulatedStore(config = '{}') {
-  const clock = new FakeClock(START_MS);
-  const server = new SimulatedServer(clock);
+export function simulatedStore(config = '{}', earlier?: EarlierRun) {
+  const clock = earlier?.clock ?? new FakeClock(START_MS);
+  const server = earlier?.server ?? new SimulatedServer(clock);
   const settings = settingsOf(config);
   const metrics = makeMetrics({ clock, policies: policiesOf(settings) });
   const events = new ObservedEvents();
@@ -61,11 +72,25 @@ export function simulatedStore(config = '{}') {
       void (store.sampling?.sampler as Sampler | undefined)?.tick();
       sweepLater();
     }, SWEEP_MS);
+  for (const finding of earlier?.findings ?? []) store.findings.restore(finding);
+  if (earlier) restoreWatch(store, JSON.parse(earlier.watch), { clock, metrics, isStillWatched: false });
   store.start();
   sweepLater();
   return {
     ...{ clock, server, store, metrics, events, faults, producers },
     answers: () => answersFrom(stores, statusOf, clock)(),
+    /** Ends this exporter. Pass the result to the next. */
+    end: (): EarlierRun => {
+      void store.close();
+      const watch = JSON.stringify(saveWatch(store, { clock, metrics }));
+      return { clock, server, watch, findings: store.findings.list.all().map(wholeFinding) };
+    },
+    /** The search reports that it has seen these keys taken and released. */
+    find: (...keys: string[]) => {
+      const story = new Story();
+      story.use(keys);
+      store.discovery.apply({ databases: [[0, story.seen.families()]], gaps: [], unread: [] }, () => false);
+    },
     reload: (next: string) => {
       reloads = reloads.then(() => store.reconfigure(settingsOf(next)));
     },

@@ -45,6 +45,7 @@ function make(step: Queries['step'], options: Partial<SamplerOptions> & { classi
   const ask = async () => ({ replies: [], costUs: 0 });
   const readDataSet = async () => ({
     name: 'data',
+    countsFlushes: true,
     fullFlushes: 0,
     flushes: 0,
     keys: 0,

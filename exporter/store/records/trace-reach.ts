@@ -1,7 +1,8 @@
-import type { StoreMetrics } from '../metrics/recorder.js';
-import type { ObservedEvent, Source, TraceMode } from '../model/events.js';
-import { RECENT_MS } from '../model/figures.js';
-import { MAX_RESOURCES } from './resource-sources.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
+import { RECENT_MS } from '../../model/figures.js';
+import type { Coverage } from './coverage.js';
+import type { TraceRecord } from './record.js';
 
 /** The rules do not know this way to lock if the watch has seen so many grants in a row, and the trace none. */
 const MAX_MISSED_GRANTS = 5;
@@ -11,35 +12,25 @@ const MAX_LAG_MS = 3000;
 const BLIND_MS = 3_600_000;
 /** A new stream opens within this time after a lost connection, and counters need not start again for that. */
 const RECONNECT_MS = 5000;
+/** Each restart of a server brings a new id. */
+const MAX_SERVERS = 1000;
 
-interface Coverage {
-  missedGrants: number;
-  missedSinceMs: number;
-  hasGrant: boolean;
-  hasLoss: boolean;
-  areCallsUnknown: boolean;
-  tokenlessUntilMs: number;
-  misreadUntilMs: number;
-  unfollowedMs: number;
-}
-
-export interface CoverageContext {
+export interface TraceReachContext {
+  readonly coverage: Coverage;
   readonly metrics: Pick<StoreMetrics, 'tracedCalls' | 'tracedLosses' | 'withdrawTracedHolds'>;
   readonly monoMs: () => number;
-  readonly hasClient: (resource: string) => boolean;
   readonly needsNoWindow: (resource: string) => boolean;
 }
 
-/** Records for each resource of other libraries how much the trace can know of it, and withdraws the other metrics. */
-export class TraceCoverage {
-  readonly #context: CoverageContext;
-  readonly #resources = new Map<string, Coverage>();
+/** Writes into each resource's record how much the trace can know of it, and withdraws the other metrics. */
+export class TraceReach {
+  readonly #context: TraceReachContext;
   /** Redis's clock at the last event of an unbroken stream, by server. */
   readonly #tracedUntilUs = new Map<string | undefined, number>();
   #offSinceMs: number | undefined;
   #isPartial = false;
 
-  constructor(context: CoverageContext) {
+  constructor(context: TraceReachContext) {
     this.#context = context;
   }
 
@@ -50,16 +41,16 @@ export class TraceCoverage {
 
   /** Withdraws the series that the trace does not measure in this mode. Call it at each change, and every second. */
   modeIs(mode: TraceMode): void {
-    const { metrics, monoMs, hasClient } = this.#context;
+    const { metrics, monoMs, coverage } = this.#context;
     this.#offSinceMs = mode === 'off' ? (this.#offSinceMs ?? monoMs()) : undefined;
     const isLongOff = monoMs() - (this.#offSinceMs ?? Infinity) >= RECONNECT_MS;
     if (mode !== 'off' || isLongOff) this.#isPartial = mode !== 'always';
     if (!this.#isPartial) return;
-    for (const [resource, { hasLoss }] of this.#resources) {
-      if (hasClient(resource)) continue;
+    for (const [resource, { trace, hasClient }] of coverage.all) {
+      if (trace === undefined || hasClient) continue;
       metrics.tracedCalls.withdraw(resource);
       metrics.withdrawTracedHolds(resource);
-      if (isLongOff && !hasLoss) metrics.tracedLosses.withdraw(resource);
+      if (isLongOff && !trace.hasLoss) metrics.tracedLosses.withdraw(resource);
     }
   }
 
@@ -69,28 +60,28 @@ export class TraceCoverage {
    */
   covers(event: ObservedEvent, sinceUs: number | undefined): boolean {
     const { kind, source, resource, serverId, serverUs, notBeforeUs = serverUs } = event;
-    const coverage = this.#of(resource);
+    const trace = this.#of(resource);
     const isTraced =
       sinceUs === undefined
         ? // The watch may read a change after the stream that showed it has ended.
-          coverage.hasGrant && notBeforeUs <= (this.#tracedUntilUs.get(serverId) ?? 0)
+          trace.hasGrant && notBeforeUs <= (this.#tracedUntilUs.get(serverId) ?? 0)
         : serverUs >= sinceUs;
     if (!isTraced) return false;
-    if (kind === 'acquire' && source === 'watch' && ++coverage.missedGrants === MAX_MISSED_GRANTS)
-      coverage.missedSinceMs = this.#context.monoMs();
-    return !this.#isMissed(coverage);
+    if (kind === 'acquire' && source === 'watch' && ++trace.missedGrants === MAX_MISSED_GRANTS)
+      trace.missedSinceMs = this.#context.monoMs();
+    return !this.#isMissed(trace);
   }
 
   /** An unbroken stream has reached this time. */
   reached(serverId: string | undefined, atUs: number): void {
-    if (this.#tracedUntilUs.size >= MAX_RESOURCES) this.#tracedUntilUs.clear();
+    if (this.#tracedUntilUs.size >= MAX_SERVERS) this.#tracedUntilUs.clear();
     this.#tracedUntilUs.set(serverId, Math.max(atUs, this.#tracedUntilUs.get(serverId) ?? 0));
   }
 
   granted(resource: string): void {
-    const coverage = this.#of(resource);
-    coverage.hasGrant = true;
-    coverage.missedGrants = 0;
+    const trace = this.#of(resource);
+    trace.hasGrant = true;
+    trace.missedGrants = 0;
   }
 
   lostWithToken(resource: string): void {
@@ -118,58 +109,47 @@ export class TraceCoverage {
 
   /** Whether the trace may have missed a loss in the period of the figures. */
   hasUnfollowed(resource: string): boolean {
-    return this.#context.monoMs() - (this.#resources.get(resource)?.unfollowedMs ?? -Infinity) < RECENT_MS;
+    const { coverage, monoMs } = this.#context;
+    return monoMs() - (coverage.all.get(resource)?.trace?.unfollowedMs ?? -Infinity) < RECENT_MS;
   }
 
   knowsCalls(resource: string): boolean {
-    const coverage = this.#of(resource);
-    return !this.#isPartial && !coverage.areCallsUnknown && !this.#isMissed(coverage);
+    const trace = this.#of(resource);
+    return !this.#isPartial && !trace.areCallsUnknown && !this.#isMissed(trace);
   }
 
   callsUnknown(resource: string): void {
+    const { coverage, metrics } = this.#context;
     this.#of(resource).areCallsUnknown = true;
-    if (!this.#context.hasClient(resource)) this.#context.metrics.tracedCalls.withdraw(resource);
+    if (!coverage.hasClient(resource)) metrics.tracedCalls.withdraw(resource);
   }
 
   /** The sources of a resource by the trace. Also creates or withdraws its series, so call it regularly. */
   sourcesOf(resource: string, mode: TraceMode, { isWatched }: { readonly isWatched: boolean }): Source[] {
-    const { metrics, monoMs, hasClient, needsNoWindow } = this.#context;
-    const coverage = this.#resources.get(resource);
-    if (mode === 'off' || coverage === undefined) return [];
+    const { metrics, monoMs, coverage, needsNoWindow } = this.#context;
+    const { trace, hasClient } = coverage.of(resource);
+    if (mode === 'off' || trace === undefined) return [];
     // Without the grants, the calls that are left are all failures.
-    if (this.#isMissed(coverage) && !hasClient(resource)) metrics.tracedCalls.withdraw(resource);
-    const isAlways = mode === 'always' && coverage.hasGrant && !this.#isMissed(coverage);
+    if (this.#isMissed(trace) && !hasClient) metrics.tracedCalls.withdraw(resource);
+    const isAlways = mode === 'always' && trace.hasGrant && !this.#isMissed(trace);
     const isLookedFor =
       mode === 'always'
-        ? !this.#isMissed(coverage)
+        ? !this.#isMissed(trace)
         : isWatched && !needsNoWindow(resource) && !this.isMisread(resource);
-    const seesLosses = isLookedFor && (coverage.hasLoss || monoMs() >= coverage.tokenlessUntilMs);
+    const seesLosses = isLookedFor && (trace.hasLoss || monoMs() >= trace.tokenlessUntilMs);
     if (seesLosses) metrics.tracedLosses.admit(resource);
-    else if (!coverage.hasLoss && !hasClient(resource)) metrics.tracedLosses.withdraw(resource);
+    else if (!trace.hasLoss && !hasClient) metrics.tracedLosses.withdraw(resource);
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
   }
 
-  #isMissed({ missedGrants, missedSinceMs, misreadUntilMs }: Coverage): boolean {
+  #isMissed({ missedGrants, missedSinceMs, misreadUntilMs }: TraceRecord): boolean {
     const nowMs = this.#context.monoMs();
     return (
       nowMs < misreadUntilMs || (missedGrants >= MAX_MISSED_GRANTS && nowMs - missedSinceMs > MAX_LAG_MS)
     );
   }
 
-  #of(resource: string): Coverage {
-    const known = this.#resources.get(resource);
-    if (known) return known;
-    const coverage = {
-      missedGrants: 0,
-      missedSinceMs: 0,
-      hasGrant: false,
-      hasLoss: false,
-      areCallsUnknown: false,
-      tokenlessUntilMs: Number.NEGATIVE_INFINITY,
-      misreadUntilMs: Number.NEGATIVE_INFINITY,
-      unfollowedMs: Number.NEGATIVE_INFINITY,
-    };
-    if (this.#resources.size < MAX_RESOURCES) this.#resources.set(resource, coverage);
-    return coverage;
+  #of(resource: string): TraceRecord {
+    return this.#context.coverage.of(resource).traced();
   }
 }

@@ -1,0 +1,17 @@
+import type { Library } from '../libraries/library.js';
+import type { KeyFamily } from './seen-keys.js';
+
+/** Keys that are, or may be, locks. */
+export interface Found {
+  readonly family: KeyFamily;
+  readonly library: Library | undefined;
+  /** The evidence, or the doubt. */
+  readonly reason: string;
+  /** Why no pattern selects them, although they are certainly locks. */
+  readonly obstacle?: string;
+}
+
+export interface SelectedLock extends Found {
+  /** The patterns that were added for it. */
+  readonly patterns: readonly string[];
+}

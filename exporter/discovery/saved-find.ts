@@ -1,0 +1,88 @@
+import { z } from 'zod';
+import { libraryById } from '../libraries/all.js';
+import { shapeOf } from '../libraries/key-shape.js';
+import type { LiveSelection } from '../libraries/live-selection.js';
+import { groupBy } from '../model/basics.js';
+import type { SelectedLock } from './found.js';
+import { KeyHistory, total } from './seen-keys.js';
+
+const count = z.number().finite().min(0);
+const COUNTED = ['released', 'expired', 'renewed', 'returned', 'regranted', 'replaced'] as const;
+
+const findSchema = z.object({
+  shape: z.string(),
+  look: z.enum(['library', 'token', 'flag', 'brief', 'data']),
+  /** The library that the keys show, and the one that they are taken for. */
+  shownLibrary: z.string().optional(),
+  library: z.string().optional(),
+  reason: z.string(),
+  patterns: z.array(z.string()),
+  /** One name for each of its resources, with `0` in place of each id. */
+  examples: z.array(z.string()).min(1),
+  changes: z.record(z.enum(COUNTED), count),
+  wasReleased: z.boolean(),
+  hasExpired: z.boolean(),
+  isOfKnownLibrary: z.boolean(),
+  /** Wall time at which it was last in use. */
+  usedAtMs: count,
+});
+
+/** The finds of a store as `--state-dir` keeps them. They hold shapes of keys, and no key with an id or token. */
+export const savedFindsSchema = z.object({
+  locks: z.array(findSchema),
+  locksOf: z.array(z.string()),
+  resourceRules: z.array(z.object({ pattern: z.string(), name: z.string() })),
+  ignore: z.array(z.string()),
+});
+export type SavedFinds = z.infer<typeof savedFindsSchema>;
+
+/** Locks of one shape, with the evidence that outlasts their sample. */
+export interface Find extends SelectedLock {
+  /** Monotonic times: when it was first found, when its patterns last grew, and when a sample last had it. */
+  readonly foundMs: number;
+  readonly selectedMs: number;
+  readonly sampledMs: number;
+  readonly wasReleased: boolean;
+  readonly hasExpired: boolean;
+  readonly isOfKnownLibrary: boolean;
+  /** It is from `--state-dir`, and no sample has had it since. */
+  readonly isRestored: boolean;
+}
+
+/** Undefined if no name without ids stands for it. */
+export function saveFind(
+  { family, library, reason, patterns, wasReleased, hasExpired, isOfKnownLibrary }: Find,
+  { live, usedAtMs }: { readonly live: LiveSelection; readonly usedAtMs: number },
+): SavedFinds['locks'][number] | undefined {
+  const { shape, look, keys } = family;
+  const resourceOf = (name: string) => live.classify(Buffer.from(name, 'latin1'));
+  const examples = [...groupBy(keys, ({ name }) => resourceOf(name))].flatMap(
+    ([resource, [{ name }]]) =>
+      [shape, shapeOf(name)]
+        .map((one) => Buffer.from(one.replaceAll('*', '0')).toString('latin1'))
+        .find((one) => live.lockKeys.matches(one) && resourceOf(one) === resource) ?? [],
+  );
+  if (examples.length === 0) return undefined;
+  const changes = Object.fromEntries(COUNTED.map((change) => [change, total(keys, change)]));
+  return {
+    ...{ shape, look, shownLibrary: family.library?.id, library: library?.id, reason, examples },
+    ...{ patterns: [...new Set(patterns)], wasReleased, hasExpired, isOfKnownLibrary, usedAtMs },
+    changes: changes as Record<(typeof COUNTED)[number], number>,
+  };
+}
+
+export function restoreFind(
+  saved: SavedFinds['locks'][number],
+  times: Pick<Find, 'foundMs' | 'sampledMs'>,
+): Find {
+  const { shape, look, reason, patterns, wasReleased, hasExpired, isOfKnownLibrary } = saved;
+  const keys = saved.examples.map((name, at) =>
+    Object.assign(new KeyHistory(name), at === 0 && saved.changes),
+  );
+  const library = libraryById(saved.shownLibrary);
+  return {
+    family: { shape, look, library, keys, hasMore: false, hasKeyWithoutExpiry: false },
+    ...{ library: libraryById(saved.library), reason, patterns, wasReleased, hasExpired, isOfKnownLibrary },
+    ...{ ...times, selectedMs: Number.NEGATIVE_INFINITY, isRestored: true },
+  };
+}

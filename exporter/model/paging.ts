@@ -1,0 +1,38 @@
+// When a lost lock pages. The alert rules, the web UI and the findings all read these tables.
+
+/** The alerts that page for one lost lock, with the policy that each needs. */
+export const LOSS_ALERTS = {
+  RedisLockSplitBrain: { needsPage: false, listedAs: undefined },
+  RedisLockOverlap: { needsPage: true, listedAs: undefined },
+  RedisLockFenceRegression: { needsPage: true, listedAs: undefined },
+  RedisLockLost: { needsPage: true, listedAs: undefined },
+  RedisLockOverrun: { needsPage: true, listedAs: 'mutex' },
+} as const;
+export type LossAlert = keyof typeof LOSS_ALERTS;
+
+const ADD_TRACE = 'use --trace auto';
+
+/** Why a loss would not page although the settings ask for it, each with its fix. */
+export const OBSTACLES = {
+  not_selected: 'select these locks with --key-pattern, and leave other keys out with --ignore',
+  not_watched: 'the log says why their keys are not watched',
+  no_evidence: 'the library shows no late holder, so count losses in the application',
+  needs_trace: ADD_TRACE,
+  unfollowed: 'raise --trace-share, or see the log for why the trace had gaps',
+  replica: 'give the exporter the address of the master',
+  starting: 'see the log for why Redis does not answer',
+  refused: `give the Redis user +info +client|list, or ${ADD_TRACE}`,
+  too_many_clients: `Redis has too many clients to list them, so ${ADD_TRACE}`,
+  incomplete_list: `CLIENT LIST leaves out clients, so ${ADD_TRACE}`,
+  idle_timeout: `raise the timeout of Redis above the lease, or ${ADD_TRACE}`,
+  silent_host: `a host has only connections that can show no life, so ${ADD_TRACE}`,
+  churn: `connections come and go, so ${ADD_TRACE}`,
+  few_releases: `too few releases were seen, so wait or ${ADD_TRACE}`,
+} as const;
+export type Obstacle = keyof typeof OBSTACLES;
+
+/** Reasons that need no action. `settings`: the policy or `--sample-mode` does not ask for a page. */
+export const INTENDED = ['ok', 'settings'] as const;
+
+/** The label `reason` of `redis_lock_loss_would_page`. */
+export type PagingReason = (typeof INTENDED)[number] | Obstacle;

@@ -1,0 +1,79 @@
+import { z } from 'zod';
+import type { Clock } from '../../../contract/clock.js';
+import { UNREAD } from '../../libraries/lock-reader.js';
+import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
+import type { InterruptedHold, Interruption } from './interruption.js';
+import { hasCompanionExpiry, type KnownKey, newKey, type ReadingTime } from './known-key.js';
+
+const number = z.number().finite();
+const time = z.object({ atMs: number, serverUs: number });
+
+/** An open hold as `--state-dir` keeps it: by wall times, and with the digest of its token in place of any detail of its holder. */
+export const savedHoldSchema = z.object({
+  /** One character for each byte. */
+  key: z.string(),
+  owner: z.string(),
+  type: z.string().nullable(),
+  library: z.string().optional(),
+  isOwnerReused: z.boolean(),
+  leftMs: number,
+  leaseMs: number,
+  since: time,
+  lastSeen: time,
+  /** Absent unless its grant or a renewal was watched. */
+  watched: z.object({ isGrantSeen: z.boolean(), renewals: number }).optional(),
+  serverId: z.string().optional(),
+  /** The hold was open up to this time, on a server with this data. */
+  heardAtMs: number,
+  data: z.object({
+    name: z.string().nullable(),
+    fullFlushes: number,
+    flushes: number,
+    countsFlushes: z.boolean(),
+    evicted: number.optional(),
+  }),
+});
+export type SavedHold = z.infer<typeof savedHoldSchema>;
+
+type Clocks = Pick<Clock, 'monoMs' | 'wallMs'>;
+
+/** Undefined for a hold that cannot expire under its holder, or whose loss its client reports. A sweep finds those again. */
+export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks): SavedHold | undefined {
+  const { name, owner, type, facts, leftMs, hold } = key;
+  const { data, heardMs } = interruption;
+  const isPlain = facts.reports !== 'yes' && !facts.staysAfterRelease && !hasCompanionExpiry(key);
+  if (!isPlain || owner === null || leftMs === null || !data || name.length > MAX_KEPT_KEY_BYTES)
+    return undefined;
+  const wallOf = (monoMs: number) => Math.round(clock.wallMs() - clock.monoMs() + monoMs);
+  const timeOf = ({ monoMs, serverUs }: ReadingTime) => ({ atMs: wallOf(monoMs), serverUs });
+  const { fullFlushes, flushes, countsFlushes, evicted } = data;
+  return {
+    ...{ key: name, owner, type, library: facts.library, isOwnerReused: facts.isOwnerReused },
+    ...{ leftMs, leaseMs: key.longestLeftMs, since: timeOf(key.heldSince), lastSeen: timeOf(key.lastSeen) },
+    watched: hold && { isGrantSeen: hold.state === 'granted', renewals: hold.renewals },
+    serverId: key.lastSeen.serverId,
+    heardAtMs: wallOf(heardMs),
+    data: { name: data.name, fullFlushes, flushes, countsFlushes, evicted },
+  };
+}
+
+export function restoreHold(
+  saved: SavedHold,
+  place: Pick<KnownKey, 'resource' | 'part'>,
+  clock: Clocks,
+): { readonly key: KnownKey; readonly interruption: Interruption } {
+  const { key: name, owner, type, library, isOwnerReused, leftMs, serverId, watched } = saved;
+  const monoOf = (atMs: number) => clock.monoMs() + Math.min(0, atMs - clock.wallMs());
+  const timeOf = ({ atMs, serverUs }: SavedHold['since']) => ({ monoMs: monoOf(atMs), serverUs, serverId });
+  const facts = { ...UNREAD, library, holders: 1, isOwnerReused, reports: 'no', isPartial: true } as const;
+  const key = newKey({ name, ...place, sweep: 0 }, { type, owner, facts, leftMs, time: timeOf(saved.since) });
+  const [lastSeen, sinceMs] = [timeOf(saved.lastSeen), key.heldSince.monoMs];
+  key.lastSeen = lastSeen;
+  key.longestLeftMs = saved.leaseMs;
+  key.hold = watched && {
+    ...{ state: watched.isGrantSeen ? 'granted' : 'joined', sinceMs, renewals: watched.renewals },
+    ...{ extendedMs: lastSeen.monoMs + leftMs - saved.leaseMs, sign: undefined, peakUse: 0 },
+  };
+  const data = { ...saved.data, evicted: saved.data.evicted, keys: 0, connection: 0 };
+  return { key, interruption: { data, heardMs: monoOf(saved.heardAtMs), isSudden: false } };
+}

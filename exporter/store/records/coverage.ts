@@ -1,0 +1,156 @@
+import type { UnselectedLocks } from '../../discovery/finds.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import type { Reports, Source } from '../../model/events.js';
+import { followsHolds, RECENT_MS } from '../../model/figures.js';
+import { ResourceRecord } from './record.js';
+
+/** Far above the cardinality limit of the metrics. */
+export const MAX_RESOURCES = 10_000;
+/** A shorter gap, such as a reconnect, hides no whole lease, and the holds across it are read again. */
+const MIN_GAP_MS = 1000;
+/** Sources are listed once a second, so a resource that is missing from one list may have had a short gap. */
+const MIN_UNLISTED_MS = 1500;
+
+/** The ways in which Redis is read now. */
+export interface Reading {
+  readonly isSweeping: boolean;
+  /** False for a key that the settings have ruled out since it was seen. */
+  selects(key: string): boolean;
+  watches(key: string): boolean;
+  /** Since when a key like this would have been seen. Undefined if that is known only from its first reading on. */
+  watchedSinceMs(key: string): number | undefined;
+  traces(resource: string, key: string): readonly Source[];
+}
+
+interface CoverageContext {
+  readonly metrics: Pick<StoreMetrics, 'count' | 'countUnwatched' | 'nameOf'>;
+  readonly hasOwner: Reports['hasOwner'];
+}
+
+interface Gap {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+/**
+ * The record of each resource of a store, and of each family of locks that is known but not watched. All sources write
+ * to it. The verdict and every answer about paging read it.
+ */
+export class Coverage implements Reports {
+  readonly hasOwner: Reports['hasOwner'];
+  readonly #metrics: CoverageContext['metrics'];
+  readonly #records = new Map<string, ResourceRecord>();
+  /** A gap of the whole watch, since the last tick. */
+  #gap: Gap | undefined;
+
+  constructor({ metrics, hasOwner }: CoverageContext) {
+    this.#metrics = metrics;
+    this.hasOwner = hasOwner;
+  }
+
+  get all(): ReadonlyMap<string, ResourceRecord> {
+    return this.#records;
+  }
+
+  /** Creates the record when it is new. Beyond the limit it is not kept. */
+  of(resource: string): ResourceRecord {
+    const known = this.#records.get(resource);
+    if (known) return known;
+    const record = new ResourceRecord();
+    if (this.#records.size < MAX_RESOURCES) this.#records.set(resource, record);
+    else this.#metrics.count('exporter_ledger_evicted_total', 1, 'resources');
+    return record;
+  }
+
+  /** The resources that have a row, by the names under which the metrics show them. */
+  shown(): [resource: string, record: ResourceRecord][] {
+    return [...this.#records].filter(([, { sources }]) => sources !== undefined);
+  }
+
+  hasClient(resource: string): boolean {
+    return this.#records.get(resource)?.hasClient ?? false;
+  }
+
+  hasResource(resource: string): boolean {
+    const record = this.#records.get(resource);
+    return record !== undefined && (record.hasClient || record.isMarked);
+  }
+
+  /** Further keys of a resource are selected from now on, so nothing is known about their past. */
+  widened(resource: string): void {
+    Object.assign(this.of(resource), { watchedSinceMs: undefined, wasUnwatched: true });
+  }
+
+  /**
+   * Takes the locks that the search cannot select. They stay for a while, because its next sample may lack them.
+   * @param isSettled whether locks of this name are selected or ruled out by now
+   */
+  setUnselected(all: readonly UnselectedLocks[], nowMs: number, isSettled: (name: string) => boolean): void {
+    for (const [name, record] of this.#records) if (isSettled(name)) record.unselected = undefined;
+    for (const { name, ...facts } of all) this.of(name).unselected = { ...facts, untilMs: nowMs + RECENT_MS };
+  }
+
+  /** The watch may have missed changes of any resource in this time. */
+  wasBlind(sinceMs: number, untilMs: number): void {
+    if (untilMs - sinceMs >= MIN_GAP_MS)
+      this.#gap = { sinceMs: Math.min(sinceMs, this.#gap?.sinceMs ?? sinceMs), untilMs };
+  }
+
+  /** Updates the sources of all resources, and counts their gaps. Call it every second. */
+  tick(nowMs: number, reading: Reading): void {
+    const byName = this.#sourcesByName(nowMs, reading);
+    for (const name of byName.keys()) this.of(name);
+    for (const [name, record] of this.#records) {
+      const sources = [...(byName.get(name) ?? [])];
+      // While all selected keys are read, a resource without a source is no longer selected.
+      const staysShown = record.sources !== undefined && !reading.isSweeping;
+      const isUnselected = record.unselected !== undefined && byName.has(name);
+      const wasShown = record.sources !== undefined;
+      record.sources = sources.length > 0 || staysShown || isUnselected ? sources : undefined;
+      if (record.sources || wasShown) updateWatchedSince(record, nowMs, reading);
+      if (record.sources) this.#countGap(name, record, nowMs);
+    }
+    this.#gap = undefined;
+  }
+
+  /** Resources beyond the limit of the metrics share one name. */
+  #sourcesByName(nowMs: number, reading: Reading): Map<string, Set<Source>> {
+    const byName = new Map<string, Set<Source>>();
+    for (const [resource, record] of this.#records) {
+      const { hasClient, key, unselected } = record;
+      if (unselected && nowMs >= unselected.untilMs) record.unselected = undefined;
+      if (!hasClient && key === undefined && !record.unselected) continue;
+      const name = this.#metrics.nameOf(resource);
+      const sources = byName.get(name) ?? new Set();
+      byName.set(name, sources);
+      if (hasClient) sources.add('client');
+      if (key === undefined || !reading.selects(key)) continue;
+      for (const source of reading.traces(resource, key)) sources.add(source);
+      if (reading.watches(key)) sources.add('watch');
+      if (reading.isSweeping) sources.add('sweep');
+    }
+    return byName;
+  }
+
+  /** Counts the time in which a resource that was followed before had no source that sees every hold. */
+  #countGap(name: string, record: ResourceRecord, nowMs: number): void {
+    const { sources = [], followedMs: lastMs } = record;
+    if (followsHolds(sources)) record.followedMs = nowMs;
+    if (lastMs === undefined) return;
+    if (!sources.includes('client') && !sources.includes('trace_always')) record.dependedMs = nowMs;
+    const isUnlisted = !followsHolds(sources) && nowMs - lastMs >= MIN_UNLISTED_MS;
+    const gap = isUnlisted ? { sinceMs: lastMs, untilMs: nowMs } : this.#gap;
+    if (gap === undefined || record.dependedMs < gap.sinceMs || gap.untilMs <= record.countedMs) return;
+    this.#metrics.countUnwatched(name, gap.untilMs - Math.max(gap.sinceMs, record.countedMs));
+    record.countedMs = gap.untilMs;
+  }
+}
+
+/** A resource that is new has been watched for as long as a lock of it would have been seen. */
+function updateWatchedSince(record: ResourceRecord, nowMs: number, reading: Reading): void {
+  const { sources = [], key, wasUnwatched } = record;
+  if (!followsHolds(sources)) Object.assign(record, { watchedSinceMs: undefined, wasUnwatched: true });
+  else if (wasUnwatched) record.watchedSinceMs ??= nowMs;
+  else if (sources.includes('client')) record.watchedSinceMs ??= Number.NEGATIVE_INFINITY;
+  else record.watchedSinceMs ??= (key === undefined ? undefined : reading.watchedSinceMs(key)) ?? nowMs;
+}

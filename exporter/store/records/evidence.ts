@@ -1,0 +1,104 @@
+import { libraryById } from '../../libraries/all.js';
+import { lateHolderSigns } from '../../libraries/late-holder.js';
+import type { Paging } from '../../model/figures.js';
+import type { PagingReason } from '../../model/paging.js';
+import {
+  CLOSING_MS,
+  CONNECTION_HINTS,
+  type ConnectionWatch,
+} from '../../sources/connections/connection-watch.js';
+import { shortTime } from '../../text/plain.js';
+import type { ResourceRecord } from './record.js';
+
+/** Whether a late holder would be noticed, and on what condition or why not. */
+export interface Evidence extends Paging {
+  readonly reason: PagingReason;
+}
+
+/** The facts about the store that evidence depends on. */
+export interface StoreFacts {
+  /** `--trace` is not off, so it is no advice. */
+  readonly isTraceAsked: boolean;
+  /** `--sample-mode` is `watch`. */
+  readonly isWatchAsked: boolean;
+  readonly isReplica: boolean;
+  /** The time by which connections are judged. */
+  readonly periodMs: number;
+  /** Undefined without `--watch-connections`. */
+  readonly connections:
+    | Pick<ConnectionWatch, 'state' | 'calmShare' | 'idleTimeoutMs' | 'hasOneAddress' | 'hasSilentHost'>
+    | undefined;
+}
+
+/** Below this share of calm time, the inference is said to work only at times. */
+const CALM_ENOUGH = 0.9;
+
+/** The proof by a holder's token. Undefined if the trace does not look for it. */
+export function tokenEvidence(
+  { sources = [], library }: ResourceRecord,
+  { isReplica }: StoreFacts,
+  { hasUnfollowed }: { readonly hasUnfollowed: boolean },
+): Evidence | undefined {
+  if (!sources.includes('trace') || !lateHolderSigns(libraryById(library)).token) return undefined;
+  if (isReplica) return no('replica', 'a replica does not get the commands of a late holder; use the master');
+  if (!hasUnfollowed) return yes('when its holder comes back with its token');
+  const text = 'the trace did not wait for every holder; the log or the ticket says why';
+  return { ...no('unfollowed', text), pages: 'at_times' };
+}
+
+/** The inference that a holder's process lives: by its other locks, or by the connections. */
+export function lifeEvidence(record: ResourceRecord, facts: StoreFacts): Evidence {
+  const signs = lateHolderSigns(libraryById(record.library));
+  const canTrace = signs.token && !facts.isTraceAsked;
+  const byConnections = signs.connections ? connectionEvidence(record, facts, canTrace) : undefined;
+  if (signs.process) {
+    const or = byConnections?.pages === 'yes' ? ', or if all connections stay open' : '';
+    return yes(`when its process uses a lock again${or}`);
+  }
+  if (byConnections) return byConnections;
+  if (canTrace) return no('needs_trace', 'add --trace auto');
+  return signs.token && !record.sources?.includes('trace_always')
+    ? no('needs_trace', 'only the trace can show its late holders, and it cannot now')
+    : no('no_evidence', 'its library shows no late holder; count losses in the application');
+}
+
+function connectionEvidence(
+  { leaseMs = 0, isNormallyReleased }: ResourceRecord,
+  { connections, periodMs }: StoreFacts,
+  canTrace: boolean,
+): Evidence {
+  const orTrace = canTrace ? ', or add --trace auto' : '';
+  const addTrace = canTrace ? '; add --trace auto' : '';
+  if (connections === undefined) return no('needs_trace', `add --watch-connections${orTrace}`);
+  const { state, idleTimeoutMs = Number.POSITIVE_INFINITY } = connections;
+  if (state !== 'ok') return no(state, CONNECTION_HINTS[state]);
+  // A late holder is idle by its nature, so the timeout closes its connection.
+  if (idleTimeoutMs <= leaseMs + 2 * CLOSING_MS)
+    return no(
+      'idle_timeout',
+      `Redis closes a connection that is idle for ${shortTime(idleTimeoutMs)}, as that of a late holder is; raise its timeout${orTrace}`,
+    );
+  if (connections.hasSilentHost(periodMs))
+    return no(
+      'silent_host',
+      `a host has only connections that track keys or subscribe, so it cannot show that it is alive${addTrace}`,
+    );
+  if (!isNormallyReleased)
+    return no('few_releases', 'it needs three releases first, and more releases than expiries');
+  const calmShare = connections.calmShare(leaseMs, periodMs);
+  const calm = `${Math.floor(calmShare * 100)}% of the time`;
+  if (calmShare < CALM_ENOUGH) {
+    const text = `connections come and go: all stayed open ${calm}${addTrace}`;
+    return { pages: calmShare > 0 ? 'at_times' : 'no', reason: 'churn', text, calmShare };
+  }
+  const proxy = connections.hasOneAddress ? '; all clients have one address, which may be a proxy’s' : '';
+  return { ...yes(`if all connections stay open, as they did ${calm}${proxy}`), calmShare };
+}
+
+export function yes(text: string): Evidence {
+  return { pages: 'yes', reason: 'ok', text, calmShare: null };
+}
+
+export function no(reason: Exclude<PagingReason, 'ok'>, text: string): Evidence {
+  return { pages: 'no', reason, text, calmShare: null };
+}

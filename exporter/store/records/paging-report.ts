@@ -1,0 +1,74 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { Settings } from '../../config/settings.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import { sumBy } from '../../model/basics.js';
+import { type Log, MESSAGES } from '../../model/log.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import type { CountHistory } from '../figures.js';
+import type { Coverage } from './coverage.js';
+import type { Evidence } from './evidence.js';
+import { judgePaging, type PolicyFacts } from './paging.js';
+import type { TraceReach } from './trace-reach.js';
+
+/** Judging the connections takes time for each resource, so the gauge is updated only this often, and when a source comes or goes. */
+const PUBLISH_MS = 5000;
+
+interface JudgedStore {
+  readonly settings: Settings;
+  readonly coverage: Coverage;
+  readonly history: CountHistory;
+  readonly sampling: RedisSources | undefined;
+  policyFacts(resource: string): PolicyFacts;
+}
+
+interface ReportContext {
+  readonly clock: Pick<Clock, 'monoMs'>;
+  readonly log: Log;
+  readonly metrics: Pick<StoreMetrics, 'publishPaging'>;
+  readonly reach: Pick<TraceReach, 'hasUnfollowed'>;
+}
+
+/** Says whether a loss would page: to the web UI, to Prometheus, and once for each found resource to the log. */
+export class PagingReport {
+  readonly #store: JudgedStore;
+  readonly #context: ReportContext;
+  readonly #logged = new Set<string>();
+  #published = { sources: 0, dueMs: Number.NEGATIVE_INFINITY };
+
+  constructor(store: JudgedStore, context: ReportContext) {
+    this.#store = store;
+    this.#context = context;
+  }
+
+  of(resource: string): Evidence {
+    const { settings, coverage, history, sampling } = this.#store;
+    const { clock, reach } = this.#context;
+    return judgePaging(coverage.of(resource), {
+      ...this.#store.policyFacts(resource),
+      isTraceAsked: settings.trace !== 'off',
+      isWatchAsked: settings.sampleMode === 'watch',
+      isReplica: sampling?.watch.isOnReplica === true,
+      periodMs: history.periodMs(clock.monoMs()),
+      connections: sampling?.connections,
+      hasUnfollowed: reach.hasUnfollowed(resource),
+    });
+  }
+
+  /** Call it every second. */
+  tick(nowMs: number): void {
+    const { log, metrics } = this.#context;
+    // Another exporter, or the application itself, may page for the locks of a client that does not report here.
+    const known = this.#store.coverage.shown().filter(([, { reportsElsewhere }]) => !reportsElsewhere);
+    const sources = sumBy(known, ([, record]) => 1 + (record.sources?.length ?? 0));
+    if (nowMs < this.#published.dueMs && sources === this.#published.sources) return;
+    this.#published = { sources, dueMs: nowMs + PUBLISH_MS };
+    const judged = known.map(([resource]) => ({ resource, ...this.of(resource) }));
+    metrics.publishPaging(judged.map(({ resource, reason }) => [resource, reason]));
+    for (const { resource, pages, text } of judged) {
+      if (pages !== 'yes' || this.#logged.has(resource) || !this.#store.policyFacts(resource).isFound)
+        continue;
+      this.#logged.add(resource);
+      log.info(MESSAGES.wouldPage, { resource, condition: text });
+    }
+  }
+}

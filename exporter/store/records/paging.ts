@@ -1,0 +1,102 @@
+import type { ResourcePolicy } from '../../config/policy.js';
+import { isGivenUp } from '../../findings/kinds.js';
+import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
+import { libraryById } from '../../libraries/all.js';
+import { lateHolderSigns } from '../../libraries/late-holder.js';
+import { LOSS_ALERTS, type LossAlert, OBSTACLES } from '../../model/paging.js';
+import { type Evidence, lifeEvidence, no, type StoreFacts, tokenEvidence, yes } from './evidence.js';
+import type { ResourceRecord } from './record.js';
+
+/** The policy of a resource, and where it comes from. */
+export interface PolicyFacts {
+  readonly policy: ResourcePolicy;
+  readonly isListed: boolean;
+  /** Its policy comes from `--discover`. */
+  readonly isFound: boolean;
+  /** A found lock that was never released is no mutex after its first expiry, but the rules remember that it was. */
+  readonly wasMutex?: boolean;
+}
+
+const NEVER_RELEASED =
+  'it has not been seen released, so it may be meant to expire; if not, list it with kind: mutex';
+
+/** Why the policy keeps an alert from paging. Undefined if it does not. */
+function whyMuted(
+  alert: LossAlert,
+  { policy, isListed, isFound, wasMutex }: PolicyFacts,
+): string | undefined {
+  const { needsPage, listedAs } = LOSS_ALERTS[alert];
+  if (needsPage && !policy.page)
+    return isFound
+      ? 'it is of no known library, so it opens tickets until a settings file lists it'
+      : 'its policy has page: false';
+  const kind = policy.kind === 'unknown' && wasMutex ? 'mutex' : policy.kind;
+  if (listedAs === undefined || (isListed && kind === listedAs)) return undefined;
+  return isFound && kind === 'unknown' ? NEVER_RELEASED : `it is not listed with kind: ${listedAs}`;
+}
+
+/** Whether a holder that outlives its lock would page now, by the shipped alerts. If not, what would change that. */
+export function judgePaging(
+  record: ResourceRecord,
+  facts: PolicyFacts & StoreFacts & { readonly hasUnfollowed: boolean },
+): Evidence {
+  const { sources = [], unselected } = record;
+  const muted = whyMuted('RedisLockLost', facts);
+  if (muted) return no('settings', muted);
+  if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
+  if (sources.includes('client')) return yes('its lock client reports losses');
+  if (facts.policy.kind === 'cron') return no('settings', 'set kind: mutex if its holders should release it');
+  const token = tokenEvidence(record, facts, facts);
+  if (token?.pages === 'yes') return token;
+  const life = judgeOverruns(record, facts);
+  if (life.pages !== 'no') return life;
+  if (token) return token;
+  return pagesOnExpiries(record, facts)
+    ? { ...life, text: `only three expiries in 15 minutes do; ${life.text}` }
+    : life;
+}
+
+function judgeOverruns(record: ResourceRecord, facts: PolicyFacts & StoreFacts): Evidence {
+  const muted = whyMuted('RedisLockOverrun', facts);
+  if (!record.sources?.includes('watch')) {
+    const reason = muted || !facts.isWatchAsked ? 'settings' : 'not_watched';
+    return no(reason, 'its keys are not watched; the log says why');
+  }
+  if (muted === undefined) return lifeEvidence(record, facts);
+  const canTrace = !facts.isTraceAsked && lateHolderSigns(libraryById(record.library)).token;
+  const advice = `list it under resources: with kind: mutex${canTrace ? ', or add --trace auto' : ''}`;
+  return no('settings', muted === NEVER_RELEASED ? muted : advice);
+}
+
+/** Whether a finding has paged, by the present settings. */
+export function judgeFindingPaging(
+  finding: ShownFinding,
+  record: ResourceRecord | undefined,
+  facts: PolicyFacts,
+): FindingPaging {
+  const alert = alertOf(finding);
+  const muted = whyMuted(alert ?? 'RedisLockLost', facts);
+  if (alert || muted) return muted ? { pages: false, text: muted } : { pages: true, text: alert ?? '' };
+  if (finding.kind !== 'expired' || finding.certain === false)
+    return { pages: false, text: 'no loss is proven' };
+  if (facts.policy.kind === 'unknown' && !facts.wasMutex) return { pages: false, text: NEVER_RELEASED };
+  const text = pagesOnExpiries(record, facts)
+    ? 'that takes three expiries in 15 minutes'
+    : 'its holder was not seen alive, and may have been killed';
+  return { pages: false, text };
+}
+
+function alertOf(finding: ShownFinding): LossAlert | undefined {
+  const { kind, certain, holderSeenAlive } = finding;
+  if (kind === 'overlap') return 'RedisLockOverlap';
+  if (kind === 'fence_regression') return 'RedisLockFenceRegression';
+  if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
+  if (kind === 'ghost_holder' || (kind === 'lost' && !isGivenUp(finding))) return 'RedisLockLost';
+  return holderSeenAlive && 'RedisLockOverrun';
+}
+
+function pagesOnExpiries(record: ResourceRecord | undefined, { policy, isListed }: PolicyFacts): boolean {
+  const { kind, pageOn } = policy;
+  const isToldApart = pageOn === 'overruns' || record?.sources?.includes('trace');
+  return isListed && (kind === 'mutex' || kind === 'try') && !isToldApart;
+}

@@ -1,0 +1,124 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import type { Clock } from '../../contract/clock.js';
+import { writeRedisAddress } from '../config/redis-url.js';
+import type { Settings } from '../config/settings.js';
+import { savedFindsSchema } from '../discovery/saved-find.js';
+import type { StoreDiscovery } from '../discovery/store-discovery.js';
+import type { Findings } from '../findings/findings.js';
+import type { StoreMetrics } from '../metrics/recorder.js';
+import { COUNT_NAMES } from '../model/counts.js';
+import { RECENT_MS } from '../model/figures.js';
+import { type SavedHold, savedHoldSchema, saveHold } from '../sources/keys/saved-hold.js';
+import type { RedisSources } from '../sources/redis-sources.js';
+import type { CountHistory } from './figures.js';
+import type { Coverage } from './records/coverage.js';
+
+/** The file is written every few seconds, so its size is limited. The oldest holds are kept. */
+const MAX_HOLDS = 2000;
+
+const count = z.number().finite().min(0);
+const resourceSchema = z.object({
+  resource: z.string(),
+  library: z.string().optional(),
+  leaseMs: count.optional(),
+  isMarked: z.boolean(),
+  ends: z.object({ released: count, expired: count, cameBack: z.boolean(), longestMs: count }),
+  /** Wall time at which each count of the verdict last rose. */
+  counts: z.partialRecord(z.enum(COUNT_NAMES), count),
+});
+
+const savedWatchSchema = z.object({
+  /** A digest of the address and the database. */
+  redis: z.string(),
+  finds: savedFindsSchema.optional(),
+  resources: z.array(resourceSchema),
+  holds: z.array(savedHoldSchema),
+  omittedHolds: count,
+});
+type SavedWatch = z.infer<typeof savedWatchSchema>;
+
+interface Store {
+  readonly settings: Settings;
+  readonly sampling: RedisSources | undefined;
+  readonly coverage: Coverage;
+  readonly history: CountHistory;
+  readonly discovery: StoreDiscovery;
+  readonly findings: Findings;
+}
+
+interface SavingContext {
+  readonly clock: Clock;
+  readonly metrics: Pick<StoreMetrics, 'count'>;
+}
+
+/** What the next exporter needs to go on with the watch of a store. Open holds have keys, so they need `--reveal-keys`. */
+export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
+  const { settings, sampling, coverage, history, discovery } = store;
+  const open = settings.revealKeys ? [...(sampling?.watch.openHolds() ?? [])] : [];
+  const oldest = open.sort((a, b) => a.key.heldSince.monoMs - b.key.heldSince.monoMs).slice(0, MAX_HOLDS);
+  const risen = history.lastRisen(clock.monoMs());
+  const wallOf = (monoMs: number) => Math.floor((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
+  const resources = [...coverage.all].flatMap(([resource, record]) => {
+    const { library, leaseMs, isMarked, ends, earlierCounts, sources } = record;
+    const counts = Object.fromEntries([
+      ...Object.entries(earlierCounts).filter(([, atMs]) => clock.wallMs() - atMs < RECENT_MS),
+      ...(risen.get(resource) ?? []).map(([name, monoMs]) => [name, wallOf(monoMs)] as const),
+    ]);
+    const isListed = settings.policies.has(resource) || discovery.policies.has(resource);
+    // The history of a resource that is seldom used must outlast more than one restart.
+    const isKept = isListed || sources !== undefined || Object.keys(counts).length > 0;
+    return isKept ? [{ resource, library, leaseMs, isMarked, ends, counts }] : [];
+  });
+  return {
+    redis: redisOf(settings),
+    finds: discovery.save(),
+    resources,
+    holds: oldest.flatMap((hold) => saveHold(hold, clock) ?? []),
+    omittedHolds: open.length - oldest.length,
+  };
+}
+
+/**
+ * Goes on from a saved watch. Call it before the store starts. Returns false if the content is damaged.
+ * @param isStillWatched its exporter is running, and sees the end of its holds itself
+ */
+export function restoreWatch(
+  store: Store,
+  content: unknown,
+  { clock, metrics, isStillWatched }: SavingContext & { readonly isStillWatched: boolean },
+): boolean {
+  const { data: saved } = savedWatchSchema.safeParse(content);
+  if (saved?.redis !== redisOf(store.settings)) return saved !== undefined;
+  const { coverage, discovery, sampling } = store;
+  for (const { resource, ends, counts, ...facts } of saved.resources) {
+    const record = Object.assign(coverage.of(resource), facts, { earlierCounts: counts });
+    Object.assign(record.ends, ends);
+  }
+  if (saved.finds) discovery.restore(saved.finds);
+  for (const { name, example } of discovery.view()?.resources ?? []) {
+    const record = coverage.of(name);
+    record.key = example;
+    if (!record.isMarked) record.traced();
+  }
+  if (isStillWatched) return true;
+  metrics.count('exporter_ledger_evicted_total', saved.omittedHolds, 'interrupted');
+  const isFresh = ({ heardAtMs }: SavedHold) => clock.wallMs() - heardAtMs < RECENT_MS;
+  // After a crash, the file may be older than the finding about a hold's end.
+  const ended = new Set(store.findings.shown().map(({ holder, hold }) => `${holder.owner} ${hold?.sinceUs}`));
+  const holds = saved.holds.filter(
+    (hold) => isFresh(hold) && !ended.has(`${hold.owner} ${hold.since.serverUs}`),
+  );
+  sampling?.view.restore(
+    holds.filter(({ key }) => sampling.selects(key)),
+    clock,
+  );
+  return true;
+}
+
+function redisOf({ redisUrl }: Settings): string {
+  return createHash('sha256')
+    .update(`${writeRedisAddress(redisUrl)} ${redisUrl.db}`)
+    .digest('hex')
+    .slice(0, 16);
+}

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import type { Observation } from '../../../../exporter/model/events.js';
+import { UnknownEnds } from '../../../../exporter/store/unknown-ends.js';
+
+const hold = (owner: string, serverUs: number) =>
+  ({ resource: 'stock', key: 'stock:1', owner, serverUs }) as Observation;
+
+it.each([
+  ['of this hold', hold('a', 2000), 0],
+  ['of an earlier hold of its owner', hold('a', 500), 1],
+  ['of another owner', hold('b', 2000), 1],
+])(
+  'judges an unexplained end after the stream has shown the release %s, and broken',
+  (_, release, unknown) => {
+    const counted: string[] = [];
+    const ends = new UnknownEnds({
+      count: (resource) => counted.push(resource),
+      tracedSinceUs: () => undefined,
+    });
+    ends.add(hold('a', 1000), 1, 0);
+    ends.traced(release);
+    ends.tick(3000);
+    ends.add(hold('a', 1000), undefined, 3000);
+    expect(counted).toHaveLength(2 * unknown);
+  },
+);
