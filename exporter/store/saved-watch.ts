@@ -52,7 +52,7 @@ interface SavingContext {
   readonly metrics: Pick<StoreMetrics, 'count'>;
 }
 
-/** What the next exporter needs to go on with the watch of a store. Open holds have keys, so they need `--reveal-keys`. */
+/** Collects the state from which the next exporter goes on with the watch. Open holds have keys, so they need `--reveal-keys`. */
 export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
   const { settings, sampling, coverage, history, discovery } = store;
   const open = settings.revealKeys ? [...(sampling?.watch.openHolds() ?? [])] : [];

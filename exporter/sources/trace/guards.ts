@@ -18,7 +18,7 @@ export interface GuardOptions {
   readonly node: SampledNode;
   /** Most bytes of the stream in any second. */
   readonly budgetBytesPerS: number;
-  /** What protects Redis from a reader that freezes: the lease of the stream, a limit on the server, or nothing. */
+  /** The protection of Redis from a reader that freezes: the lease of the stream, a limit on the server, or nothing. */
   readonly protection: 'lease' | 'server_limit' | 'none';
 }
 

@@ -19,7 +19,7 @@ export interface Ends {
   longestMs: number;
 }
 
-/** What the trace has shown of a resource, and what it has missed. */
+/** The events that the trace has shown of a resource, and those that it has missed. */
 export interface TraceRecord {
   missedGrants: number;
   missedSinceMs: number;

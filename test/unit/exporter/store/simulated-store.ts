@@ -20,7 +20,7 @@ import { SimulatedServer } from './simulated-server.js';
 
 const SWEEP_MS = 7000;
 
-/** What an exporter leaves to the next, as in `--state-dir`. */
+/** The state that an exporter leaves to the next, as in `--state-dir`. */
 interface EarlierRun {
   readonly clock: FakeClock;
   readonly server: SimulatedServer;
