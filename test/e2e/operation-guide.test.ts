@@ -74,7 +74,11 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     const state = { mode: 'always', reason: 'ok' };
     await waitFor(() => exporter.value('redis_lock_tracing', state), { what: 'the trace' });
     await expect.poll(() => exporter.process.stdout.text()).toContain('connections are watched');
-    expect(exporter.process.stdout.text()).not.toContain('"level":"warn"');
+    // The test's own clients all come from loopback.
+    const warnings = exporter.process.stdout.lines.filter(
+      (line) => line.includes('"level":"warn"') && !line.includes('all clients of Redis have one address'),
+    );
+    expect(warnings).toEqual([]);
   });
 
   it('for the connections of a server', async () => {
