@@ -72,7 +72,7 @@ inhibit_rules:
     equal: [cluster, namespace, store]
 
   # One cause is one ticket: an exporter that is blind cannot page either.
-  - source_matchers: ['alertname=~"RedisLock(Not(Watched|Traced)|ExporterRefused|Redis(Was)?Down|SampleStale)"']
+  - source_matchers: ['alertname=~"RedisLock(Not(Watched|Traced)|Redis(Was)?Down|SampleStale)"']
     target_matchers: ['alertname="RedisLockCannotPage"']
     equal: [cluster, namespace, store]
 

@@ -112,7 +112,7 @@ describe('inhibition', () => {
     ['Lost', 'LocksExpired'],
     ['RedisDown', 'NotWatched'],
     ['RedisDown', 'NotTraced'],
-    ...['NotWatched', 'NotTraced', 'ExporterRefused', 'RedisDown'].map((blind) => [blind, 'CannotPage']),
+    ...['NotWatched', 'NotTraced', 'RedisDown'].map((blind) => [blind, 'CannotPage']),
     ['HoldBeyondLease', 'HoldNearLease'],
     ['AcquireFailing', 'AcquireFailureRateHigh'],
     ['AcquireFailureRateHigh', 'ContentionHigh'],
