@@ -62,7 +62,9 @@ it('no output has a secret from the value of a lock', async () => {
   await exporter.process.stop();
   outputs.push(
     exporter.process.stdout.text(),
-    ...readdirSync(dir.path).map((name) => readFileSync(join(dir.path, name), 'utf8')),
+    readdirSync(dir.path)
+      .map((name) => readFileSync(join(dir.path, name), 'utf8'))
+      .join(''),
   );
   expect(outputs[2]).toContain('web-7');
   expect(outputs.at(-1)).toContain('web-7');
