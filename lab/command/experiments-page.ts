@@ -25,7 +25,7 @@ Prometheus loads \`alerts/alert-rules.yml\` unchanged. Scrapes run every second,
 
 - An alert without \`for\` must be **firing**.
 - An alert with \`for\` must be **pending**: Prometheus finds its condition true, and would fire it if that lasted for the time in brackets. The lab does not wait that long. The rule tests in \`alerts/tests/\` cover the wait.
-- Every other alert must be neither. Where a condition depends on the machine's speed, the check says "apart from": that alert may be pending, but must not fire. So may \`RedisLockNotWatched\`, if the exporter reports that its watch was lagging.
+- Every other alert must be neither. Where a condition depends on the machine's speed, the check says "apart from": that alert may be pending, but must not fire. So may \`RedisLockNotWatched\`, if the exporter reports that its watch was lagging, and \`RedisLockCannotPage\`, which follows from the exporter's settings.
 
 Scenarios wait for events, so a busy machine makes them slow. Leases run in real time, however: a scenario can fail if one of its processes stands still for more than a second. In killed-holder and paused-holder the exporter must also read the key in the last 250 ms of the lease, or it cannot report a takeover.
 

@@ -5,6 +5,8 @@ import type { ActiveAlert } from './result.js';
 
 const RULE_FILE = 'alert-rules.yml';
 const NOT_WATCHED = 'RedisLockNotWatched pending';
+/** It follows from the exporter's settings and waits an hour, so it says nothing about a scenario. */
+const CANNOT_PAGE = 'RedisLockCannotPage pending';
 
 interface RuleGroup {
   readonly lastEvaluation: string;
@@ -67,6 +69,7 @@ export class AlertRules {
     });
     const distinct = new Map(alerts.map((alert) => [`${alert.name} ${alert.state}`, alert]));
     if (distinct.has(NOT_WATCHED) && (await this.#hasWatchLagged())) distinct.delete(NOT_WATCHED);
+    distinct.delete(CANNOT_PAGE);
     return [...distinct.values()];
   }
 
