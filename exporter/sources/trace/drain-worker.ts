@@ -62,7 +62,8 @@ function startWorker(): Worker {
 function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls): void {
   const PAUSE_MS = { quiet: 125, busy: 40 };
   const QUIET_BYTES_PER_S = 1e6;
-  const SMALL_READ_BYTES = 256 * 1024;
+  // A larger read may have emptied only the kernel's receive buffer, with more waiting behind it.
+  const SMALL_READ_BYTES = 32 * 1024;
   const LINE_FEED = 0x0a;
   const { port, backlog } = job;
   const lastSecond: { atMs: number; bytes: number }[] = [];

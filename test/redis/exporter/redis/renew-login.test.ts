@@ -59,7 +59,8 @@ it.each([
 });
 
 it('a leased stream goes on while both passwords are valid, and returns if one replaces the other at once', async () => {
-  const server = await startRedis({ acl: ['exporter on >token-1 ~* &* +@all'] });
+  // Without a password for the default user, a step whose AUTH fails can go on as that user.
+  const server = await startRedis({ password: 'other', acl: ['exporter on >token-1 ~* &* +@all'] });
   onTestFinished(() => server.stop());
   const folder = makeTempDir('password');
   onTestFinished(folder.remove);
