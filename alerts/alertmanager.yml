@@ -84,7 +84,11 @@ inhibit_rules:
     target_matchers: ['alertname=~"RedisLock.+"', 'severity="info"']
     equal: [cluster, namespace, store, resource, subject]
 
-  # A failover, flush or eviction: one page for the store instead of one for each resource.
+  # The holders of a failover's lost locks go on to fail at their releases. Other losses still page.
+  - source_matchers: ['alertname="RedisLockFailover"', 'severity="critical"']
+    target_matchers: ['alertname="RedisLockReleaseNotOwned"']
+    equal: [cluster, namespace, store]
+  # Many losses at once: one page for the store instead of one for each resource.
   - source_matchers: ['alertname="RedisLockMassLost"']
     target_matchers:
       - 'alertname=~"RedisLock(Lost|ReleaseNotOwned|GhostHolder|AbandonedTakenOver|RenewalFailures|HoldBeyondLease|HoldNearLease|LastHoldNearLease)"'

@@ -26,6 +26,7 @@ const STARTERS = [
   ...[
     'Overlap',
     'Lost',
+    'Failover',
     'LikelyLost',
     'Overrun',
     'LocksExpired',

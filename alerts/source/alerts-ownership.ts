@@ -1,4 +1,14 @@
-import { counted, duration, increases, LOSSES, RESOURCE, STORE } from './promql.js';
+import {
+  counted,
+  duration,
+  FAILOVER_LOSSES,
+  increases,
+  indent,
+  policy,
+  RESOURCE,
+  SINGLE_LOSSES,
+  STORE,
+} from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -11,9 +21,21 @@ export const LOSS_TEXTS = {
 
 /** Alerts on the one thing a lock is for: that there is one holder, and the storage hears the right one. */
 export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] {
-  const { eventWindow, eventKeep, eventPageKeep, massWindow } = durations;
+  const { eventWindow, eventKeep, eventPageKeep, massWindow, policyWindow } = durations;
   const event = { subject: 'ownership', signal: 'event', scope: 'resource', keep: eventKeep } as const;
   const happened = (counter: string, by = RESOURCE) => `${increases(counter, eventWindow, by)} > 0`;
+  const failover = (operator: 'and' | 'unless') => {
+    const resources = `${happened(FAILOVER_LOSSES)}\n${operator}\n${policy('page="false"', policyWindow)}`;
+    return {
+      ...event,
+      name: 'Failover',
+      needs: 'watch',
+      scope: 'store',
+      expr: `count by (${STORE}) (\n  ${indent(resources)}\n) > 0`,
+      summary: 'A Redis failover lost locks that were held',
+      says: 'a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.',
+    } as const;
+  };
   return [
     {
       ...event,
@@ -44,10 +66,12 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'trace',
       severity: 'critical',
       keep: eventPageKeep,
-      expr: happened(LOSSES),
+      expr: happened(SINGLE_LOSSES),
       ...LOSS_TEXTS,
       seenBy: 'redis_lock_lost_total',
     },
+    { ...failover('unless'), severity: 'critical', keep: eventPageKeep },
+    { ...failover('and'), severity: 'warning' },
     {
       ...event,
       name: 'MassLost',
@@ -55,7 +79,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: durations.massLostKeep,
       scope: 'store',
-      expr: `count by (${STORE}) (\n  ${increases(LOSSES, massWindow)} > 0\n) >= ${limits.massLostResources}`,
+      expr: `count by (${STORE}) (\n  ${increases(SINGLE_LOSSES, massWindow)} > 0\n) >= ${limits.massLostResources}`,
       summary: 'Many Redis locks were lost at once: a failover, a flush or an eviction',
       says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(massWindow)}. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.`,
     },

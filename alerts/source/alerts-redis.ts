@@ -11,6 +11,7 @@ import {
   RESOURCE,
   RESOURCE_AT,
   ratio,
+  SINGLE_LOSSES,
   STORE,
 } from './promql.js';
 import type { AlertSpec } from './rule.js';
@@ -333,7 +334,7 @@ function overrun({ durations }: Thresholds): AlertSpec {
     subject: 'foreign',
     signal: 'event',
     scope: 'resource',
-    expr: `${overruns(eventWindow, policyWindow)}\nunless\n${increases(LOSSES, eventWindow + eventPageKeep)} > 0`,
+    expr: `${overruns(eventWindow, policyWindow)}\nunless\n${increases(SINGLE_LOSSES, eventWindow + eventPageKeep)} > 0`,
     keep: durations.overrunKeep,
     ...LOSS_TEXTS,
   };

@@ -21,6 +21,9 @@ export function counted(name: CountName): string {
 }
 
 export const LOSSES = counted('lost');
+/** The losses of a failover are one page for their store, so the alerts on single losses leave them out. */
+export const FAILOVER_LOSSES = 'lost_total{detected_by="failover"}';
+export const SINGLE_LOSSES = LOSSES.replace('}', ',detected_by!="failover"}');
 
 /** Seconds as Prometheus writes them: 300 → `5m`, 90 → `90s`, 1.5 → `1500ms`. */
 export function duration(seconds: number): string {

@@ -269,6 +269,47 @@ tests:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 149m
         exp_samples: []
+  - name: "silent: five resources in a failover, which has its own page"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="failover"}
+        values: 0x69 1x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: five given up on purpose"
     interval: 1m
     input_series:

@@ -91,7 +91,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   certain: [
     'true, false or null',
-    'For a split brain: true when the order of the two servers’ answers proves it, whatever their clocks show. false: it is only likely; that does not page. For an abandoned hold: true when its key was still there shortly before its lease ended. false: no sample read the key then, so it may have been given back without a report. For a traced loss: whether its token proves it. null for other kinds.',
+    'For a split brain: true when the order of the two servers’ answers proves it, whatever their clocks show. false: it is only likely; that does not page. For an abandoned hold: true when its key was still there shortly before its lease ended. false: no sample read the key then, so it may have been given back without a report. For a loss from the trace or the watch: whether it is proven. null for other kinds.',
   ],
   uncertaintyMs: [
     'ms or null',
@@ -121,6 +121,10 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   connections: [
     'text or absent',
     'With `--watch-connections`. `open`: every connection from the time of the last grant or renewal outlived the expiry. `closed`: one has closed that may have been the holder’s. `silent`: a host that may be the holder’s has sent nothing since. `unseen`: the connections of that time are not known. Absent: they were not asked.',
+  ],
+  failover: [
+    'text or absent',
+    'With the cause `failover`. `not_replicated`: the new master never got the grant. `old_master`: only the old master had the lock, until it was demoted. `granted_twice`: the other master granted it to `other` meanwhile. `missing`: the new master did not have it, and it is not known why. `expired`: its lease ran out during or after the failover.',
   ],
   trace: [
     'object or absent',

@@ -65,10 +65,16 @@ export const CAUSES = {
     fix: 'Set `maxmemory-policy noeviction`, or move the locks to a Redis without a cache.',
   },
   failover: {
-    meaning: 'The lock was held at a failover, and was missing when the exporter reached the new master.',
-    summary: 'a failover: the new master did not have the lock',
-    explanation: 'missing on the new master after a failover',
-    fix: 'A replica may lack the latest locks, so let your storage refuse stale writes.',
+    meaning: 'The lock was held at a failover. The field `failover` says what that did to it.',
+    summary: 'a failover',
+    explanation: 'in a failover',
+    fix: 'A failover can lose locks, so let your storage refuse stale writes.',
+  },
+  stall: {
+    meaning: 'Redis did not answer for a second or more after the grant or the last renewal.',
+    summary: 'Redis did not answer for a while',
+    explanation: 'Redis did not answer for a while',
+    fix: 'Find out why Redis did not answer: a slow command, a fork, a restart or the network.',
   },
   unknown: {
     meaning: 'The reports do not show the cause.',

@@ -154,7 +154,8 @@ export class Findings {
 
   /** Lists a hold that Redis has dropped, or that may have expired. Add its entry to the timeline first. */
   addEnded(end: Expiry, facts: Partial<ShownFinding>, wallMs: number): ShownFinding {
-    return this.#awaitNext(end.key, this.#push(end, wallMs, undefined, facts));
+    const kept = this.#push(end, wallMs, undefined, facts);
+    return facts.other ? kept.shown : this.#awaitNext(end.key, kept);
   }
 
   /** Adds facts to a finding, if it is still listed. */

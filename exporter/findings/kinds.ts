@@ -1,4 +1,5 @@
 import { libraryAdvice } from '../libraries/advice.js';
+import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
 
 /** The meaning of a finding for the safety of its resource. */
@@ -75,7 +76,7 @@ export const FINDING_KINDS = {
   lost: {
     title: 'Lock lost during the work',
     meaning:
-      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock, and `cause` says how.',
+      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock or lost it in a failover, and `cause` says how.',
     severity: 'loss',
     log: { level: 'info', msg: 'lost: a lease was over or gone while the work went on' },
     answer: 'unsafe',
@@ -97,7 +98,7 @@ export const FINDING_KINDS = {
   likely_lost: {
     title: 'Probably lost during the work',
     meaning:
-      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the source `watch`: the lock was missing after a failover, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
+      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the source `watch`: the lock was missing after a failover and no loss is proven yet, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
     severity: 'expiry',
     log: { level: 'info', msg: 'likely lost: the connection of an expired lock came back for it' },
     answer: 'unknown',
@@ -127,7 +128,7 @@ export const FINDING_KINDS = {
   expired: {
     title: 'Expired without a release',
     meaning:
-      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. With `certain` false, the lease of an unusually long hold ended while it was not watched, so it may also have been released. Resources of the kind `cron` make none.',
+      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. With `certain` false, the lease of an unusually long hold ended while it was not watched, so it may also have been released. With a `cause`, it may have had no holder. Resources of the kind `cron` make none.',
     severity: 'expiry',
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
@@ -174,12 +175,41 @@ const DROPPED: Readonly<Record<string, KindRow>> = {
   },
 };
 
+const LOST_IN_FAILOVER: KindRow = {
+  ...FINDING_KINDS.lost,
+  title: 'Lost in a failover',
+  log: { level: 'warn', msg: 'lost: a lock that was held was lost in a failover' },
+  statement: 'a lock was lost in a failover',
+};
+
+const GRANTED_TWICE: KindRow = {
+  ...LOST_IN_FAILOVER,
+  title: FINDING_KINDS.split_brain.title,
+  statement: FINDING_KINDS.split_brain.statement,
+  advice: 'Check what both holders wrote.',
+};
+
+/** Expiries that may have had no holder, by their cause. Their kind stays `expired`. */
+const TOUCHED_EXPIRIES: Readonly<Record<string, KindRow>> = Object.fromEntries(
+  ['failover', 'stall'].map((cause) => [
+    cause,
+    {
+      ...FINDING_KINDS.expired,
+      title: `Expired after a ${cause}`,
+      statement: `a lock expired after a ${cause}, perhaps with no work under it`,
+      advice:
+        'Look in the holder’s log for a timeout of its lock or unlock. Only if it worked on, check its writes.',
+    },
+  ]),
+);
+
 /** The fields of a finding that decide how it is shown and judged. */
 interface JudgedFacts {
   readonly kind: string;
   readonly holderSeenAlive?: true;
   readonly certain?: boolean | null;
   readonly cause?: string | null;
+  readonly failover?: FailoverEffect | undefined;
   readonly trace?: object;
   readonly library?: string | null;
   readonly hold?: { readonly renewals: number | null } | null;
@@ -203,9 +233,11 @@ export function kindRank(kind: string): number {
 }
 
 /** The row by which one finding is shown and logged. */
-export function rowOf({ kind, holderSeenAlive, cause, certain }: JudgedFacts): KindRow {
+export function rowOf({ kind, holderSeenAlive, cause, certain, failover }: JudgedFacts): KindRow {
+  if (kind === 'lost' && failover) return failover === 'granted_twice' ? GRANTED_TWICE : LOST_IN_FAILOVER;
   if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;
-  if (isDropCause(cause)) return DROPPED[kind] ?? kindRow(kind);
+  if (kind === 'expired' && cause) return TOUCHED_EXPIRIES[cause] ?? kindRow(kind);
+  if (isDropCause(cause) && failover !== 'expired') return DROPPED[kind] ?? kindRow(kind);
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }
 
@@ -222,8 +254,8 @@ export function isGivenUp({
 
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
 export function judgeFinding(finding: JudgedFacts): Judgement {
-  const { kind, holderSeenAlive, certain, cause } = finding;
-  const own = rowOf({ kind, cause: cause ?? null, certain: certain ?? null });
+  const { kind, holderSeenAlive, certain, cause, failover } = finding;
+  const own = rowOf({ kind, failover, cause: cause ?? null, certain: certain ?? null });
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
   const { answer, statement } = row;
   const advice = adviceOf(row, finding);

@@ -1,4 +1,4 @@
-import type { ConnectionEvidence, EventSource, ObservedEvent } from '../model/events.js';
+import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
 import type { ShownKey } from '../model/revealed.js';
 import {
   type Expiry,
@@ -47,6 +47,8 @@ export interface ShownFinding extends ShownKey {
   readonly holderAliveUs?: number;
   /** Absent unless `--watch-connections` judged this expiry. */
   readonly connections?: ConnectionEvidence;
+  /** Absent unless a failover touched the hold. */
+  readonly failover?: FailoverEffect;
   /** Absent unless the trace looked for the holder. */
   readonly trace?: TraceFacts;
   /** Only in answers, and only with `--trace-link`. */

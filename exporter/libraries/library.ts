@@ -38,6 +38,8 @@ export interface Library {
    * or the lock is handed to another process. Default false.
    */
   readonly hasNoOwnConnection?: boolean;
+  /** For a lock that is a hash: whether these fields admit only one holder. Default: not known. */
+  readonly isExclusiveHash?: (fields: ReadonlyMap<string, string>) => boolean;
   /** Each lock is also stored on other, independent masters. Default false. */
   readonly isOnManyMasters?: boolean;
   /** For a lock with several keys: the key that represents it. */

@@ -16,6 +16,8 @@ export interface LockFacts {
   readonly isOwnerReused: boolean;
   /** See {@link Library}. */
   readonly staysAfterRelease: boolean;
+  /** See {@link Library}. Default false. */
+  readonly isExclusiveHash?: boolean;
   /** Whether a client reports events about this lock. */
   readonly reports: RecognisedLock['reports'];
   readonly companions: readonly Companion[];
@@ -72,6 +74,8 @@ export class LockReader {
     const end = lock.library?.endsWithHolders ? { leftMs: leftMsOf(lock, live.leftMs, nowMs) } : undefined;
     if (end && holders.length === 0) return undefined;
     const digests = holders.map(({ token }) => ownerDigest(Buffer.from(token, 'latin1')));
+    const { content } = lock;
+    const isExclusiveHash = content.type === 'hash' && lock.library?.isExclusiveHash?.(content.fields);
     const at = Math.max(0, digests.indexOf(before?.owner ?? ''));
     return {
       owner: copyOf(digests[at]) ?? null,
@@ -84,6 +88,7 @@ export class LockReader {
         reports: lock.reports,
         companions: lock.library?.companions ?? [],
         isTooLarge: false,
+        ...(isExclusiveHash && { isExclusiveHash }),
       }),
       ...end,
     };

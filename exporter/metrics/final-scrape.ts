@@ -10,6 +10,8 @@ const FIRST_SCRAPE_MS = 8000;
 
 interface ShownPage {
   readonly startMs: number;
+  /** When its scraper is due again; undefined after the first page of a connection. */
+  readonly nextMs: number | undefined;
   readonly counts: Map<string, number>;
 }
 
@@ -25,7 +27,7 @@ export interface FinalScrapeOptions {
  *
  * A scraper is an open connection that has fetched a page: Prometheus keeps its connection between two scrapes, so two
  * servers are two scrapers. One that opens a new connection each time is served too, but nobody waits for its second
- * page.
+ * page. Nor for a scraper that is due only after the end, because no lock is watched while the last scrapes are awaited.
  *
  * `increase()` sees a counter rise only after a scrape has shown it as 0. So when the end begins, a counter that this
  * scraper saw as 0 shows its value at once. One that is younger than the last scrape shows 0 once more when another
@@ -54,7 +56,8 @@ export class FinalScrape {
   render(scraper: Socket): AsyncIterable<string> {
     const startMs = this.#options.clock.monoMs();
     this.#onBegin();
-    const page = { startMs, counts: new Map<string, number>() };
+    const last = this.#scrapers.get(scraper);
+    const page = { startMs, nextMs: last && 2 * startMs - last.startMs, counts: new Map<string, number>() };
     this.#begun.set(scraper, page);
     return this.#options.metrics.render({ asOfMs: this.#asOfMs(scraper, startMs), shown: page.counts });
   }
@@ -107,7 +110,8 @@ export class FinalScrape {
 
   #isDone(): boolean {
     const isScraped = this.#options.clock.monoMs() - this.#seenMs < LONGEST_INTERVAL_MS;
-    const pages = [this.#latest, ...this.#scrapers.values()];
+    const due = [...this.#scrapers.values()].filter(({ nextMs = 0 }) => nextMs <= (this.#endMs ?? Infinity));
+    const pages = [this.#latest, ...due];
     return !isScraped || pages.every((page) => Object.keys(this.#missingOn(page)).length === 0);
   }
 

@@ -133,7 +133,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
     /** Counts a lock that Redis has certainly dropped. */
-    countDropped: (resource: string) => events.lost_total.series(names.shownAs(resource), 'watch').inc(),
+    countDropped: (resource: string, by: 'watch' | 'failover', count = 1) =>
+      events.lost_total.series(names.shownAs(resource), by).inc(count),
     countUnknownEnd: (resource: string) =>
       samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),
     /** @param name as `nameOf` gave it */

@@ -70,7 +70,22 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly sign?: TimeSpan | undefined;
   /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
   readonly isUnseen?: boolean;
+  /** Its grant may not have reached the caller, or its release Redis. Only the watch knows that. */
+  readonly touchedBy?: Disturbance | undefined;
 }
+
+/** A change of master, or a time in which Redis did not answer. */
+export type Disturbance = 'failover' | 'stall';
+
+/**
+ * What a failover did to a hold:
+ * - `missing`: the new master does not have it, and it is not known why.
+ * - `not_replicated`: the new master never got its grant. The holder may have finished while there was no master.
+ * - `old_master`: only the deposed master had it, until that was demoted.
+ * - `granted_twice`: the other master granted the same key to another holder.
+ * - `expired`: its lease ran out during or after the failover.
+ */
+export type FailoverEffect = 'missing' | 'not_replicated' | 'old_master' | 'granted_twice' | 'expired';
 
 /** The lease of a hold ended while it was not watched, so it was released or has expired. */
 export interface PossibleExpiry {
@@ -93,14 +108,29 @@ export interface TimeSpan {
 export type ConnectionEvidence = 'open' | 'closed' | 'silent' | 'unseen';
 
 /**
- * Redis has dropped a lock within its lease. That is certain, except after a `failover`, where the holder may have
- * released it on the new master. `serverUs` is the last time at which the hold is known to have been open.
+ * Redis has dropped a lock within its lease. That is certain, unless it is only `missing` after a failover, where the
+ * holder may have released it on the new master. `serverUs` is the last time at which the hold is known to have been open.
  */
 export interface DroppedEvent extends ObservedEnd {
   readonly kind: 'dropped';
   readonly cause: 'flush' | 'restart' | 'eviction' | 'failover';
+  /** Set with the cause `failover`. A hold that was `granted_twice` may have another end too. */
+  readonly failover?: Exclude<FailoverEffect, 'expired'> | undefined;
+  /** With `granted_twice`: the grant of the other master. */
+  readonly rival?: Observation | undefined;
   /** It had no expiry and was old, so its holder may have died long ago. Default false. */
   readonly mayBeOrphan?: boolean;
+}
+
+/** A dropped hold as the findings and the trace take it: like one that expired when it was last known to be open. */
+export function asExpiry(drop: DroppedEvent): ExpiredEvent {
+  return {
+    ...drop,
+    kind: 'expired',
+    mayBeRelease: false,
+    isUnseen: true,
+    ...(drop.failover && { touchedBy: 'failover' }),
+  };
 }
 
 export interface ObservedGrant extends Observation {

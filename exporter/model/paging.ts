@@ -6,6 +6,7 @@ export const LOSS_ALERTS = {
   RedisLockOverlap: { needsPage: true, listedAs: undefined },
   RedisLockFenceRegression: { needsPage: true, listedAs: undefined },
   RedisLockLost: { needsPage: true, listedAs: undefined },
+  RedisLockFailover: { needsPage: true, listedAs: undefined },
   RedisLockOverrun: { needsPage: true, listedAs: 'mutex' },
 } as const;
 export type LossAlert = keyof typeof LOSS_ALERTS;

@@ -74,7 +74,7 @@ export type TracedEvent = { readonly streamMode: StreamMode } & (
 export interface TraceAnswer {
   /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
   readonly tracedSinceUs: number | undefined;
-  /** The event is an expiry whose holder is looked for, so a last {@link UnreleasedEvent} follows or has come. */
+  /** The event is an expiry, or a drop in a failover, whose holder is looked for, so a last {@link UnreleasedEvent} follows or has come. */
   readonly isFollowed: boolean;
   /** The event is an expiry whose holder should be looked for, and is not. Default false. */
   readonly isUnfollowed?: boolean;

@@ -1,7 +1,12 @@
 import { Redis } from 'ioredis';
 import { Decoder, PUSH_TYPE_MAPPING } from 'ioredis/built/resp/decoder.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
-import { CONNECTION_NAME, type ConnectionSettings, connectionOptions } from './connection-options.js';
+import {
+  CONNECTION_NAME,
+  type ConnectionSettings,
+  connectionOptions,
+  type HostPort,
+} from './connection-options.js';
 import { Info } from './info.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { SentinelMaster } from './sentinel.js';
@@ -109,6 +114,11 @@ export class ChangeListener {
       () => true,
       () => false,
     );
+  }
+
+  /** The server that the Sentinels named when this connection was made. Undefined without Sentinels. */
+  get masterAddress(): HostPort | undefined {
+    return this.#sentinels?.first;
   }
 
   /** Whether the Sentinels have chosen another master since this connection was made. Never rejects. */

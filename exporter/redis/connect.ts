@@ -82,7 +82,10 @@ function connectDeployment(
   }
   const swept = connect({ ...address, role: fromReplica ? 'replica' : 'master' }, 'swept');
   const master = fromReplica ? connect({ ...address, role: 'master' }, 'master') : swept;
-  return singleServer(swept, master, allKeysCheck(swept.redis));
+  return {
+    ...singleServer(swept, master, allKeysCheck(swept.redis)),
+    connectTo: (at) => connect({ kind: 'tcp', ...at }, `${at.host}:${at.port} (deposed)`),
+  };
 }
 
 /** Logs once for all servers and connections, because the refusal is harmless and always the same. */

@@ -3,9 +3,19 @@ import type { BatchCommand, SampleRedis } from './connection.js';
 import { redisReasonOf, StepFailure } from './errors.js';
 import { Info } from './info.js';
 
+/** A server's position in a history of writes, which a master shares with its replicas. Offsets count bytes. */
+export interface Replication {
+  readonly id: string;
+  /** Undefined while the server has no replicas and keeps no writes for them. */
+  readonly offset?: number | undefined;
+  /** Set on a promoted replica: the history of its old master, and how much of it the replica had. */
+  readonly parent?: { readonly id: string; readonly offset: number } | undefined;
+}
+
 export interface DataSet {
-  /** Changes with a restart, a failover, a new master or SWAPDB. `null`: INFO is not allowed. */
+  /** Changes with a restart, a new role or SWAPDB. `null`: INFO is not allowed. */
   readonly name: string | null;
+  readonly replication?: Replication | undefined;
   /** Calls of FLUSHALL. */
   readonly fullFlushes: number;
   /** Calls of FLUSHDB, on any database. */
@@ -51,6 +61,7 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
     const info = new Info(replies.join('\n'));
     const data = {
       name: nameOf(info),
+      replication: replicationOf(info),
       fullFlushes: info.calls('flushall'),
       flushes: info.calls('flushdb'),
       countsFlushes: info.hasCalls,
@@ -64,13 +75,29 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
   };
 }
 
+/** The present offset of a master; undefined if it does not say. Never rejects. */
+export async function readOffset(redis: Pick<SampleRedis, 'batch'>): Promise<number | undefined> {
+  const [reply] = await redis.batch([infoCommand('replication')]);
+  const info = Info.of(reply);
+  return info && !info.isReplica ? replicationOf(info)?.offset : undefined;
+}
+
+/**
+ * Whether one server has kept its data, apart from writes and flushes. A master also begins a new history when its first
+ * replica or a backup connects, and some time after the last has left. Only a promotion gives that history a parent.
+ */
+export function isSameData(before: DataSet, now: DataSet): boolean {
+  if (before.name !== now.name) return false;
+  return before.replication?.id === now.replication?.id || (!now.isReplica && !now.replication?.parent);
+}
+
 /**
  * Whether the server's data was replaced between two readings. FLUSHDB may have hit another database, so it counts only
  * when the server has fewer keys than the sampler knows.
  */
 export function wasReplaced(before: DataSet, now: DataSet, knownKeys: () => number): boolean {
   if (before.name === null || now.name === null) return before.connection !== now.connection;
-  if (before.name !== now.name || before.fullFlushes !== now.fullFlushes) return true;
+  if (!isSameData(before, now) || before.fullFlushes !== now.fullFlushes) return true;
   return before.flushes !== now.flushes && now.keys < knownKeys();
 }
 
@@ -94,7 +121,7 @@ export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Ori
   const info = new Info(replies.filter(Buffer.isBuffer).join('\n'));
   const uptimeMs = (info.number('uptime_in_seconds') ?? Number.NaN) * MS_PER_SECOND;
   if (info.id('role') !== 'master') return { kind: 'other', uptimeMs };
-  if (/[^0]/.test(info.id('master_replid2') ?? '')) return { kind: 'promoted', uptimeMs };
+  if (replicationOf(info)?.parent) return { kind: 'promoted', uptimeMs };
   // Servers before version 7 do not report what they have loaded, and none counts the keys from its AOF.
   const sources = ['loading', 'aof_enabled', 'rdb_last_load_keys_loaded', 'rdb_last_load_keys_expired'];
   return { kind: sources.every((field) => info.number(field) === 0) ? 'empty' : 'other', uptimeMs };
@@ -109,7 +136,19 @@ function evictionPolicyOf(info: Info): string | undefined {
 /** The name does not reveal evictions or mass deletion of single keys. */
 function nameOf(info: Info): string | null {
   const { runId } = info;
-  return runId && [runId, info.id('master_replid'), info.calls('swapdb')].join(' ');
+  return runId && [runId, info.id('role'), info.calls('swapdb')].join(' ');
+}
+
+function replicationOf(info: Info): Replication | undefined {
+  const [id, parentId = ''] = [info.id('master_replid'), info.id('master_replid2')];
+  if (id === undefined) return undefined;
+  // Redis shows the first byte that is not of the parent's history.
+  const parent = { id: parentId, offset: (info.number('second_repl_offset') ?? Number.NaN) - 1 };
+  return {
+    id,
+    offset: info.number('repl_backlog_active') === 1 ? info.number('master_repl_offset') : undefined,
+    parent: /[^0]/.test(parentId) ? parent : undefined,
+  };
 }
 
 /** A server that does not answer cannot be swept. One that only refuses INFO may be. */

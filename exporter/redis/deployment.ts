@@ -2,6 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { CommandGroup, SamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import type { ChangeHandlers, ChangeListener } from './change-listener.js';
 import type { SampleRedis } from './connection.js';
+import type { HostPort } from './connection-options.js';
 import { dataSetReader, type ReadDataSet } from './data-set.js';
 import { refusalText } from './errors.js';
 import { type ReadServerInfo, serverInfoReader } from './info.js';
@@ -48,6 +49,8 @@ export interface Deployment {
   onReady(callback: () => void): void;
   /** Closes all connections permanently. Safe to repeat. */
   close(): void;
+  /** Connects to one server of a Sentinel setup, whatever its role. The caller closes it. */
+  readonly connectTo?: (address: HostPort) => ConnectedNode;
 }
 
 export interface ConnectedNode extends SampledNode {

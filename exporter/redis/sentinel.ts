@@ -25,6 +25,11 @@ export class SentinelMaster {
     this.#address = address;
   }
 
+  /** The first answer. */
+  get first(): HostPort | undefined {
+    return this.#first;
+  }
+
   /** Whether the answer differs from the first one. Never rejects. */
   async hasChanged(): Promise<boolean> {
     const master = await this.current();

@@ -5,6 +5,7 @@ import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
 import { HolderNames } from './connections/holder-names.js';
+import { DeposedMaster } from './failover/deposed-master.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
 import type { SharedServers } from './shared-servers.js';
@@ -86,7 +87,9 @@ export function createSources(
     state: () => sweep.sampler.state(),
   });
   const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? selection.classify(key);
-  const view = new KeyspaceView(classifyKey, context.emit, new LockReader(recognizer), {
+  let deposed: DeposedMaster | undefined;
+  const emit: EmitEvent = (event) => (deposed ? deposed.holds.fromNew(event) : context.emit(event));
+  const view = new KeyspaceView(classifyKey, emit, new LockReader(recognizer), {
     shortestLeaseMs: context.shortestLeaseMs,
     onTooMany: () => context.countDropped('interrupted'),
   });
@@ -109,6 +112,11 @@ export function createSources(
     port: context.port,
     streamOf: server.streamOf,
     sweepSoon: () => sweep.sampler.sampleSoon(),
+    onDeposed: ({ address, data }, options) => {
+      const node = deployment.connectTo?.(address);
+      deposed?.close();
+      deposed = node && new DeposedMaster({ ...options, node, data, log, emit: context.emit });
+    },
   });
   const tracing = makeTracing(settings, {
     ...shared,
@@ -158,6 +166,7 @@ export function createSources(
     },
     stop: async () => {
       unused.stop();
+      deposed?.close();
       await Promise.all(running.map((source) => source?.stop()));
     },
     close: () => {

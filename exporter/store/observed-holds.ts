@@ -51,14 +51,14 @@ export class ObservedHolds {
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
     if (event.kind === 'release') record.ended('released', event.holdMs);
-    if (event.kind === 'expired' && !event.mayBeRelease) record.ended('expired');
+    if (event.kind === 'expired' && !event.mayBeRelease && !event.touchedBy) record.ended('expired');
     if (event.kind === 'unwatched' && event.hasEnded)
       this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
     if (event.kind === 'unwatched' && event.lapse) {
       const isOverdue = event.lapse.openMs > record.ends.longestMs;
       this.unreleased.mayHaveExpired(this.#lockOf(event.key), event.lapse.expiry, { ...trace, isOverdue });
     }
-    if (event.kind === 'dropped') this.#dropped(event);
+    if (event.kind === 'dropped') this.#dropped(event, trace);
     else if (event.kind === 'expired') {
       const lock = this.#lockOf(event.key);
       if (!isTraced) hotKeys.applyWatched(event, lock, clock.monoMs());
@@ -98,11 +98,17 @@ export class ObservedHolds {
     return isJudged && lateHolderSigns(libraryById(library)).connections ? connections : undefined;
   }
 
-  #dropped(event: DroppedEvent): void {
-    const { clock, coverage, hotKeys } = this.#context;
+  #dropped(event: DroppedEvent, { isFollowed }: TraceAnswer): void {
+    const { clock, coverage, reach, hotKeys } = this.#context;
+    const { resource, library } = event;
     const lock = this.#lockOf(event.key);
     hotKeys.applyWatched(event, lock, clock.monoMs());
-    this.unreleased.dropped(lock, event, coverage.of(event.resource));
+    const awaitsToken =
+      isFollowed && lateHolderSigns(libraryById(library)).token && reach.knowsTokens(resource);
+    this.unreleased.dropped(lock, event, {
+      isNormallyReleased: coverage.of(resource).isNormallyReleased,
+      awaitsToken,
+    });
   }
 
   #count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {

@@ -8,9 +8,12 @@ import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { US_PER_MS } from '../model/basics.js';
 import {
+  asExpiry,
   type ConnectionEvidence,
+  type Disturbance,
   type DroppedEvent,
   type ExpiredEvent,
+  type FailoverEffect,
   isSameExpiry,
   type ObservedEnd,
   type ObservedEvent,
@@ -51,8 +54,12 @@ interface UnreleasedHold {
   endUs: number;
   readonly sinceUs: number;
   end: 'unconfirmed' | 'expired' | 'meant_to_expire' | 'removed' | 'dropped';
-  /** Why Redis dropped it. */
-  cause: DroppedEvent['cause'] | undefined;
+  /** Why Redis dropped it, or what touched it before its expiry. */
+  cause: DroppedEvent['cause'] | Disturbance | undefined;
+  /** Set with the cause `failover`. */
+  failover: FailoverEffect | undefined;
+  /** The new master certainly lacks it, so it is lost unless the trace waits in vain for its holder. */
+  isLostUnlessTraced: boolean;
   /** It counts in `lost_total` already. */
   isLost: boolean;
   holder: 'unknown' | 'likely_alive' | 'run_alive' | 'token_seen';
@@ -95,7 +102,7 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * - `unknown`: it died, or worked on without the lock.
  * - `likely_alive`: its connection came back without a token. The finding becomes `likely_lost`.
  * - `run_alive`: its process used any lock after the expiry, or no connection of Redis went away.
- *   That is an overrun, which marks the finding.
+ *   That is an overrun, which marks the finding. It is not asked where a stall or a failover touched the hold.
  * - `token_seen`: it came back with its token. The finding becomes `lost`, whatever the end was.
  * Each kind of evidence has a counter, which counts also if stronger evidence came first.
  *
@@ -141,11 +148,18 @@ export class UnreleasedHolds {
   ): void {
     const hold = this.#holdOf(lock, expiry);
     hold.endUs = expiry.serverUs;
-    this.#context.metrics.recordEvent(expiry);
+    touch(hold, expiry.touchedBy);
+    // It may have had no holder, and expiries are counted to find late ones.
+    if (expiry.touchedBy && !expiry.mayBeRelease) this.#context.metrics.countUnknownEnd(hold.resource);
+    else this.#context.metrics.recordEvent(expiry);
     if (isUnfollowed && !isFollowed) hold.trace ??= { holder: 'unfollowed' };
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
     else this.#withholdLength(hold, expiry);
     this.#expire(hold, expiry);
+    if (expiry.touchedBy) {
+      this.#amend(hold);
+      return;
+    }
     const run = runOf(expiry);
     // A process that never releases such a lock goes on to use others, so that proves nothing.
     if (hold.end !== 'expired' || this.#context.kindOf(hold.resource) === 'unknown') return;
@@ -169,6 +183,7 @@ export class UnreleasedHolds {
   ): void {
     const { clock, findings, findingLog, note, kindOf } = this.#context;
     const hold = this.#holdOf(lock, expiry);
+    touch(hold, expiry.touchedBy);
     if (hold.finding || !isOverdue || kindOf(hold.resource) === 'cron') return;
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
     hold.end = 'expired';
@@ -184,37 +199,52 @@ export class UnreleasedHolds {
     Object.assign(this.#holdOf(finding.lock, expiry), {
       end: 'expired',
       length: 'counted',
+      ...(finding.failover && { cause: 'failover', failover: finding.failover }),
       finding: withoutNames(finding),
     });
   }
 
-  /** Applies a lock that Redis has dropped. Only one of a mutex that is normally released is certain to have had a holder. */
+  /**
+   * Applies a lock that Redis has dropped. Only one of a mutex that is normally released is certain to have had a holder.
+   * @param awaitsToken the trace looks for its holder on the new master, and would recognise it
+   */
   dropped(
     lock: string,
     drop: DroppedEvent,
-    { isNormallyReleased }: { readonly isNormallyReleased: boolean },
+    {
+      isNormallyReleased,
+      awaitsToken,
+    }: { readonly isNormallyReleased: boolean; readonly awaitsToken: boolean },
   ): void {
     const { clock, metrics, findings, findingLog, note, kindOf } = this.#context;
-    const { cause, resource, key } = drop;
-    const end: ExpiredEvent = { ...drop, kind: 'expired', mayBeRelease: false };
+    const { cause, failover, rival, resource, key } = drop;
+    const end = asExpiry(drop);
     const hold = this.#holdOf(lock, end, 'dropped');
-    Object.assign(hold, {
-      end: 'dropped',
-      cause,
-      length: hold.length === 'pending' ? 'withheld' : hold.length,
-    });
+    const other =
+      rival && observedParty({ ...rival, kind: 'acquire', outcome: 'acquired', isHandover: false });
+    const rivalFacts = other && { other, others: [other] };
+    Object.assign(hold, { end: 'dropped', cause, failover });
+    if (hold.length === 'pending') hold.length = 'withheld';
     if (hold.isLost) {
-      this.#amend(hold, { cause });
+      this.#amend(hold, rivalFacts);
       return;
     }
     const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex' && !drop.mayBeOrphan;
-    hold.isLost = hadHolder && cause !== 'failover';
-    if (hold.isLost) metrics.countDropped(resource);
+    if (awaitsToken) {
+      hold.trace ??= { holder: 'awaited' };
+      // A new counter shows 0 for a while, which can pass during the wait.
+      metrics.countDropped(resource, 'failover', 0);
+    }
+    // Its holder may have finished while there was no master, which only the trace can show.
+    hold.isLostUnlessTraced = hadHolder && failover === 'not_replicated';
+    if (hadHolder && failover !== 'missing' && !(hold.isLostUnlessTraced && awaitsToken))
+      this.#countLost(hold);
     else if (hadHolder) metrics.countLikelyLost(resource);
     else metrics.countUnknownEnd(resource);
     note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);
     if (kindOf(resource) === 'cron') return;
-    const facts = { kind: hold.isLost ? 'lost' : 'likely_lost', certain: hold.isLost, cause } as const;
+    const kind = hold.isLost ? 'lost' : 'likely_lost';
+    const facts = { kind, certain: hold.isLost, ...holderFacts(hold), ...rivalFacts } as const;
     const finding = findings.addEnded({ ...end, lock }, facts, clock.wallMs());
     findingLog.write(finding, clock.monoMs());
     hold.finding = withoutNames(finding);
@@ -242,6 +272,7 @@ export class UnreleasedHolds {
           hold.trace = { holder: event.holder, untilUs: event.serverUs };
         this.#withholdLength(hold, event.endedBy === 'expired' ? event.end : undefined);
         this.#amend(hold);
+        if (event.holder === 'unfollowed' && hold.isLostUnlessTraced) this.#loseUntraced(hold, event.end);
         break;
       default:
         event satisfies never;
@@ -256,15 +287,16 @@ export class UnreleasedHolds {
   ): UnreleasedHold {
     const name = `${lock} ${owner}`;
     const holds = this.#byOwner.get(name) ?? [];
-    const known = holds.findLast((one) =>
-      (end ?? one.end) === 'dropped'
-        ? one.sinceUs <= serverUs && sinceUs < one.endUs
-        : isSameExpiry(one.endUs, serverUs),
+    const known = holds.findLast(
+      (one) =>
+        isSameExpiry(one.endUs, serverUs) ||
+        ((end ?? one.end) === 'dropped' && one.sinceUs <= serverUs && sinceUs < one.endUs),
     );
     if (known) return known;
     const hold: UnreleasedHold = {
       ...{ lock, resource, sinceUs, endUs: serverUs, trace: undefined, finding: undefined },
       ...{ end: 'unconfirmed', holder: 'unknown', aliveUs: undefined, length: 'pending' },
+      ...{ failover: undefined, isLostUnlessTraced: false },
       ...{ cause: undefined, isLost: false, expiry: undefined, connections: undefined },
     };
     this.#byOwner.delete(name);
@@ -303,7 +335,8 @@ export class UnreleasedHolds {
     const { clock, metrics, findings, findingLog, note } = this.#context;
     const { by, serverUs, key, end, endedBy } = event;
     const hasToken = event.proof === 'token';
-    if (hasToken && !hold.isLost) metrics.tracedLosses.record(event);
+    if (hold.failover && (hasToken || hold.isLostUnlessTraced)) this.#countLost(hold);
+    else if (hasToken && !hold.isLost) metrics.tracedLosses.record(event);
     else if (!hold.isLost) metrics.countLikelyLost(hold.resource);
     hold.isLost ||= hasToken;
     const certain = hold.isLost;
@@ -313,7 +346,7 @@ export class UnreleasedHolds {
     const facts: Partial<ShownFinding> = {
       kind: certain ? 'lost' : 'likely_lost',
       certain,
-      cause: hold.cause ?? (endedBy === 'expired' ? 'unknown' : 'deleted'),
+      cause: endedBy === 'expired' ? 'unknown' : 'deleted',
       provenBy: hasToken ? by : null,
       ...holderFacts(hold),
       ...lateFacts(event),
@@ -326,6 +359,27 @@ export class UnreleasedHolds {
     );
     findingLog.write(finding, clock.monoMs());
     hold.finding = withoutNames(finding);
+  }
+
+  /** The trace could not wait for the holder, so the new master's lack of the grant decides. */
+  #loseUntraced(hold: UnreleasedHold, end: ExpiredEvent): void {
+    const { clock, findings, findingLog } = this.#context;
+    if (hold.isLost) return;
+    this.#countLost(hold);
+    const facts = { kind: 'lost', certain: true, source: 'watch', ...holderFacts(hold) } as const;
+    const finding = findings.addTracedLoss(
+      { ...end, lock: hold.lock },
+      facts,
+      clock.wallMs(),
+      hold.finding?.id,
+    );
+    findingLog.write(finding, clock.monoMs());
+    hold.finding = withoutNames(finding);
+  }
+
+  #countLost(hold: UnreleasedHold): void {
+    if (!hold.isLost) this.#context.metrics.countDropped(hold.resource, hold.failover ? 'failover' : 'watch');
+    hold.isLost = true;
   }
 
   #applyLate(
@@ -361,7 +415,8 @@ export class UnreleasedHolds {
   }
 
   #countLength(hold: UnreleasedHold, end: ObservedEnd): void {
-    if (hold.length === 'counted') return;
+    // A hold that waited for a new master says nothing about its lease.
+    if (hold.length === 'counted' || hold.failover) return;
     const { clock, metrics, leaseUse } = this.#context;
     metrics.recordLength(end);
     leaseUse.add(end, clock.wallMs());
@@ -423,8 +478,16 @@ function learn(hold: UnreleasedHold, holder: UnreleasedHold['holder']): void {
   if (HOLDER_STATES.indexOf(holder) > HOLDER_STATES.indexOf(hold.holder)) hold.holder = holder;
 }
 
-function holderFacts({ holder, aliveUs, trace, connections }: UnreleasedHold): Partial<ShownFinding> {
+function touch(hold: UnreleasedHold, by: Disturbance | undefined): void {
+  hold.cause ??= by;
+  if (hold.cause === 'failover') hold.failover ??= 'expired';
+}
+
+function holderFacts(hold: UnreleasedHold): Partial<ShownFinding> {
+  const { holder, aliveUs, trace, connections, cause, failover } = hold;
   return {
+    ...(cause && { cause }),
+    ...(failover && { failover }),
     ...(trace && { trace }),
     ...(connections && { connections }),
     ...(holder === 'run_alive' && aliveUs !== undefined && { holderSeenAlive: true, holderAliveUs: aliveUs }),

@@ -3,7 +3,7 @@ import type { Party, TraceFacts } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
 import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
 import { US_PER_MS } from '../model/basics.js';
-import type { ConnectionEvidence } from '../model/events.js';
+import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
 import { partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, leaseTime, measuredTime, plainText, shortTime } from './plain.js';
 
@@ -52,7 +52,8 @@ function isNameless(finding: ShownFinding): boolean {
 }
 
 function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold']>) {
-  const { suspectFromUs, other, trace, cause } = finding;
+  const { suspectFromUs, other, trace, cause, failover } = finding;
+  const isGone = cause === 'deleted' || (isDropCause(cause) && failover !== 'expired');
   const { isGrantSeen, sinceUs, heldMs, renewals } = hold;
   const atLeast = isGrantSeen ? '' : 'at least ';
   const goneUs = suspectFromUs ?? undefined;
@@ -65,9 +66,8 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
     [trace?.holder === 'came_back' ? 'Had the lock' : 'Held']:
       `${atLeast}${leaseTime(heldMs)}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
-    [cause === 'deleted' || isDropCause(cause) ? 'Gone' : 'Expired']:
-      goneUs !== undefined && timeText(goneUs),
-    'Next holder': other
+    [isGone ? 'Gone' : 'Expired']: goneUs !== undefined && timeText(goneUs),
+    [failover === 'granted_twice' ? 'Other holder' : 'Next holder']: other
       ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
       : `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
@@ -92,10 +92,27 @@ function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): s
   return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: unlock returned 0`;
 }
 
+const FAILOVERS: Readonly<Record<FailoverEffect, string>> = {
+  missing: 'the new master never had the lock, or the holder released it there before the exporter arrived',
+  not_replicated:
+    'the new master never got the grant, so others could take the lock if its holder was still working',
+  old_master: 'only the old master had the lock, and it was still held when that master was demoted',
+  granted_twice: 'the old and the new master granted the lock to two holders at once',
+  expired: 'the lease ran out after a failover; the release may have reached only the old master, or none',
+};
+
+function failoverText({ failover = 'missing', provenBy }: ShownFinding): string {
+  if (!provenBy) return FAILOVERS[failover] ?? FAILOVERS.missing;
+  return failover === 'expired'
+    ? 'the lease ran out after a failover, and the holder came back with its token; it may have been waiting for the new master'
+    : 'the new master did not have the lock, and the holder came back to it with its token';
+}
+
 function meaningText(finding: ShownFinding): string {
   const { kind, trace, other, holderSeenAlive, holderAliveUs, suspectFromUs, cause } = finding;
-  if (cause === 'failover')
-    return 'the new master never had the lock, or the holder released it there before the exporter arrived';
+  if (cause === 'failover') return failoverText(finding);
+  if (cause === 'stall' && kind === 'expired')
+    return 'Redis did not answer for a while, so the grant may have come after its caller gave up, or the release may not have arrived';
   if (isDropCause(cause))
     return kind === 'lost'
       ? 'Redis dropped the lock within its lease, and did not notify the holder'

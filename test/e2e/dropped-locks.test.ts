@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { startExporterProcess } from '../support/exporter-process.js';
-import { startSentinel } from '../support/redis-sentinel.js';
 import { startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 
@@ -117,28 +116,4 @@ it('a full cache that names no key pages nobody, and is warned of', async () => 
   expect((await get('verdict?resource=other')).answer).toBe('safe');
   expect(exporter.process.stdout.text()).toContain('"policy":"volatile-lru"');
   expect(await (await fetch(exporter.localUrl)).text()).toContain('maxmemory-policy is volatile-lru');
-});
-
-it('a lock that the new master lacks after a failover is likely lost', async () => {
-  const setup = await startSentinel();
-  onTestFinished(() => setup.stop());
-  const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
-  const master = await setup.master();
-  const { ended } = await watchHeldLock(
-    `redis+sentinel://${hosts}/${setup.masterName}`,
-    master.client().on('error', () => {}),
-  );
-  for (const replica of setup.servers
-    .filter((server) => server !== master)
-    .map((server) => server.client())) {
-    await waitFor(async () => (await replica.exists(KEY)) === 1, { what: 'the replica' });
-    await replica.config('SET', 'replica-read-only', 'no');
-    await replica.del(KEY);
-  }
-  await setup.failover('kill');
-  expect(await ended()).toMatchObject({
-    counts: { ...NONE, likely: 1 },
-    findings: [{ kind: 'likely_lost', cause: 'failover', key: KEY }],
-    verdict: { answer: 'unknown' },
-  });
 });

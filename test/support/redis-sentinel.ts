@@ -36,6 +36,8 @@ export interface RedisSentinel {
   failover(how?: 'command' | 'kill'): Promise<RedisServer>;
   /** Sets how long the master may be silent before the sentinels replace it. 500 ms at the start. */
   setDownAfter(ms: number): Promise<void>;
+  /** Keeps the sentinels from demoting an old master, which they do after four of their hello periods. */
+  postponeDemotion(): Promise<void>;
   /** Ends everything and removes the folders. May be repeated. */
   stop(): Promise<void>;
 }
@@ -120,6 +122,10 @@ class SentinelSetup implements RedisSentinel {
   async setDownAfter(ms: number): Promise<void> {
     for (const admin of this.#admins)
       await admin.call('SENTINEL', 'SET', this.masterName, 'down-after-milliseconds', ms);
+  }
+
+  async postponeDemotion(): Promise<void> {
+    for (const admin of this.#admins) await admin.call('SENTINEL', 'DEBUG', 'PUBLISH-PERIOD', 600_000);
   }
 
   /** Refused with NOGOODSLAVE until the sentinel has fresh news of a replica. */

@@ -23,9 +23,11 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
       'a hold given up on purpose at maxHoldMs': [
         counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once()),
       ],
+      'a loss in a failover, which pages for the store': [lostBy('failover')],
     },
   }),
   splitBrain(),
+  ...failover(),
   massLost(),
   ...pageAndTicket({
     alert: 'FenceRegression',
@@ -164,6 +166,38 @@ function splitBrain(): Proof {
   return { ...proof, scope: 'store' };
 }
 
+function lostBy(by: string, resource = 'stock'): Line {
+  return counter('redis_lock_lost_total', { ...AT_STORE, resource, detected_by: by }, once());
+}
+
+function failover(): Proof[] {
+  const common = {
+    alert: 'Failover',
+    counter: 'redis_lock_lost_total',
+    more: { detected_by: 'failover' },
+    says: 'a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.',
+  };
+  const silent = { 'another loss': [lostBy('release')] };
+  const page = event({
+    ...common,
+    keepMinutes: 20,
+    labels: { severity: 'critical', page: 'true', subject: 'ownership' },
+    silent,
+  });
+  const ticket = event({
+    ...common,
+    variant: 'no-page',
+    labels: { severity: 'warning', page: 'false', subject: 'ownership' },
+    policy: [policyLine(NO_PAGE)],
+    silent,
+  });
+  const many = { 'two resources are one page': [lostBy('failover'), lostBy('failover', 'order')] };
+  return [{ ...page, alsoFires: { ...page.alsoFires, ...many } }, ticket].map(({ seenBy: _, ...proof }) => ({
+    ...proof,
+    scope: 'store',
+  }));
+}
+
 function massLost(): Proof {
   const lost = (resource: string, growth = once()) =>
     counter('redis_lock_lost_total', { ...AT_STORE, resource, detected_by: 'renew' }, growth);
@@ -184,6 +218,9 @@ function massLost(): Proof {
       'five losses of one resource': [lost('r1', once(5))],
       'five resources, one after the other': resources(5).map((name, n) =>
         lost(name, once(1, ONSET + 6 * n)),
+      ),
+      'five resources in a failover, which has its own page': resources(5).map((name) =>
+        lostBy('failover', name),
       ),
       'five given up on purpose': resources(5).map((resource) =>
         counter('redis_lock_lost_total', { ...AT_STORE, resource, detected_by: 'max_hold' }, fault(0, 1)),

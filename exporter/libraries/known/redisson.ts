@@ -75,6 +75,7 @@ export const REDISSON: readonly Library[] = [
     id: 'redisson',
     title: 'Redisson',
     language: 'Java',
+    isExclusiveHash: (fields) => fields.get('mode') !== 'read',
     checked: { run: '3.52.0' },
     traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],

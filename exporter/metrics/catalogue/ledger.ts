@@ -58,7 +58,7 @@ export const LEDGER_FAMILIES = {
     type: 'counter',
     ...LAZY,
     sources: ['trace', 'watch'],
-    help: 'Holds that were probably lost: they were open at a failover and missing on the new master, or their traced connection came back after their end with a command that has no token, such as a plain DEL. Neither is proof, so no alert pages on it.',
+    help: 'Holds that were probably lost: they were open at a failover and missing on the new master, or their traced connection came back after their end with a command that has no token, such as a plain DEL. Neither is proof, so no alert pages on it. A hold whose loss is proven later also counts in redis_lock_lost_total.',
   },
   orphan_keys: {
     ...GAUGE,

@@ -140,7 +140,7 @@ export const SAMPLE_FAMILIES = {
   observed_unknown_ends_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Holds whose end no source knows: they were read too late to tell, ended in a gap of the watch, may have been evicted or lost with the data of their server, or were deleted by somebody else as the trace saw. Holds that a lock client reports are left out.',
+    help: 'Holds whose end no source knows: they were read too late to tell, ended in a gap of the watch, may have been evicted or lost with the data of their server, expired after a stall or a failover, or were deleted by somebody else as the trace saw. Holds that a lock client reports are left out.',
     // The series appears with its resource. The store counts, because the count depends on the other sources.
     onObserved: {},
   },
@@ -155,7 +155,7 @@ export const SAMPLE_FAMILIES = {
   observed_unreported_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'The part of redis_lock_observed_expired_total whose clients report no events: their holders died, or worked on without the lock. Redis cannot say which. Of ShedLock, whose keys also expire by design, only holds that were watched from their grant and not written again.',
+    help: 'The part of redis_lock_observed_expired_total whose clients report no events: their holders died, or worked on without the lock. Redis cannot say which. Holds that a stall or a failover touched are left out. Of ShedLock, whose keys also expire by design, only holds that were watched from their grant and not written again.',
     onAny: { expired: ({ mayBeRelease }, series) => series.get().inc(Number(!mayBeRelease)) },
   },
   sample_timestamp_seconds: {

@@ -1,5 +1,6 @@
 import { US_PER_MS } from '../../model/basics.js';
 import { expiryUs, isRenewal, type TimeSpan } from '../../model/events.js';
+import type { Disturbances } from './disturbances.js';
 import type { KnownKey, LockReading, ReadingTime } from './known-key.js';
 
 // Decides whether a hold expired or was released: `whyEnded` for the watch, `whyVanished` for a sweep.
@@ -18,6 +19,7 @@ export interface ChangeTime extends ReadingTime {
   readonly isShared?: boolean;
   /** The writes may have been to a key of the same name in another database. */
   readonly mayBeForeign?: boolean;
+  readonly disturbances?: Disturbances | undefined;
 }
 
 /** PTTL gives whole milliseconds. */

@@ -1,4 +1,5 @@
 import {
+  type Disturbance,
   type DroppedEvent,
   expiryUs,
   type Observation,
@@ -6,11 +7,15 @@ import {
   type ObservedEvent,
   type TimeSpan,
 } from '../../model/events.js';
+import { touchedBy } from './disturbances.js';
 import { type ChangeTime, isLate, mayBeRelease } from './expired-or-released.js';
 import { expiryMonoMs, type KnownKey, type ReadingTime } from './known-key.js';
 
 /** Receives every change of a lock that is read from Redis. */
 export type EmitEvent = (event: ObservedEvent) => void;
+
+/** Why Redis has dropped a lock. */
+export type DropCause = Pick<DroppedEvent, 'cause' | 'failover'>;
 
 type HoldEnd = 'released' | 'expired';
 
@@ -39,10 +44,11 @@ export class HoldFollower {
 
   /** The key was granted to its current owner. */
   granted(key: KnownKey, time: ChangeTime): void {
-    const { monoMs } = time;
+    const { monoMs, offset } = time;
     // For such a library a second write before the first reading may have been the release.
     const state = isLate(time) || (key.facts.staysAfterRelease && time.writes > 1) ? 'joined' : 'granted';
-    key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, sign: signOf(time), renewals: 0, peakUse: 0 };
+    const sign = signOf(time);
+    key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, sign, offset, renewals: 0, peakUse: 0 };
     const last = this.#lastOwners.get(key.name);
     this.#lastOwners.delete(key.name);
     const isHandover = last !== undefined && last !== key.owner;
@@ -73,6 +79,7 @@ export class HoldFollower {
     hold.peakUse = Math.max(hold.peakUse, usedMs / leaseMs);
     hold.extendedMs = monoMs;
     hold.sign = signOf(time);
+    hold.offset = time.offset;
     hold.renewals += 1;
     this.#emit({
       kind: 'renew',
@@ -95,7 +102,8 @@ export class HoldFollower {
     const end = (isMeasurable && measuredEnd(key, how, time)) || unmeasuredEnd(key, 'watch', time.serverUs);
     // The end is an estimate. It must not be later than this reading, which may show the next grant.
     const serverUs = Math.min(end.serverUs, time.serverUs);
-    this.#emitEnd(key, how, { ...end, serverUs, ...originOf(time) });
+    const touched = how === 'expired' ? touchedBy(key, time.disturbances) : undefined;
+    this.#emitEnd(key, how, { ...end, serverUs, ...originOf(time) }, touched);
     key.hold = undefined;
     if (this.#lastOwners.size >= MAX_LAST_OWNERS) this.#lastOwners.clear();
     if (key.owner !== null) this.#lastOwners.set(key.name, key.owner);
@@ -127,21 +135,21 @@ export class HoldFollower {
   }
 
   /** The hold was open at the monotonic time `openMs`, and is gone after its lease. */
-  mayHaveExpired(key: KnownKey, openMs: number): void {
+  mayHaveExpired(key: KnownKey, openMs: number, touchedBy?: Disturbance): void {
     const expiresMs = expiryMonoMs(key);
     if (expiresMs === null || key.facts.staysAfterRelease || key.facts.holders > 1) {
       this.vanished(key);
       return;
     }
     const end = unmeasuredEnd(key, 'watch', Number.POSITIVE_INFINITY);
-    const expiry = { kind: 'expired', mayBeRelease: false, isUnseen: true, ...end } as const;
+    const expiry = { kind: 'expired', mayBeRelease: false, isUnseen: true, touchedBy, ...end } as const;
     const lapse = { expiry, openMs: Math.min(openMs, expiresMs) - key.heldSince.monoMs };
     this.#emit({ kind: 'unwatched', hasEnded: true, lapse, ...observe(key, 'watch') });
     key.hold = undefined;
   }
 
   /** Redis has dropped the lock, which was open at the monotonic time `openMs`. */
-  dropped(key: KnownKey, cause: DroppedEvent['cause'], openMs: number): void {
+  dropped(key: KnownKey, why: DropCause, openMs: number): void {
     // Where a release leaves the key, it may be only that which was dropped.
     if (key.hold?.state === 'released' || mayBeRelease(key)) {
       this.vanished(key);
@@ -151,14 +159,21 @@ export class HoldFollower {
     const openUs = time.serverUs + Math.round((time.monoMs - key.lastSeen.monoMs) * 1000);
     const end = measuredEnd(key, 'released', time) ?? unmeasuredEnd(key, 'watch', openUs);
     const mayBeOrphan = key.leftMs === null && (end.holdMs ?? Infinity) > ORPHAN_MS;
-    this.#emit({ kind: 'dropped', cause, mayBeOrphan, ...end });
+    this.#emit({ kind: 'dropped', ...why, mayBeOrphan, ...end });
     key.hold = undefined;
   }
 
-  #emitEnd(key: KnownKey, how: HoldEnd, end: ObservedEnd): void {
+  #emitEnd(key: KnownKey, how: HoldEnd, end: ObservedEnd, touchedBy?: Disturbance): void {
     if (key.hold?.state === 'released') return;
     if (how === 'released') this.#emit({ kind: 'release', outcome: 'released', ...end });
-    else this.#emit({ kind: 'expired', mayBeRelease: mayBeRelease(key), sign: key.hold?.sign, ...end });
+    else
+      this.#emit({
+        kind: 'expired',
+        mayBeRelease: mayBeRelease(key),
+        sign: key.hold?.sign,
+        touchedBy,
+        ...end,
+      });
   }
 }
 

@@ -1,4 +1,4 @@
-import { type DataSet, type Origin, wasFlushed } from '../../redis/data-set.js';
+import { type DataSet, isSameData, type Origin, wasFlushed } from '../../redis/data-set.js';
 import type { KnownKey } from './known-key.js';
 
 /** The end of a server's stream of changes. Times are monotonic. */
@@ -25,6 +25,8 @@ export interface InterruptedHold {
   /** No change of it was waiting to be read, so it was open at `heardMs`. */
   readonly wasOpen: boolean;
   continuity: Continuity;
+  /** After a failover: how much of the old master's history the new master has, if that is known. */
+  inheritedOffset?: number | undefined;
   /** It waits for a stream until this time. */
   readonly untilMs: number;
 }
@@ -47,12 +49,31 @@ const UPTIME_ERROR_MS = 1100;
 /** Compares the server with the one from before an interruption. */
 export function continuityOf({ data, heardMs, isSudden }: Interruption, now: ServerNow): Continuity {
   if (!data?.name || !now.data.name) return 'unknown';
-  if (data.name === now.data.name) return hasKeptAll(data, now.data) ? 'same' : 'unknown';
-  if (runOf(data) === runOf(now.data)) return 'unknown';
+  if (isSameData(data, now.data)) return hasKeptAll(data, now.data) ? 'same' : 'unknown';
+  // A Sentinel that is behind may lead back to the old master.
+  if (runOf(data) === runOf(now.data) || inheritedOffsetOf(now.data, data) !== undefined) return 'unknown';
   const downMs = startMsOf(now) - heardMs;
-  if (now.origin.kind === 'promoted' && downMs <= UPTIME_ERROR_MS) return 'failover';
+  if (now.origin.kind === 'promoted' && !data.isReplica && downMs <= UPTIME_ERROR_MS) return 'failover';
   const isNewRun = downMs >= -UPTIME_ERROR_MS && downMs <= RESTART_MS;
   return now.origin.kind === 'empty' && isNewRun && isSudden ? 'restart' : 'unknown';
+}
+
+/** How much of the history of `old` the server has that was promoted in its place. Undefined for any other server. */
+export function inheritedOffsetOf(old: DataSet | undefined, { replication }: DataSet): number | undefined {
+  return replication?.parent?.id === old?.replication?.id ? replication?.parent?.offset : undefined;
+}
+
+/**
+ * Whether the new master got a hold from the old one. `yes`: with its last renewal. `no`: not even its grant. The offset
+ * of a write is read just after it, so `no` is wrong only if the replication broke within those milliseconds.
+ */
+export function wasReplicated({
+  key: { hold, heldSince },
+  interruption: { data },
+  inheritedOffset = Number.NaN,
+}: InterruptedHold): 'yes' | 'no' | 'unknown' {
+  if (hold?.state === 'granted' && (heldSince.offset ?? 0) > inheritedOffset) return 'no';
+  return (hold?.offset ?? data?.replication?.offset ?? Infinity) <= inheritedOffset ? 'yes' : 'unknown';
 }
 
 /** Monotonic time at which the server's run began, to within a second. */

@@ -3,7 +3,8 @@ import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts
 import { LockReader, type ReadLock, UNREAD } from '../../libraries/lock-reader.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { US_PER_MS } from '../../model/basics.js';
-import { type DroppedEvent, expiryUs, isRenewal } from '../../model/events.js';
+import { expiryUs, isRenewal } from '../../model/events.js';
+import { touchedBy } from './disturbances.js';
 import {
   type ChangeTime,
   hadExpired,
@@ -12,13 +13,15 @@ import {
   whyEnded,
   whyVanished,
 } from './expired-or-released.js';
-import { type EmitEvent, HoldFollower } from './hold-follower.js';
+import { type DropCause, type EmitEvent, HoldFollower } from './hold-follower.js';
 import {
   continuityOf,
   INTERRUPTED_MS,
   type InterruptedHold,
+  inheritedOffsetOf,
   type ServerNow,
   startMsOf,
+  wasReplicated,
 } from './interruption.js';
 import {
   expiryMonoMs,
@@ -187,9 +190,9 @@ export class KeyspaceView {
   }
 
   /** Removes a lock that Redis has dropped, and that was open at the monotonic time `openMs`. */
-  drop(name: string, cause: DroppedEvent['cause'], openMs: number): void {
+  drop(name: string, why: DropCause, openMs: number): void {
     const key = this.#interrupted.get(name)?.key ?? this.#keys.get(name);
-    if (key) this.#follower.dropped(key, cause, openMs);
+    if (key) this.#follower.dropped(key, why, openMs);
     this.#remove(name);
   }
 
@@ -233,12 +236,23 @@ export class KeyspaceView {
     for (const [name, hold] of this.#interrupted) {
       if (!owns(name)) continue;
       hold.continuity = continuityOf(hold.interruption, server);
+      hold.inheritedOffset = inheritedOffsetOf(hold.interruption.data, server.data);
       if (hold.continuity !== 'restart') names.push(name);
       else if (hold.wasOpen && isRunning(hold.key, startMsOf(server)))
-        this.drop(name, 'restart', hold.interruption.heardMs);
+        this.drop(name, { cause: 'restart' }, hold.interruption.heardMs);
       else this.vanish(name);
     }
     return names;
+  }
+
+  /** A second view, with copies of the holds that wait for a stream. It follows them on their old master. */
+  forOldMaster(emit: EmitEvent): KeyspaceView {
+    const view = new KeyspaceView(this.#classify, emit, this.#reader, this.#hooks);
+    for (const hold of this.#interrupted.values()) {
+      view.interrupt(hold);
+      view.#keys.set(hold.key.name, { ...hold.key, hold: undefined, part: NOWHERE });
+    }
+    return view;
   }
 
   /** Takes over the holds of the view that this one replaces. */
@@ -378,14 +392,24 @@ export class KeyspaceView {
   #endFollowed(part: KeyspacePart, key: KnownKey, time: ChangeTime): void {
     const { name } = key;
     const interrupted = this.#interrupted.get(name);
-    if (interrupted?.continuity === 'failover' && interrupted.wasOpen && isRunning(key, time.monoMs)) {
-      this.drop(name, 'failover', interrupted.interruption.heardMs);
+    const isFailover = interrupted?.continuity === 'failover';
+    const replicated = isFailover ? wasReplicated(interrupted) : undefined;
+    if (interrupted?.wasOpen && isFailover && replicated !== 'yes' && isRunning(key, time.monoMs)) {
+      const failover = replicated === 'no' ? 'not_replicated' : 'missing';
+      this.drop(name, { cause: 'failover', failover }, interrupted.interruption.heardMs);
       return;
     }
-    const isSameData = interrupted ? interrupted.continuity === 'same' : isOfSameData(key, time);
+    const isSameData = interrupted
+      ? interrupted.continuity === 'same' || replicated === 'yes'
+      : isOfSameData(key, time);
     const how = isSameData ? whyEnded(key, time) : undefined;
-    if (how === undefined && isSameData && interrupted?.key.owner === key.owner)
-      this.#follower.mayHaveExpired(interrupted.key, interrupted.interruption.heardMs);
+    const mayHaveExpired = isSameData || (isFailover && interrupted.wasOpen);
+    if (how === undefined && mayHaveExpired && interrupted?.key.owner === key.owner)
+      this.#follower.mayHaveExpired(
+        interrupted.key,
+        interrupted.interruption.heardMs,
+        touchedBy(key, time.disturbances),
+      );
     else if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
     else this.#follower.ended(key, how, time);
     this.#remove(name);

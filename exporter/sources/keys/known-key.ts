@@ -83,6 +83,8 @@ export interface ReadingTime {
   /** Redis's clock; this machine's if Redis could not be asked. */
   readonly serverUs: number;
   readonly serverId?: string | undefined;
+  /** The replication offset of a master that has replicas. Only the watch reads it. */
+  readonly offset?: number | undefined;
 }
 
 /** A hold whose changes are seen as they happen. Times are monotonic. */
@@ -94,6 +96,8 @@ interface FollowedHold {
   extendedMs: number;
   /** The bounds of `extendedMs`, if that was certainly the act of this holder. */
   sign: TimeSpan | undefined;
+  /** The replication offset just after the grant or the last renewal. */
+  offset?: number | undefined;
   renewals: number;
   /** Largest share of a lease that passed before the next renewal. */
   peakUse: number;
@@ -200,6 +204,11 @@ export function troubleOf(key: KnownKey, nowMs: number): 'stuck' | 'no_expiry' |
   return key.isRenewed && nowMs - key.heldSince.monoMs > TROUBLE_LIMITS.stuckLeases * leaseMs
     ? 'stuck'
     : undefined;
+}
+
+/** Whether the lock certainly has one holder at a time. */
+export function isExclusive({ type, facts }: KnownKey): boolean {
+  return type === 'string' || facts.isExclusiveHash === true;
 }
 
 export function hasCompanionExpiry({ facts }: KnownKey): boolean {

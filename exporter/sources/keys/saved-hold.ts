@@ -27,6 +27,7 @@ export const savedHoldSchema = z.object({
   heardAtMs: number,
   data: z.object({
     name: z.string().nullable(),
+    replication: z.object({ id: z.string(), offset: number.optional() }).optional(),
     fullFlushes: number,
     flushes: number,
     countsFlushes: z.boolean(),
@@ -47,13 +48,14 @@ export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks):
   const wallOf = (monoMs: number) => Math.round(clock.wallMs() - clock.monoMs() + monoMs);
   const timeOf = ({ monoMs, serverUs }: ReadingTime) => ({ atMs: wallOf(monoMs), serverUs });
   const { fullFlushes, flushes, countsFlushes, evicted } = data;
+  const replication = data.replication && { id: data.replication.id, offset: data.replication.offset };
   return {
     ...{ key: name, owner, type, library: facts.library, isOwnerReused: facts.isOwnerReused },
     ...{ leftMs, leaseMs: key.longestLeftMs, since: timeOf(key.heldSince), lastSeen: timeOf(key.lastSeen) },
     watched: hold && { isGrantSeen: hold.state === 'granted', renewals: hold.renewals },
     serverId: key.lastSeen.serverId,
     heardAtMs: wallOf(heardMs),
-    data: { name: data.name, fullFlushes, flushes, countsFlushes, evicted },
+    data: { name: data.name, replication, fullFlushes, flushes, countsFlushes, evicted },
   };
 }
 

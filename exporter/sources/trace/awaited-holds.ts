@@ -26,8 +26,10 @@ interface Awaited {
   readonly sent: Set<'lapsed' | 'lost' | 'last'>;
   /** Why no stream covered a part of the wait, in which the holder may have come back unseen. */
   gap: UnfollowedReason | undefined;
-  /** Its lease ended while it was not watched, so its gap is no fault of the trace. */
-  isUnseen?: boolean;
+  /** It is not known to have expired under a holder, so its gap is not counted. */
+  isOptional?: boolean;
+  /** It ended in a failover, so the short time until the new master is traced is no gap. */
+  awaitsNewMaster?: boolean;
   /** The event with which the last stream gave it up. */
   cutShort: TraceEvent | undefined;
   /** A holder that a reading found in its place. */
@@ -113,12 +115,13 @@ export class AwaitedHolds {
   }
 
   /** The watch has reported an expiry. Returns false if the hold is not in the table. */
-  expired({ key, owner, serverUs, isUnseen = false }: ExpiredEvent): boolean {
+  expired({ key, owner, serverUs, isUnseen = false, touchedBy }: ExpiredEvent): boolean {
     const awaited = this.#ofExpiry(key, owner, serverUs);
     if (awaited === undefined) return false;
     this.#confirm(awaited);
     awaited.certainty = 'expired';
-    awaited.isUnseen = isUnseen;
+    awaited.isOptional = isUnseen || touchedBy !== undefined;
+    awaited.awaitsNewMaster = isUnseen && touchedBy === 'failover' && awaited.progress === 'unread';
     return true;
   }
 
@@ -146,6 +149,7 @@ export class AwaitedHolds {
     for (const awaited of this.#byKey.get(key) ?? []) {
       if (awaited.progress !== 'unread') continue;
       awaited.progress = 'following';
+      awaited.awaitsNewMaster = false;
       const { hold } = awaited;
       const [first] = reading?.holds ?? [];
       const same = reading?.holds.find(({ owner }) => owner === hold.owner);
@@ -212,7 +216,8 @@ export class AwaitedHolds {
     for (const awaited of this.#all) {
       const isUnread = awaited.progress === 'unread';
       const isLongUnread = isUnread && nowMs >= awaited.unreadSinceMs + LAG_MS;
-      if (isUnread) awaited.gap ??= whyNoStream ?? (isLongUnread ? 'starting' : undefined);
+      if (isLongUnread || (isUnread && !awaited.awaitsNewMaster))
+        awaited.gap ??= whyNoStream ?? (isLongUnread ? 'starting' : undefined);
       // The tracer normally ends the wait earlier, with `silent`.
       if (isLongUnread || nowMs >= awaited.sinceMs + windowMs + LAG_MS) this.#endWait(awaited);
       if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
@@ -223,7 +228,7 @@ export class AwaitedHolds {
   interrupt(reason: UnfollowedReason, key?: string): void {
     for (const awaited of key === undefined ? this.#all : (this.#byKey.get(key) ?? [])) {
       if (isDone(awaited)) continue;
-      awaited.gap ??= reason;
+      if (!awaited.awaitsNewMaster) awaited.gap ??= reason;
       if (!hasExpired(awaited)) this.#drop(awaited);
       else if (awaited.progress !== 'unread')
         Object.assign(awaited, { progress: 'unread', unreadSinceMs: this.#options.clock.monoMs() });
@@ -302,7 +307,7 @@ export class AwaitedHolds {
     if (event.kind === 'silent' || event.kind === 'unfollowed') {
       if (sent.has('last')) return;
       sent.add('last');
-      if (gap && !sent.has('lost') && !awaited.isUnseen) onUnfollowed(gap, hold.resource);
+      if (gap && !sent.has('lost') && !awaited.isOptional) onUnfollowed(gap, hold.resource);
       emit(gap ? { ...event, kind: 'unfollowed' } : event);
       return;
     }

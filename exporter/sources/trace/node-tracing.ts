@@ -166,13 +166,19 @@ export class NodeTracing {
     return this.#stream?.mode === 'always' ? this.#stream.monitor.sinceUs : undefined;
   }
 
+  /** False for a deposed master, whose changes the stream does not show. */
+  isOn(serverId: string | undefined): boolean {
+    return serverId === undefined || serverId === (this.#serverId ?? serverId);
+  }
+
   /** Whether a holder is awaited, whose slot may move meanwhile. */
   get awaitsHolder(): boolean {
     return this.#awaited.need !== undefined;
   }
 
   follows(expiry: ExpiredEvent): boolean {
-    return expiry.serverUs >= (this.tracedSinceUs ?? Infinity) || this.#awaited.follows(expiry);
+    const isInStream = this.isOn(expiry.serverId) && expiry.serverUs >= (this.tracedSinceUs ?? Infinity);
+    return isInStream || this.#awaited.follows(expiry);
   }
 
   leaseEnds(key: KnownKey): void {
@@ -196,7 +202,7 @@ export class NodeTracing {
       this.#seedOrOpen(hold.key);
     }
     // Without the right to read a lock, its token is not known.
-    else if (!this.follows(expiry) && !expiry.isUnseen)
+    else if (!this.follows(expiry) && !expiry.isUnseen && !expiry.touchedBy)
       port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
   }
 
@@ -223,7 +229,13 @@ export class NodeTracing {
     // The new connection may lead to another server, with other settings.
     if (connection !== this.#connection && this.#connection > 0) {
       this.#auto?.restart();
-      this.#fail({ reason: 'connection', message: 'The connection to Redis was lost.' }, 'after-expiry');
+      this.#end('connection');
+      // Holders come back right after a failover, so the next attempt does not wait.
+      this.#pause = {
+        reason: 'connection',
+        message: 'The connection to Redis was lost.',
+        untilMs: -Infinity,
+      };
     }
     this.#connection = connection;
     if (this.#auto) void this.#sampleIfDue(this.#auto).catch(this.#options.onInternalError);

@@ -1,7 +1,7 @@
 import type { Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
-import { type ExpiredEvent, type ObservedEvent, TRACE_MODES } from '../../model/events.js';
+import { asExpiry, type ExpiredEvent, type ObservedEvent, TRACE_MODES } from '../../model/events.js';
 import type { Log } from '../../model/log.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
@@ -89,9 +89,10 @@ export class StoreTracing implements Tracing {
     } finally {
       this.#isAnswering = false;
     }
-    const tracedSinceUs = node?.tracedSinceUs;
-    const expiry = event.kind === 'expired' ? event : event.kind === 'unwatched' && event.lapse?.expiry;
-    const isFollowed = expiry ? expiry.isUnseen === true || node?.follows(expiry) === true : false;
+    const tracedSinceUs = node?.isOn(event.serverId) ? node.tracedSinceUs : undefined;
+    const expiry = event.kind === 'expired' ? event : unseenExpiryOf(event);
+    const mayBeUnplaced = event.kind !== 'dropped' && expiry?.isUnseen === true;
+    const isFollowed = expiry !== undefined && (mayBeUnplaced || node?.follows(expiry) === true);
     const isUnfollowed =
       event.kind === 'expired' &&
       !isFollowed &&
@@ -124,7 +125,8 @@ export class StoreTracing implements Tracing {
         .catch(this.#options.onInternalError);
     if (kind !== 'acquire' && kind !== 'renew') this.#leases.delete(key);
     else if (!this.#leases.update(key)) port.countEvicted();
-    if (kind === 'unwatched' && event.lapse) this.awaitHolder(event.lapse.expiry);
+    const unseen = unseenExpiryOf(event);
+    if (unseen) this.awaitHolder(unseen);
     else if (kind === 'expired') {
       if (event.mayBeRelease) return;
       if (node) node.expired(event);
@@ -178,6 +180,12 @@ export class StoreTracing implements Tracing {
     this.#options.port.traceChanged(this.#state);
     this.#options.onChange(lowest);
   }
+}
+
+/** The end of a hold that its holder's token may yet prove to be a loss, although the watch saw no expiry. */
+function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
+  if (event.kind === 'unwatched') return event.lapse?.expiry;
+  return event.kind === 'dropped' && event.failover && !event.rival ? asExpiry(event) : undefined;
 }
 
 type SharedOption = 'deployment' | 'view' | 'recognizer' | 'watches' | 'port' | 'clock' | 'onInternalError';

@@ -5,6 +5,7 @@ import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import { ExpiryQueue } from '../expiry-queue.js';
+import { type Disturbances, STALL_MS } from '../keys/disturbances.js';
 import { type ChangeTime, isLate } from '../keys/expired-or-released.js';
 import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../keys/interruption.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
@@ -32,6 +33,10 @@ interface ChangeReaderOptions {
   readonly owns?: (name: string) => boolean;
   /** Updates `part.isEvicting` before an end counts as a release. Returns undefined if there is nothing to wait for. */
   readonly checkEvictions?: () => Promise<void> | undefined;
+  /** Reads the replication offset. Returns undefined for a server without replicas. */
+  readonly readOffset?: () => Promise<number | undefined> | undefined;
+  /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
+  readonly disturbances?: Disturbances | undefined;
   readonly clock: Clock;
   /** Called with Redis's time for each reading, in µs. */
   readonly onRead: (costUs: number) => void;
@@ -78,6 +83,8 @@ interface Change {
 /** A change whose reading showed an end that no message has confirmed yet. */
 type Doubt = Change & { readonly readMs: number };
 
+type Reply = QueryReply & { readonly offset?: number | undefined };
+
 type Batch = readonly (readonly [string, Change])[];
 
 /**
@@ -104,6 +111,8 @@ export class ChangeReader {
   readonly #sinceMs: number;
   readonly #resumedMs = new Map<string, number>();
   #heardMs: number;
+  /** Time since the last answer to a ping, without the time in which this process stood still. */
+  #silentMs = 0;
   #lateMs = Number.NEGATIVE_INFINITY;
   #hasHeard = false;
   #hasMissed = false;
@@ -161,7 +170,7 @@ export class ChangeReader {
     const nowMs = clock.monoMs();
     const isPending = this.#pending().get(name)?.lastMs !== undefined;
     if (key && !isPending && this.#isCurrent(key) && isRunning(key, nowMs))
-      view.drop(name, 'eviction', nowMs);
+      view.drop(name, { cause: 'eviction' }, nowMs);
     else if (key) view.vanish(name);
     else if (isPending) this.#options.onUnreadEviction?.();
   }
@@ -229,15 +238,15 @@ export class ChangeReader {
   }
 
   #pingLater(): void {
-    const { clock, onInternalError } = this.#options;
+    const { clock, disturbances = {}, onInternalError } = this.#options;
     const isNear = this.#expiries.hasAnyBy(clock.monoMs() + PING_MS.calm * 2);
-    this.#pingTimer = clock.setTimer(
-      () => {
-        void this.#ping().catch(onInternalError);
-        this.#pingLater();
-      },
-      msToMultiple(clock.monoMs(), isNear ? PING_MS.nearExpiry : PING_MS.calm),
-    );
+    const waitMs = msToMultiple(clock.monoMs(), isNear ? PING_MS.nearExpiry : PING_MS.calm);
+    this.#pingTimer = clock.setTimer(() => {
+      this.#silentMs += waitMs;
+      if (this.#silentMs >= STALL_MS) disturbances.stall = clock.monoMs();
+      void this.#ping().catch(onInternalError);
+      this.#pingLater();
+    }, waitMs);
   }
 
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */
@@ -248,6 +257,7 @@ export class ChangeReader {
     if (this.#isClosed) return;
     if (!isAlive) return onBroken();
     this.#heardMs = sentMs;
+    this.#silentMs = 0;
     for (const name of this.#expiries.take(sentMs)) {
       if (view.get(name) === undefined) this.#doubted.delete(name);
       else this.#enqueue(name);
@@ -291,11 +301,14 @@ export class ChangeReader {
 
   async #read(changes: Batch): Promise<void> {
     if (changes.length === 0) return;
-    const { node, clock, onRead, onBroken, checkEvictions } = this.#options;
+    const { node, clock, onRead, onBroken, checkEvictions, readOffset } = this.#options;
     const sentMs = clock.monoMs();
     this.#inFlight.add(changes);
-    const reply = await node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
+    const query = node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
+    const offset = readOffset?.();
+    const answer = await query;
     const answeredMs = clock.monoMs();
+    const reply: Reply | undefined = answer && offset ? { ...answer, offset: await offset } : answer;
     const checked = reply?.readings.some(({ state }) => state === 'gone') ? checkEvictions?.() : undefined;
     if (checked) await checked;
     if (this.#isClosed) return;
@@ -315,7 +328,7 @@ export class ChangeReader {
     this.#unread.set(name, later ? addChange(change, later) : change);
   }
 
-  #apply(name: string, latest: Change, reading: KeyReading, reply: QueryReply): void {
+  #apply(name: string, latest: Change, reading: KeyReading, reply: Reply): void {
     const { view, clock, isNotified } = this.#options;
     if (this.#resumedMs.size > 0 && this.#resumedMs.get(view.resourceOf(name)) === Number.POSITIVE_INFINITY)
       return;
@@ -402,7 +415,7 @@ export class ChangeReader {
     return hold === undefined && lastSeen.serverUs < this.#serverClock.latestUsAt(sinceMs);
   }
 
-  #timeOf(change: Change, { serverUs, serverId }: QueryReply, notBeforeUs?: number): ChangeTime {
+  #timeOf(change: Change, { serverUs, serverId, offset }: Reply, notBeforeUs?: number): ChangeTime {
     const nowMs = this.#options.clock.monoMs();
     const time = {
       monoMs: change.firstMs,
@@ -413,6 +426,8 @@ export class ChangeReader {
       span: notBeforeUs === undefined ? { fromMs: change.afterMs, untilMs: nowMs } : undefined,
       writes: change.writes,
       mayBeForeign: this.#options.isMixed?.() ?? false,
+      offset,
+      disturbances: this.#options.disturbances,
     };
     if (isLate(time)) time.monoMs = nowMs;
     return time;

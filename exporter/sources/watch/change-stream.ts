@@ -1,6 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { ChangeListener } from '../../redis/change-listener.js';
-import { type DataSet, wasFlushed } from '../../redis/data-set.js';
+import type { HostPort } from '../../redis/connection-options.js';
+import { type DataSet, isSameData, wasFlushed } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
@@ -88,6 +89,11 @@ export class ChangeStream {
   /** The server's data at the last check. */
   get data(): DataSet | undefined {
     return this.#check.data;
+  }
+
+  /** The address that the Sentinels gave for this server. Undefined without Sentinels. */
+  get masterAddress(): HostPort | undefined {
+    return this.#subscription?.listener.masterAddress;
   }
 
   /** `failed`: the server cannot be asked now. */
@@ -327,14 +333,14 @@ class ServerCheck {
   /** Asking again would fill the server's ACL LOG. */
   #isRefused = false;
 
-  /** Reports changes since the last call. `replaced` follows SWAPDB, or a change of the replica’s master. */
+  /** Reports changes since the last call. `replaced` follows SWAPDB, a new role, or a change of the replica’s master. */
   async compareData(node: SampledNode): Promise<'replaced' | 'flushed' | undefined> {
     if (this.#isRefused) return undefined;
     const now = await node.readDataSet();
     const before = this.data ?? now;
     this.#isRefused = now.name === null;
     if (this.#isRefused) return undefined;
-    if (before.name !== now.name) return 'replaced';
+    if (!isSameData(before, now)) return 'replaced';
     this.data = now;
     return wasFlushed(before, now) ? 'flushed' : undefined;
   }

@@ -45,7 +45,7 @@ export async function judgeFlush(keys: readonly KnownKey[], context: FlushContex
   }
   for (const [key, fate] of fates) {
     if (view.get(key.name) !== key) continue;
-    if (fate === 'dropped') view.drop(key.name, 'flush', flush.monoMs);
+    if (fate === 'dropped') view.drop(key.name, { cause: 'flush' }, flush.monoMs);
     else if (fate === 'unclear') view.vanish(key.name);
   }
   return true;

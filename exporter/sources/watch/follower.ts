@@ -1,7 +1,9 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
+import { type DataSet, readOffset } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { channelsOf, evictionChannelOf, type WatchMethod } from '../../redis/subscription.js';
+import type { Disturbances } from '../keys/disturbances.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
 import { ChangeRate, WatchAccount } from './budget.js';
 import { ChangeReader, type Message } from './change-reader.js';
@@ -34,7 +36,13 @@ export interface FollowerOptions {
 interface FollowerLink {
   readonly node: SampledNode;
   readonly method: WatchMethod;
-  readonly stream: { readonly isMixed: boolean; readonly evictions: Evictions; ping(): Promise<boolean> };
+  readonly stream: {
+    readonly isMixed: boolean;
+    readonly data: DataSet | undefined;
+    readonly evictions: Evictions;
+    ping(): Promise<boolean>;
+  };
+  readonly disturbances: Disturbances;
   /** Whether this server has the key, or had it until a failover. */
   readonly hasKey: (name: string) => boolean;
   readonly stop: (why: 'starting' | 'too_many_changes') => void;
@@ -66,7 +74,7 @@ export class Follower {
   #channels: ReadonlySet<string> = new Set();
   readonly #rates: Readonly<Record<'locks' | 'keys', ChangeRate>>;
 
-  constructor({ node, method, stream, hasKey, stop }: FollowerLink, options: FollowerOptions) {
+  constructor({ node, method, stream, disturbances, hasKey, stop }: FollowerLink, options: FollowerOptions) {
     const { clock, prefixes, limit = Number.POSITIVE_INFINITY } = options;
     this.node = node;
     this.setPrefixes(prefixes);
@@ -81,6 +89,8 @@ export class Follower {
     this.reader = new ChangeReader({
       ...options,
       node,
+      disturbances,
+      readOffset: () => (stream.data?.replication?.offset === undefined ? undefined : readOffset(node.redis)),
       ping: () => stream.ping(),
       isNotified: method === 'notifications',
       isMixed: () => stream.isMixed,

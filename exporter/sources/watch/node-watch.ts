@@ -1,13 +1,16 @@
 import type { Timer } from '../../../contract/clock.js';
-import { readOrigin } from '../../redis/data-set.js';
+import type { HostPort } from '../../redis/connection-options.js';
+import { type DataSet, readOrigin } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import type { WatchMethod } from '../../redis/subscription.js';
+import { type Disturbances, STALL_MS } from '../keys/disturbances.js';
 import type { InterruptedHold, ServerNow } from '../keys/interruption.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import type { ChangeStream } from './change-stream.js';
 import { Follower, type FollowerOptions } from './follower.js';
+import type { FormerMasters } from './former-masters.js';
 
 /**
  * State of the watch. `starting`: connecting or reconnecting. `refused`: the user lacks permission, or the server lacks
@@ -35,11 +38,31 @@ export interface NodeWatchOptions extends FollowerOptions {
   readonly onInterrupted: (heardMs: number) => void;
   /** Called when the state may have changed. */
   readonly onChange: () => void;
+  /** Shared by the nodes of one store. Without it, no failover is noticed. */
+  readonly formerMasters?: FormerMasters | undefined;
+  /** Called when Sentinels have replaced a master that may still be running, before its holds are read on the new one. */
+  readonly onDeposed?: ((old: OldMaster, options: NodeWatchOptions) => void) | undefined;
+}
+
+export interface OldMaster {
+  readonly address: HostPort;
+  readonly data: DataSet;
+}
+
+interface Following {
+  readonly stream: ChangeStream;
+  readonly follower: Follower;
+  readonly serverId: string | null;
+  readonly address: HostPort | undefined;
+  /** As read before the stream, or at its end. */
+  readonly data: DataSet | undefined;
 }
 
 const TICK_MS = 100;
 const RETRY_MS = 5000;
 const OVERLOAD_PAUSE_MS = 20_000;
+/** An old master that has been silent for longer is taken to be dead, because waiting for it delays the findings. */
+const DEAD_MS = 5000;
 
 /**
  * Follows the locks of one store on one server as they change. Redis names each changed key on a second connection.
@@ -52,7 +75,10 @@ const OVERLOAD_PAUSE_MS = 20_000;
 export class NodeWatch {
   #options: NodeWatchOptions;
   readonly #node: SampledNode;
-  #following: { readonly stream: ChangeStream; readonly follower: Follower } | undefined;
+  readonly #disturbances: Disturbances = {};
+  #following: Following | undefined;
+  /** The last stream, if it was lost. */
+  #lost: (Following & { readonly atMs: number }) | undefined;
   #whyNot: 'starting' | 'refused' | 'too_many_changes' = 'starting';
   #timer: Timer | undefined;
   #retryMs = 0;
@@ -138,21 +164,25 @@ export class NodeWatch {
   }
 
   async #start(): Promise<void> {
-    const { clock, streamOf, prefixes, areNotificationsOn, sweepSoon, view } = this.#options;
+    const { clock, streamOf, prefixes, areNotificationsOn, sweepSoon, view, formerMasters } = this.#options;
     const node = this.#node;
     this.#connection = node.redis.connections();
     if (this.#connection === 0) return;
     this.#retryMs = clock.monoMs() + RETRY_MS;
     const { id } = await node.readServerInfo();
-    const server = view.hasInterrupted ? await this.#readServer() : undefined;
+    const isCompared = view.hasInterrupted || formerMasters?.hasAny === true;
+    const server = isCompared ? await this.#readServer() : undefined;
     // After a failed SELECT the connection would read the wrong database.
-    if (this.#isClosed || node.redis.errorReason() !== undefined) {
+    if (this.#isClosed || node.redis.errorReason() !== undefined || (isCompared && !server)) {
       this.#whyNot = 'starting';
       return;
     }
     const stream = streamOf(node, id);
+    // The answers above may be those of another server than the one that a new connection leads to.
     const follow = (method: WatchMethod) =>
-      this.#isClosed ? undefined : this.#follow(stream, { method, prefixes }, server);
+      this.#isClosed || this.#connection !== node.redis.connections()
+        ? undefined
+        : this.#follow(stream, { method, prefixes, serverId: id }, server);
     const outcome = await stream.join({ node, prefixes, areNotificationsOn, follow });
     if (outcome !== 'joined') this.#whyNot = outcome === 'refused' ? 'refused' : 'starting';
     else if (prefixes !== this.#options.prefixes) await this.setPrefixes(this.#options.prefixes);
@@ -169,7 +199,15 @@ export class NodeWatch {
 
   #follow(
     stream: ChangeStream,
-    { method, prefixes }: { readonly method: WatchMethod; readonly prefixes: readonly string[] },
+    {
+      method,
+      prefixes,
+      serverId,
+    }: {
+      readonly method: WatchMethod;
+      readonly prefixes: readonly string[];
+      readonly serverId: string | null;
+    },
     server: ServerNow | undefined,
   ): Follower {
     const { view, hasKey } = this.#options;
@@ -178,25 +216,43 @@ export class NodeWatch {
       node,
       method,
       stream,
+      disturbances: this.#disturbances,
       hasKey: (name: string) => hasKey(node, name),
       stop: this.#stop.bind(this),
     };
     const follower = new Follower(link, { ...this.#options, prefixes });
-    this.#following = { stream, follower };
+    this.#following = { stream, follower, serverId, address: stream.masterAddress, data: server?.data };
+    this.#explainGap(serverId, server?.data);
     if (server) follower.reader.reread(view.resume(server, (name) => follower.owns(name)));
     return follower;
+  }
+
+  /** Records whether the time before a new stream was a failover or a stall. */
+  #explainGap(serverId: string | null, data: DataSet | undefined): void {
+    const { clock, formerMasters, onDeposed } = this.#options;
+    const [lost, nowMs] = [this.#lost, clock.monoMs()];
+    this.#lost = undefined;
+    if (data && formerMasters?.wereSucceededBy(data)) {
+      this.#disturbances.failover = nowMs;
+      if (lost?.address && lost.data && nowMs - lost.follower.reader.heardMs < DEAD_MS)
+        onDeposed?.({ address: lost.address, data: lost.data }, this.#options);
+    } else if (lost && (nowMs - lost.atMs >= STALL_MS || lost.serverId !== serverId))
+      this.#disturbances.stall = nowMs;
   }
 
   /** Changes are missed from now on, so the start times of followed holds are discarded. */
   #stop(why: 'starting' | 'too_many_changes'): void {
     if (this.#following === undefined) return;
-    const { clock, view, onChange, onInterrupted } = this.#options;
+    const { clock, view, onChange, onInterrupted, formerMasters } = this.#options;
     const { stream, follower } = this.#following;
+    const data = stream.data ?? this.#following.data;
+    if (why === 'starting') this.#lost = { ...this.#following, data, atMs: clock.monoMs() };
+    if (data) formerMasters?.add(data);
     this.#following = undefined;
     this.#whyNot = why;
     this.#retryMs = why === 'starting' ? 0 : clock.monoMs() + OVERLOAD_PAUSE_MS;
     // After an overload the next stream is too far off.
-    if (why === 'starting') follower.reader.interrupt(stream.data, { isLost: !this.#isClosed });
+    if (why === 'starting') follower.reader.interrupt(data, { isLost: !this.#isClosed });
     onInterrupted(follower.reader.heardMs);
     follower.reader.close();
     stream.leave(follower);

@@ -11,6 +11,7 @@ type SharedOption =
   | 'lockKeys'
   | 'streamOf'
   | 'sweepSoon'
+  | 'onDeposed'
   | 'port'
   | 'clock'
   | 'onInternalError';

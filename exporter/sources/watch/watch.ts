@@ -4,6 +4,7 @@ import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { InterruptedHold } from '../keys/interruption.js';
+import { FormerMasters } from './former-masters.js';
 import { NodeWatch, type NodeWatchOptions, type WatchReason } from './node-watch.js';
 import { WatchedPrefixes } from './watched-prefixes.js';
 
@@ -18,9 +19,9 @@ export interface WatchPort {
 export interface LiveWatchOptions
   extends Omit<
     NodeWatchOptions,
-    'prefixes' | 'isFound' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey'
+    'prefixes' | 'isFound' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey' | 'formerMasters'
   > {
-  readonly deployment: Pick<Deployment, 'knownNodes'>;
+  readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
   /** Redis may name every key, where prefixes do not cover all locks. */
@@ -40,6 +41,7 @@ export class LiveWatch {
   readonly #options: LiveWatchOptions;
   readonly #prefixes: WatchedPrefixes;
   readonly #nodes = new PerMaster<NodeWatch>();
+  readonly #formerMasters = new FormerMasters();
   #timer: Timer | undefined;
   #published: WatchReason | undefined;
   #hasStarted = false;
@@ -140,12 +142,14 @@ export class LiveWatch {
   }
 
   async #refresh(): Promise<void> {
-    const { clock, deployment } = this.#options;
+    const { clock, deployment, view } = this.#options;
     this.#timer = clock.setTimer(
       () => void this.#refresh().catch(this.#options.onInternalError),
       MASTERS_REFRESH_MS,
     );
-    const set = await deployment.knownNodes().catch(readFailure);
+    // A master that has stopped answering may be replaced long before the next sweep.
+    const mayBeReplaced = view.hasInterrupted || (this.#hasStarted && this.#published === 'starting');
+    const set = await (mayBeReplaced ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
     this.#nodes.update(set, (node) => node.close());
     this.#openNodes();
@@ -155,6 +159,7 @@ export class LiveWatch {
     const options: NodeWatchOptions = {
       ...this.#options,
       prefixes: this.#prefixes.watched,
+      formerMasters: this.#formerMasters,
       isFound: (name) => this.#prefixes.isFound(name),
       onChange: () => this.#publish(),
       onBlind: (sinceMs) => this.#options.port.watchWasBlind(sinceMs),

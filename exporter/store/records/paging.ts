@@ -77,7 +77,7 @@ export function judgeFindingPaging(
   const alert = alertOf(finding);
   const muted = whyMuted(alert ?? 'RedisLockLost', facts);
   if (alert || muted) return muted ? { pages: false, text: muted } : { pages: true, text: alert ?? '' };
-  if (finding.kind !== 'expired' || finding.certain === false)
+  if (finding.kind !== 'expired' || finding.certain === false || finding.cause)
     return { pages: false, text: 'no loss is proven' };
   if (facts.policy.kind === 'unknown' && !facts.wasMutex) return { pages: false, text: NEVER_RELEASED };
   const text = pagesOnExpiries(record, facts)
@@ -91,6 +91,7 @@ function alertOf(finding: ShownFinding): LossAlert | undefined {
   if (kind === 'overlap') return 'RedisLockOverlap';
   if (kind === 'fence_regression') return 'RedisLockFenceRegression';
   if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
+  if (kind === 'lost' && finding.failover) return 'RedisLockFailover';
   if (kind === 'ghost_holder' || (kind === 'lost' && !isGivenUp(finding))) return 'RedisLockLost';
   return holderSeenAlive && 'RedisLockOverrun';
 }

@@ -93,6 +93,12 @@ export class TraceReach {
     this.#of(resource).tokenlessUntilMs = this.#context.monoMs() + BLIND_MS;
   }
 
+  /** Whether a holder of it that comes back would be recognised. */
+  knowsTokens(resource: string): boolean {
+    const trace = this.#of(resource);
+    return !this.#isMissed(trace) && (trace.hasLoss || this.#context.monoMs() >= trace.tokenlessUntilMs);
+  }
+
   /** The rules did not understand a write to a lock of it, so the watch counts its holds. */
   misread(resource: string): void {
     this.#of(resource).misreadUntilMs = this.#context.monoMs() + BLIND_MS;

@@ -76,7 +76,7 @@ groups:
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLost
         expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
           unless
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 20m
@@ -96,7 +96,7 @@ groups:
       - alert: RedisLockLost
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
           )
           and
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -114,10 +114,50 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockFailover
+        expr: |-
+          count by (cluster, namespace, job, store) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          ) > 0
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "true"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: A Redis failover lost locks that were held
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+      - alert: RedisLockFailover
+        expr: |-
+          count by (cluster, namespace, job, store) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          ) > 0
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+          page: "false"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: A Redis failover lost locks that were held
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockMassLost
         expr: |-
           count by (cluster, namespace, job, store) (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[5m])) > 0
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
           ) >= 5
         keep_firing_for: 35m
         labels:
@@ -962,7 +1002,7 @@ groups:
           and
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
           unless
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[35m])) > 0
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
           unless
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
         keep_firing_for: 40m
@@ -987,7 +1027,7 @@ groups:
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
             unless
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[35m])) > 0
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
           )
           and
           on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])

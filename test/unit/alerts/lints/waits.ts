@@ -7,6 +7,7 @@ const EVENTS = [
     'Overlap',
     'SplitBrain',
     'Lost',
+    'Failover',
     'MassLost',
     'LikelyLost',
     'FenceRegression',

@@ -111,6 +111,23 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(true);
   });
 
+  it('no scraper that is due only after the end', async () => {
+    const { clock, scrape, end, lose } = makeBench();
+    const [prometheus, rare] = [connection(), connection()];
+    lose();
+    await scrape(rare);
+    await clock.advance(HOLD_MS);
+    await scrape(rare);
+    await scrape(prometheus);
+    lose();
+    const state = end(20_000);
+    await clock.advance(5000);
+    expect(state.isOver).toBe(false);
+    await scrape(prometheus);
+    await clock.settle();
+    expect(state.isOver).toBe(true);
+  });
+
   it('no page that was not sent to its end', async () => {
     const { clock, last, end, lose } = makeBench();
     lose();

@@ -1,0 +1,220 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# One event is enough. It is seen for the window of 15 minutes, and kept for another 15.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockFailover
+        exp_alerts: []
+      - eval_time: 69m
+        alertname: RedisLockFailover
+        exp_alerts: []
+      - eval_time: 70m
+        alertname: RedisLockFailover
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              signal: event
+              severity: warning
+              page: "false"
+              subject: ownership
+            exp_annotations:
+              summary: A Redis failover lost locks that were held
+              description: "Store main (job redis-lock): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='main'"
+              command: redis-lock-exporter findings --store='main'
+              findings_url: https://exporter.example.com/?store=main
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 97m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="warning", page="false", subject="ownership"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 101m
+        exp_samples: []
+  - name: "fires: the exporter counted five before"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0 5x68 6x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="warning", page="false", subject="ownership"}
+            value: 1
+  - name: "fires: its policy was last seen 25 minutes ago"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x45 _x105
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="warning", page="false", subject="ownership"}
+            value: 1
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="warning", page="false", subject="ownership"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x69 1x44 0x35
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 130m
+        exp_samples: []
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", namespace="shop", job="redis-lock", store="main", signal="event", severity="warning", page="false", subject="ownership"}
+            value: 1
+  - name: "silent: no traffic"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: an old event, counted before"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 5x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: another loss"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="release"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []

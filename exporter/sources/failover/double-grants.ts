@@ -1,0 +1,72 @@
+import { US_PER_MS } from '../../model/basics.js';
+import type { DroppedEvent, Observation, ObservedEvent } from '../../model/events.js';
+
+export type Master = 'old' | 'new';
+
+interface OpenHold {
+  readonly owner: string;
+  readonly sinceUs: number;
+  /** The other master's grant of the same key, which was read at this monotonic time. */
+  rival?: { readonly grant: Observation; readonly atMs: number };
+}
+
+const OTHER = { old: 'new', new: 'old' } as const;
+
+/**
+ * Finds the keys that two masters have granted to two holders. A key on one master may only be left over, so a hold counts
+ * when its holder renews or releases it after the other grant. The servers' clocks are never compared.
+ */
+export class DoubleGrants {
+  readonly #open = { old: new Map<string, OpenHold>(), new: new Map<string, OpenHold>() };
+  #isOldGone = false;
+
+  /** A hold from before the failover, which both masters may have. */
+  inherit(key: string, owner: string, sinceUs: number): void {
+    for (const holds of Object.values(this.#open)) holds.set(key, { owner, sinceUs });
+  }
+
+  /** Call it only for locks that have one holder at a time. */
+  granted(master: Master, grant: Observation, nowMs: number): void {
+    const { key, owner, serverUs: sinceUs } = grant;
+    if (owner === undefined || this.#isOldGone) return;
+    this.#open[master].set(key, { owner, sinceUs });
+    const other = this.#open[OTHER[master]].get(key);
+    if (other && other.owner !== owner) other.rival ??= { grant, atMs: nowMs };
+  }
+
+  /** Takes any other change. Returns the loss of its hold, if the change proves one. */
+  changed(master: Master, event: ObservedEvent, nowMs: number): DroppedEvent | undefined {
+    const { kind, key, owner, serverUs, notBeforeUs = Number.NEGATIVE_INFINITY } = event;
+    const hold = this.#open[master].get(key);
+    if (hold === undefined || hold.owner !== owner) return undefined;
+    const { rival, sinceUs } = hold;
+    const isByHolder = kind === 'renew' || kind === 'release';
+    const isProven = isByHolder && rival && nowMs - (serverUs - notBeforeUs) / US_PER_MS > rival.atMs;
+    if (isProven || kind !== 'renew') this.#open[master].delete(key);
+    // The other master's copy of a released lock is left over.
+    const copies = this.#open[OTHER[master]];
+    if (kind === 'release' && copies.get(key)?.owner === owner) copies.delete(key);
+    if (!isProven) return undefined;
+    const unmeasured = { sinceUs, holdMs: undefined, renewals: undefined, peakUse: undefined };
+    const drop = {
+      kind: 'dropped',
+      cause: 'failover',
+      failover: 'granted_twice',
+      rival: rival.grant,
+    } as const;
+    return { ...unmeasured, ...event, ...drop };
+  }
+
+  /** The new master's grant of a key that is still held on the old one. */
+  rivalOnNew({ key, owner }: Observation): Observation | undefined {
+    const hold = this.#open.old.get(key);
+    return hold?.owner === owner ? hold?.rival?.grant : undefined;
+  }
+
+  /** Keeps only the holds on the new master that may yet be proven. */
+  oldMasterGone(): void {
+    this.#isOldGone = true;
+    this.#open.old.clear();
+    for (const [key, { rival }] of this.#open.new) if (rival === undefined) this.#open.new.delete(key);
+  }
+}

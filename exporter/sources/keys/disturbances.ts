@@ -1,0 +1,20 @@
+import type { Disturbance } from '../../model/events.js';
+import type { KnownKey } from './known-key.js';
+
+/** Monotonic time at which each kind of disturbance last ended on one server. */
+export type Disturbances = Partial<Record<Disturbance, number>>;
+
+/** Callers give up on a Redis that is silent for this long. */
+export const STALL_MS = 1000;
+/** Commands that waited during a disturbance arrive within this time after it. */
+const BACKLOG_MS = 2000;
+/** A lock that was granted unseen is found by a sweep within this time. */
+const FOUND_MS = 300_000;
+
+/** The disturbance that came after the last grant or renewal of a hold, or may have delayed that. */
+export function touchedBy({ hold, firstSeen }: KnownKey, ended: Disturbances = {}): Disturbance | undefined {
+  const writtenMs = hold?.extendedMs ?? firstSeen.monoMs - FOUND_MS;
+  return (['failover', 'stall'] as const).find(
+    (kind) => writtenMs <= (ended[kind] ?? Number.NEGATIVE_INFINITY) + BACKLOG_MS,
+  );
+}

@@ -1,0 +1,313 @@
+import { randomUUID } from 'node:crypto';
+import type { Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { lockId, ownerDigest } from '../../contract/lock-id.js';
+import { Info } from '../../exporter/redis/info.js';
+import { startExporterProcess } from '../support/exporter-process.js';
+import { startCluster } from '../support/redis-cluster.js';
+import { inSync, startSentinel } from '../support/redis-sentinel.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { waitFor } from '../support/wait-for.js';
+
+const KEY = 'lock:stock:9';
+const LEASE_MS = 600_000;
+/** Outlasts a failover. */
+const SHORT_LEASE_MS = 12_000;
+const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+const TAKE_AS_REDISSON = "redis.call('hincrby', KEYS[1], ARGV[1], 1) redis.call('pexpire', KEYS[1], ARGV[2])";
+const PAGES = { pages: true, text: 'RedisLockFailover' };
+
+type Client = Pick<Redis, 'set' | 'eval' | 'del'>;
+
+const connect = (server: RedisServer) => server.client().on('error', () => {});
+
+/** The watch pings ten times between two checks of the server. */
+async function untilPinged(redis: Redis, times: number): Promise<void> {
+  const pings = async () => new Info(await redis.info('commandstats')).calls('ping');
+  const enough = (await pings()) + times;
+  await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
+}
+
+/** An exporter that has seen three healthy holds of `stock`. */
+async function watch(url: string, redis: Client, ...flags: string[]) {
+  const exporter = await startExporterProcess([
+    '--redis-url',
+    url,
+    '--reveal-keys',
+    '--first-increment-hold',
+    '0s',
+    ...flags,
+  ]);
+  onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
+  const get = async (path: string) =>
+    JSON.parse(await (await fetch(`${exporter.localUrl}/api/v1/${path}`)).text());
+  const total = async (name: string, labels = {}) =>
+    (await exporter.value(`redis_lock_${name}_total`, labels)) ?? 0;
+  /** Waits until the exporter has counted one more of these after the action. */
+  const counted = async (name: string, action: () => Promise<unknown>) => {
+    const before = await total(name);
+    await action();
+    await waitFor(async () => (await total(name)) > before, { what: name });
+  };
+  /** Waits until the watch has read a grant. The trace writes timelines too, and only they show a deposed master. */
+  const granted = (key: string, token: string) => {
+    const path = flags.includes('--trace') ? 'locks' : `timeline?lock=${lockId('default', key)}`;
+    return waitFor(async () => JSON.stringify(await get(path)).includes(ownerDigest(token)), {
+      what: 'the grant',
+    });
+  };
+  const take = async (client: Client, key = KEY) => {
+    const token = randomUUID();
+    await client.set(key, token, 'PX', LEASE_MS, 'NX');
+    await granted(key, token);
+    return (on = client) => on.eval(UNLOCK, 1, key, token);
+  };
+  const findings = async () =>
+    Promise.all((await get('findings')).findings.map(({ id }: { id: string }) => get(`findings/${id}`)));
+  const found = (kind: string) =>
+    waitFor(async () => (await findings()).find((one: { kind: string }) => one.kind === kind), {
+      what: kind,
+    });
+  await exporter.process.stdout.next(/every change of a lock is seen/);
+  for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:stock:3'])
+    await counted('observed_released', await take(redis, key));
+  return { exporter, get, total, counted, granted, take, findings, found };
+}
+
+async function withSentinel(...flags: string[]) {
+  const setup = await startSentinel();
+  onTestFinished(() => setup.stop());
+  await setup.setDownAfter(3000);
+  const [old, next] = setup.servers.map(connect) as [Redis, Redis];
+  const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
+  const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
+  const stopReplication = async () => {
+    await old.acl('SETUSER', 'default', '-psync', '-sync');
+    await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
+  };
+  const replicated = () => waitFor(async () => (await old.wait(1, 100)) === 1, { what: 'the replica' });
+  /** The replica takes over, and the old master goes on until `demote`. */
+  const depose = async () => {
+    await setup.postponeDemotion();
+    await setup.failover('command');
+    await watched.exporter.process.stdout.next(/old master still grants locks/);
+  };
+  const demote = async () => {
+    const { host, port } = await setup.master();
+    await old
+      .multi()
+      .replicaof(host, port)
+      .call('CLIENT', 'KILL', 'TYPE', 'normal')
+      .call('CLIENT', 'KILL', 'TYPE', 'pubsub')
+      .exec();
+    await watched.exporter.process.stdout.next(/old master is watched no more/);
+  };
+  return { setup, old, next, stopReplication, replicated, depose, demote, ...watched };
+}
+
+/** Holds of one Redisson process. Each proves that the process lives. */
+function redisson({ granted }: Awaited<ReturnType<typeof watch>>) {
+  const owner = `${randomUUID()}:1`;
+  return async (client: Client, key: string, leaseMs = LEASE_MS) => {
+    await client.eval(TAKE_AS_REDISSON, 1, key, owner, leaseMs);
+    await granted(key, owner);
+  };
+}
+
+describe('a master that dies', () => {
+  it('loses the lock that its replica never got, and not the one that it got', async () => {
+    const { setup, old, next, stopReplication, replicated, take, total, found, findings, get } =
+      await withSentinel();
+    await take(old, 'lock:stock:released');
+    await replicated();
+    await stopReplication();
+    await take(old);
+    // As if its holder reached the new master before the exporter.
+    await next.config('SET', 'replica-read-only', 'no');
+    await next.del('lock:stock:released');
+    await setup.failover('kill');
+    await found('lost');
+    await waitFor(async () => (await total('observed_released')) === 4, { what: 'the release' });
+    expect(await findings()).toMatchObject([
+      { key: KEY, cause: 'failover', failover: 'not_replicated', paging: PAGES },
+    ]);
+    expect([
+      await total('lost', { detected_by: 'failover' }),
+      await total('lost'),
+      await total('likely_lost'),
+    ]).toEqual([1, 1, 0]);
+    expect((await get('verdict')).answer).toBe('unsafe');
+  });
+
+  it.each(['auto', 'after-expiry'])(
+    'with --trace %s, loses only the lock whose holder comes back',
+    async (mode) => {
+      const { setup, old, next, stopReplication, take, total, found, findings } = await withSentinel(
+        '--trace',
+        mode,
+      );
+      await stopReplication();
+      await take(old, 'lock:stock:finished');
+      const release = await take(old);
+      await setup.failover('kill');
+      await waitFor(async () => (await findings()).length === 2, { what: 'both findings' });
+      expect([await total('lost'), await total('likely_lost')]).toEqual([0, 2]);
+      const isTraced = async () => /flags=\w*O.* cmd=wait/.test(String(await next.client('LIST')));
+      // A holder that retries, because the probe of the trace looks like its stream.
+      await waitFor(
+        async () => (await isTraced()) && (await release(next)) === 0 && (await total('lost')) > 0,
+        { what: 'the token' },
+      );
+      expect(await found('lost')).toMatchObject({
+        key: KEY,
+        cause: 'failover',
+        provenBy: 'release',
+        paging: PAGES,
+      });
+      expect(await found('likely_lost')).toMatchObject({
+        key: 'lock:stock:finished',
+        paging: { pages: false },
+      });
+      expect([await total('lost', { detected_by: 'failover' }), await total('lost')]).toEqual([1, 1]);
+    },
+  );
+
+  it('loses the lock without a token if the new master refuses the trace', async () => {
+    const { setup, old, next, stopReplication, take, total, found } = await withSentinel('--trace', 'auto');
+    await next.acl('SETUSER', 'default', '-monitor');
+    await stopReplication();
+    await take(old);
+    await setup.failover('kill');
+    expect(await found('lost')).toMatchObject({
+      key: KEY,
+      failover: 'not_replicated',
+      provenBy: null,
+      paging: PAGES,
+    });
+    expect(await total('lost')).toBe(1);
+  });
+
+  it('leaves a released lock to expire, which is no overrun although its process lives', async () => {
+    const watched = await withSentinel();
+    const { setup, old, next, stopReplication, replicated, counted, total, found, findings } = watched;
+    const take = redisson(watched);
+    await take(old, KEY, SHORT_LEASE_MS);
+    await replicated();
+    await stopReplication();
+    await counted('observed_released', () => old.del(KEY));
+    await setup.failover('kill');
+    await found('expired');
+    await take(next, 'lock:stock:later');
+    expect(await findings()).toMatchObject([
+      { key: KEY, cause: 'failover', failover: 'expired', paging: { pages: false } },
+    ]);
+    expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
+  });
+});
+
+describe('a deposed master', () => {
+  it('loses the lock that is held at its demotion, and not those that it saw released', async () => {
+    const { old, next, stopReplication, replicated, depose, demote, take, counted, total, findings } =
+      await withSentinel();
+    const releaseOnNew = await take(old, 'lock:stock:moves');
+    await replicated();
+    await stopReplication();
+    const releaseOnOld = await take(old, 'lock:stock:stays');
+    await depose();
+    await counted('observed_released', releaseOnOld);
+    await counted('observed_released', () => releaseOnNew(next));
+    await counted('observed_released', await take(old, 'lock:stock:brief'));
+    await take(old);
+    expect(await findings()).toEqual([]);
+    await demote();
+    expect(await findings()).toMatchObject([
+      { kind: 'lost', key: KEY, failover: 'old_master', paging: PAGES },
+    ]);
+    expect([await total('lost'), await total('likely_lost'), await total('observed_unknown_ends')]).toEqual([
+      1, 0, 0,
+    ]);
+  });
+
+  it.each(['old', 'next'] as const)('and the new one grant one key, the %s master first', async (first) => {
+    const watched = await withSentinel();
+    const { depose, take, counted, total, found, exporter } = watched;
+    await depose();
+    const release = await take(watched[first]);
+    const releaseOther = await take(watched[first === 'old' ? 'next' : 'old']);
+    // The release must be known to be later than the other grant.
+    await untilPinged(watched[first], 10);
+    await counted('observed_released', release);
+    await counted('observed_released', releaseOther);
+    const finding = await found('lost');
+    expect(finding).toMatchObject({
+      key: KEY,
+      failover: 'granted_twice',
+      other: { owner: expect.any(String) },
+      paging: PAGES,
+    });
+    expect(finding.other.serverId).not.toBe(finding.holder.serverId);
+    expect(await total('lost')).toBe(1);
+    expect(await (await fetch(exporter.localUrl)).text()).toContain(
+      'two Redis masters granted the same lock',
+    );
+  });
+});
+
+it('a planned failover of a cluster under load loses nothing', async () => {
+  const cluster = await startCluster({ masters: 1, replicasPerMaster: 1 });
+  onTestFinished(() => cluster.stop());
+  const [[master], [replica]] = [cluster.masters as [RedisServer], cluster.replicas as [RedisServer]];
+  await inSync(replica);
+  const application = cluster.client();
+  const { take, counted, total, findings } = await watch(
+    `redis+cluster://${master.host}:${master.port}`,
+    application,
+  );
+  const releases = [];
+  for (let n = 0; n < 10; n += 1) releases.push(await take(application, `lock:stock:${n}`));
+  const admin = connect(replica);
+  await admin.cluster('FAILOVER');
+  await waitFor(async () => (await admin.role())[0] === 'master', { what: 'the new master' });
+  for (const release of releases) expect(await release()).toBe(1);
+  await waitFor(
+    async () => (await total('observed_released')) + (await total('observed_unknown_ends')) >= 13,
+    { what: 'all ends' },
+  );
+  await counted('observed_released', await take(application));
+  expect([await findings(), await total('likely_lost'), await total('lost')]).toEqual([[], 0, 0]);
+});
+
+it('a first replica interrupts nothing', async () => {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const redis = connect(server);
+  const { take, counted, total } = await watch(server.url, redis);
+  const listener = async () =>
+    /^id=(\d+).*name=redis-lock-exporter-watch/m.exec(String(await redis.client('LIST')))?.[1];
+  const [before, release] = [await listener(), await take(redis)];
+  const replica = await startRedis({ args: ['--replicaof', server.host, String(server.port)] });
+  onTestFinished(() => replica.stop());
+  await inSync(replica);
+  await untilPinged(redis, 30);
+  await counted('observed_released', release);
+  expect([before, await total('observed_unknown_ends')]).toEqual([expect.any(String), 0]);
+  expect(await listener()).toBe(before);
+});
+
+it.each([
+  ['that the stream outlives', '1.5'],
+  ['that ends the stream', '4'],
+])('a lock that is granted at the end of a stall %s is no overrun', async (_, seconds) => {
+  const server = await startRedis({ args: ['--enable-debug-command', 'yes'] });
+  onTestFinished(() => server.stop());
+  const redis = connect(server);
+  const watched = await watch(server.url, redis);
+  const { total, found, findings } = watched;
+  const take = redisson(watched);
+  await redis.call('DEBUG', 'SLEEP', seconds);
+  await take(redis, KEY, SHORT_LEASE_MS);
+  await found('expired');
+  await take(redis, 'lock:stock:later');
+  expect(await findings()).toMatchObject([{ key: KEY, cause: 'stall', paging: { pages: false } }]);
+  expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
+});

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { type DataSet, isSameData } from '../../../../../exporter/redis/data-set.js';
+import { touchedBy } from '../../../../../exporter/sources/keys/disturbances.js';
+import { type InterruptedHold, wasReplicated } from '../../../../../exporter/sources/keys/interruption.js';
+import type { KnownKey } from '../../../../../exporter/sources/keys/known-key.js';
+
+it.each([
+  ['a master gets its first replica', { replication: { id: 'b', offset: 0 } }, true],
+  ['a master was a replica meanwhile', { replication: { id: 'b', parent: { id: 'c', offset: 9 } } }, false],
+  ['a replica gets another master', { isReplica: true, replication: { id: 'b' } }, false],
+  ['the server restarts', { name: 'other' }, false],
+])('if %s, it has the same data: %j, %s', (_, change, isSame) => {
+  const before = { name: 'run', replication: { id: 'a' } } as DataSet;
+  expect(isSameData(before, { ...before, ...change })).toBe(isSame);
+});
+
+it.each([
+  ['granted', 100, 100, 100, 'yes'],
+  ['granted', 101, 101, 100, 'no'],
+  ['granted', 90, 101, 100, 'unknown'],
+  ['joined', 101, 101, 100, 'unknown'],
+  ['granted', 101, 101, undefined, 'unknown'],
+  ['granted', undefined, undefined, 100, 'unknown'],
+  ['granted', undefined, undefined, 200, 'yes'],
+])(
+  'a hold that was %s at offset %s and renewed at %s reached a replica at %s: %s',
+  (state, grant, offset, inheritedOffset, answer) => {
+    const key = { hold: { state, offset }, heldSince: { offset: grant } };
+    const interruption = { data: { replication: { offset: 200 } } };
+    expect(wasReplicated({ key, interruption, inheritedOffset } as InterruptedHold)).toBe(answer);
+  },
+);
+
+it.each([
+  [{}, undefined],
+  [{ stall: 20_000 }, 'stall'],
+  [{ stall: 9000 }, 'stall'],
+  [{ stall: 7000 }, undefined],
+  [{ stall: 30_000, failover: 20_000 }, 'failover'],
+])('a hold that was last written at 10 s is touched by the disturbances %j: %s', (ended, cause) => {
+  expect(touchedBy({ hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
+});
