@@ -216,3 +216,8 @@ export function isRenewal(beforeUs: number | null, afterUs: number | null): bool
 /** From the least to the most that is traced. */
 export const TRACE_MODES = ['off', 'after-expiry', 'always'] as const;
 export type TraceMode = (typeof TRACE_MODES)[number];
+
+/** Whether this is an expiry that a stall or a failover explains. It counts as an unknown end. */
+export function mayHaveHadNoHolder(event: ObservedEvent): boolean {
+  return event.kind === 'expired' && event.touchedBy !== undefined && !event.mayBeRelease;
+}

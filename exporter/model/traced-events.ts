@@ -57,7 +57,12 @@ export type LateCommand = AfterEnd & {
 export type UnreleasedEvent =
   | (AfterEnd & { readonly kind: 'ended' })
   | LateCommand
-  | (AfterEnd & { readonly kind: 'wait_ended'; readonly holder: 'not_seen' | 'unfollowed' });
+  | (AfterEnd & {
+      readonly kind: 'wait_ended';
+      readonly holder: 'not_seen' | 'unfollowed';
+      /** The hold ended in a failover, and the trace did not reach the new master in time. */
+      readonly isUntraced?: boolean;
+    });
 
 /** The way in which a resource is locked hides its calls, its losses or its whole holds from the trace. */
 type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls' | 'losses' | 'holds' };

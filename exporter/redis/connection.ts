@@ -25,6 +25,8 @@ const FATAL_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clien
 const FIRST_MS = 50;
 /** An exporter samples every few seconds; waiting longer only delays the recovery. */
 const LONGEST_MS = 2000;
+/** Holders come back as soon as the Sentinels name a new master, and the trace should be there by then. */
+const LONGEST_WITH_SENTINELS_MS = 500;
 
 /**
  * A connection of the sampler. It reconnects forever, and commands fail at once while it is down. Never throws because
@@ -55,7 +57,10 @@ export class SampleRedis {
   #isClosed = false;
 
   constructor(settings: ConnectionSettings) {
-    const pauses = new ReconnectPauses(settings.random);
+    const pauses = new ReconnectPauses(
+      settings.random,
+      settings.address.kind === 'sentinel' ? LONGEST_WITH_SENTINELS_MS : LONGEST_MS,
+    );
     const retryStrategy = () => {
       Object.assign(redis.options, accessOptions(settings));
       return pauses.nextMs();
@@ -215,15 +220,17 @@ export class SampleRedis {
  */
 export class ReconnectPauses {
   readonly #random: Random;
+  readonly #longestMs: number;
   #tries = 0;
 
-  constructor(random: Random) {
+  constructor(random: Random, longestMs = LONGEST_MS) {
     this.#random = random;
+    this.#longestMs = longestMs;
   }
 
   nextMs(): number {
     this.#tries += 1;
-    const capMs = Math.min(LONGEST_MS, FIRST_MS * 2 ** Math.min(this.#tries, 10));
+    const capMs = Math.min(this.#longestMs, FIRST_MS * 2 ** Math.min(this.#tries, 10));
     return Math.ceil(capMs * (0.5 + this.#random() / 2));
   }
 

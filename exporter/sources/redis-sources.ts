@@ -112,10 +112,10 @@ export function createSources(
     port: context.port,
     streamOf: server.streamOf,
     sweepSoon: () => sweep.sampler.sampleSoon(),
-    onDeposed: ({ address, data }, options) => {
+    onDeposed: ({ address, ...old }, options) => {
       const node = deployment.connectTo?.(address);
       deposed?.close();
-      deposed = node && new DeposedMaster({ ...options, node, data, log, emit: context.emit });
+      deposed = node && new DeposedMaster({ ...options, ...old, node, log, emit: context.emit });
     },
   });
   const tracing = makeTracing(settings, {

@@ -18,7 +18,7 @@ import {
   Timelines,
 } from '../findings/timeline.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
-import { type ClientEvent, countingSource, type ObservedEvent } from '../model/events.js';
+import { type ClientEvent, countingSource, mayHaveHadNoHolder, type ObservedEvent } from '../model/events.js';
 import type { CountedFigures, ResourceFigures } from '../model/figures.js';
 import type { Log } from '../model/log.js';
 import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
@@ -330,8 +330,9 @@ export class Store implements ReportPort {
     const isReturned =
       seen.kind === 'expired' && seen.owner !== undefined && this.ledger.hasReturned(seen.owner);
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
-    this.#context.metrics.recordObserved(event);
-    if (countingSource(event, this.coverage) !== event.source) return;
+    const isCounted = countingSource(event, this.coverage) === event.source;
+    if (!(isCounted && mayHaveHadNoHolder(event))) this.#context.metrics.recordObserved(event);
+    if (!isCounted) return;
     const trace = this.sampling?.tracing.observed(event) ?? NOT_TRACED;
     this.#observed.read(event, trace);
     for (const confirmed of trace.confirmed) this.applyObserved(confirmed);

@@ -15,6 +15,7 @@ import {
   type ExpiredEvent,
   type FailoverEffect,
   isSameExpiry,
+  mayHaveHadNoHolder,
   type ObservedEnd,
   type ObservedEvent,
 } from '../model/events.js';
@@ -58,7 +59,7 @@ interface UnreleasedHold {
   cause: DroppedEvent['cause'] | Disturbance | undefined;
   /** Set with the cause `failover`. */
   failover: FailoverEffect | undefined;
-  /** The new master certainly lacks it, so it is lost unless the trace waits in vain for its holder. */
+  /** The new master certainly lacks it, so it is lost unless the trace gets to look for its holder there. */
   isLostUnlessTraced: boolean;
   /** It counts in `lost_total` already. */
   isLost: boolean;
@@ -149,8 +150,7 @@ export class UnreleasedHolds {
     const hold = this.#holdOf(lock, expiry);
     hold.endUs = expiry.serverUs;
     touch(hold, expiry.touchedBy);
-    // It may have had no holder, and expiries are counted to find late ones.
-    if (expiry.touchedBy && !expiry.mayBeRelease) this.#context.metrics.countUnknownEnd(hold.resource);
+    if (mayHaveHadNoHolder(expiry)) this.#context.metrics.countUnknownEnd(hold.resource);
     else this.#context.metrics.recordEvent(expiry);
     if (isUnfollowed && !isFollowed) hold.trace ??= { holder: 'unfollowed' };
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
@@ -272,7 +272,7 @@ export class UnreleasedHolds {
           hold.trace = { holder: event.holder, untilUs: event.serverUs };
         this.#withholdLength(hold, event.endedBy === 'expired' ? event.end : undefined);
         this.#amend(hold);
-        if (event.holder === 'unfollowed' && hold.isLostUnlessTraced) this.#loseUntraced(hold, event.end);
+        if (event.isUntraced && hold.isLostUnlessTraced) this.#loseUntraced(hold, event.end);
         break;
       default:
         event satisfies never;
@@ -335,6 +335,8 @@ export class UnreleasedHolds {
     const { clock, metrics, findings, findingLog, note } = this.#context;
     const { by, serverUs, key, end, endedBy } = event;
     const hasToken = event.proof === 'token';
+    // A stall explains an expiry without work, and this holder has worked.
+    if (hold.cause === 'stall') hold.cause = undefined;
     if (hold.failover && (hasToken || hold.isLostUnlessTraced)) this.#countLost(hold);
     else if (hasToken && !hold.isLost) metrics.tracedLosses.record(event);
     else if (!hold.isLost) metrics.countLikelyLost(hold.resource);

@@ -97,7 +97,7 @@ const FAILOVERS: Readonly<Record<FailoverEffect, string>> = {
   not_replicated:
     'the new master never got the grant, so others could take the lock if its holder was still working',
   old_master: 'only the old master had the lock, and it was still held when that master was demoted',
-  granted_twice: 'the old and the new master granted the lock to two holders at once',
+  granted_twice: 'the old and the new master each had the lock, for two different holders',
   expired: 'the lease ran out after a failover; the release may have reached only the old master, or none',
 };
 

@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
@@ -164,6 +166,10 @@ describe('a master that dies', () => {
         provenBy: 'release',
         paging: PAGES,
       });
+      await next.acl('SETUSER', 'default', '-monitor');
+      await next.call('CLIENT', 'KILL', 'TYPE', 'normal');
+      const isWaitOver = ({ trace }: { trace: { holder: string } }) => trace.holder === 'unfollowed';
+      await waitFor(async () => (await findings()).some(isWaitOver), { what: 'the end of the wait' });
       expect(await found('likely_lost')).toMatchObject({
         key: 'lock:stock:finished',
         paging: { pages: false },
@@ -206,6 +212,23 @@ describe('a master that dies', () => {
 });
 
 describe('a deposed master', () => {
+  it('explains a lock that is left on the new master before the demotion, although its process lives', async () => {
+    const watched = await withSentinel();
+    const { next, depose, total, found, findings } = watched;
+    const take = redisson(watched);
+    await depose();
+    await untilPinged(next, 40);
+    await take(next, KEY, SHORT_LEASE_MS);
+    await found('expired');
+    await take(next, 'lock:stock:later');
+    expect(await findings()).toMatchObject([{ key: KEY, cause: 'failover', paging: { pages: false } }]);
+    expect([
+      await total('overruns'),
+      await total('observed_expired'),
+      await total('observed_unknown_ends'),
+    ]).toEqual([0, 0, 1]);
+  });
+
   it('loses the lock that is held at its demotion, and not those that it saw released', async () => {
     const { old, next, stopReplication, replicated, depose, demote, take, counted, total, findings } =
       await withSentinel();
@@ -275,6 +298,33 @@ it('a planned failover of a cluster under load loses nothing', async () => {
   );
   await counted('observed_released', await take(application));
   expect([await findings(), await total('likely_lost'), await total('lost')]).toEqual([[], 0, 0]);
+});
+
+it('behind an address that moves, a demoted master loses the lock that the new one never got', async () => {
+  const old = await startRedis();
+  onTestFinished(() => old.stop());
+  const next = await startRedis({ args: ['--replicaof', old.host, String(old.port)] });
+  onTestFinished(() => next.stop());
+  await inSync(next);
+  let master = old;
+  const address = createServer((near) => {
+    const far = connectTcp(master.port, master.host);
+    near.pipe(far).pipe(near);
+    for (const socket of [near, far])
+      socket.on('error', () => {}).on('close', () => near.destroy() && far.destroy());
+  }).listen(0, '127.0.0.1');
+  await once(address, 'listening');
+  onTestFinished(() => void address.close());
+  const admin = connect(old);
+  const { take, found } = await watch(`redis://127.0.0.1:${(address.address() as AddressInfo).port}`, admin);
+  const promoted = connect(next);
+  await promoted.replicaof('NO', 'ONE');
+  // The sync is held back, because its flush would drop the lock first.
+  await promoted.acl('SETUSER', 'default', '-psync', '-sync');
+  await take(admin);
+  master = next;
+  await admin.replicaof(next.host, next.port);
+  expect(await found('lost')).toMatchObject({ key: KEY, failover: 'not_replicated', paging: PAGES });
 });
 
 it('a first replica interrupts nothing', async () => {

@@ -150,6 +150,7 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
         name === 'overruns_total' ||
         labels.mode === 'unknown' ||
         labels.detected_by === 'watch' ||
+        labels.detected_by === 'failover' ||
         mayBeTraced;
       return hasClients && !isObserved ? 'client' : 'observer';
     };

@@ -134,7 +134,7 @@ export const SAMPLE_FAMILIES = {
   observed_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Lock keys that ended at their expiry: their holder died or overran. While redis_lock_watching is 1 these are all; else those last seen with at most a tenth of their lease left, and locks last seen earlier are counted neither here nor as released.',
+    help: 'Lock keys that ended at their expiry: their holder died or overran. While redis_lock_watching is 1 these are all but the unknown ends after a stall or a failover; else those last seen with at most a tenth of their lease left, and locks last seen earlier are counted neither here nor as released.',
     onObserved: { expired: (_, series) => series.get().inc() },
   },
   observed_unknown_ends_total: {
@@ -155,7 +155,7 @@ export const SAMPLE_FAMILIES = {
   observed_unreported_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'The part of redis_lock_observed_expired_total whose clients report no events: their holders died, or worked on without the lock. Redis cannot say which. Holds that a stall or a failover touched are left out. Of ShedLock, whose keys also expire by design, only holds that were watched from their grant and not written again.',
+    help: 'The part of redis_lock_observed_expired_total whose clients report no events: their holders died, or worked on without the lock. Redis cannot say which. Of ShedLock, whose keys also expire by design, only holds that were watched from their grant and not written again.',
     onAny: { expired: ({ mayBeRelease }, series) => series.get().inc(Number(!mayBeRelease)) },
   },
   sample_timestamp_seconds: {

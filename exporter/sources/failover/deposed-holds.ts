@@ -45,7 +45,7 @@ export class DeposedHolds {
     if (event.kind === 'dropped' && event.failover) this.#missingOnNew(event, event.failover);
     else this.#emit(event);
     if (loss) this.#emit(loss);
-    if (this.#isEnded || event.kind === 'dropped' || event.kind === 'unwatched') return;
+    if (this.#isEnded || event.kind === 'dropped') return;
     if (this.#onNew.size >= MAX_ON_NEW) this.#onNew.clear();
     this.#onNew.add(idOf(event));
   }
@@ -67,12 +67,14 @@ export class DeposedHolds {
     this.#doubles.oldMasterGone();
     this.#stranded.clear();
     this.#onNew.clear();
+    this.#released.clear();
   }
 
   #missingOnNew(event: DroppedEvent, effect: NonNullable<DroppedEvent['failover']>): void {
     const release = this.#released.get(idOf(event));
     if (release) this.#emit(release);
-    else if (this.view.get(event.key)?.owner === event.owner) this.#stranded.set(idOf(event), effect);
+    else if (this.view.get(event.key)?.owner === (event.owner ?? null))
+      this.#stranded.set(idOf(event), effect);
     else this.#emit(event);
   }
 
@@ -87,13 +89,10 @@ export class DeposedHolds {
       if (event.kind === 'release') this.#released.set(id, event);
     } else {
       if (isEnd(event)) this.#stranded.delete(id);
-      this.#emit(
-        event.kind === 'dropped'
-          ? dropOf(event, effect, rival)
-          : event.kind === 'expired'
-            ? lapseOf(event)
-            : event,
-      );
+      if (event.kind === 'dropped') this.#emit(dropOf(event, effect, rival));
+      // Its holder may have died, or may have released it on the new master in vain.
+      else if (event.kind === 'expired') this.#emit({ ...event, touchedBy: 'failover', isUnseen: true });
+      else this.#emit(event);
     }
     if (loss) this.#emit(loss);
   }
@@ -123,12 +122,7 @@ function dropOf(
   rival: Observation | undefined,
 ): DroppedEvent {
   const failover = event.failover ?? effect;
-  // Otherwise the holder may have released it on the new master, before that granted it again.
-  const isTwice = rival !== undefined && failover !== 'missing';
+  // Otherwise the hold may have been over before the new master granted the key.
+  const isTwice = rival !== undefined && failover === 'old_master';
   return { ...event, cause: 'failover', ...(isTwice ? { failover: 'granted_twice', rival } : { failover }) };
-}
-
-/** Its holder may have died, or may have released it on the new master in vain. */
-function lapseOf(expiry: ObservedEvent & { readonly kind: 'expired' }): ObservedEvent {
-  return { ...expiry, touchedBy: 'failover', isUnseen: true };
 }

@@ -14,10 +14,9 @@ const START_MS = 3000;
 /** The sweep finds the locks that were granted between the two streams. */
 const SWEEP_LIMITS = { deadlineMs: 5000, maxKeys: 10_000 };
 
-export interface DeposedMasterOptions extends NodeWatchOptions {
+export interface DeposedMasterOptions extends NodeWatchOptions, Omit<OldMaster, 'address'> {
   /** Connected to the old master. It is closed at the end. */
   readonly node: ConnectedNode;
-  readonly data: OldMaster['data'];
   readonly emit: EmitEvent;
   readonly log: Log;
 }
@@ -49,10 +48,11 @@ export class DeposedMaster {
   }
 
   async #start(): Promise<void> {
-    const { node, data } = this.#options;
+    const { node, data, onAlive } = this.#options;
     await node.redis.untilReady(READY_MS);
     const now = await node.readDataSet().catch(ignoreFailure);
     if (now === undefined || !isSameData(data, now)) return this.#end({ wasWatched: false });
+    onAlive();
     if (this.#ended.signal.aborted) return;
     this.#watch = new NodeWatch(node, {
       ...this.#options,

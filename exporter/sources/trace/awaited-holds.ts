@@ -219,7 +219,8 @@ export class AwaitedHolds {
       if (isLongUnread || (isUnread && !awaited.awaitsNewMaster))
         awaited.gap ??= whyNoStream ?? (isLongUnread ? 'starting' : undefined);
       // The tracer normally ends the wait earlier, with `silent`.
-      if (isLongUnread || nowMs >= awaited.sinceMs + windowMs + LAG_MS) this.#endWait(awaited);
+      if (isLongUnread || nowMs >= awaited.sinceMs + windowMs + LAG_MS)
+        this.#endWait(awaited, { isUntraced: awaited.awaitsNewMaster === true });
       if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
     }
   }
@@ -322,10 +323,11 @@ export class AwaitedHolds {
   }
 
   /** Gives the store the last event that it waits for. A token that comes back later is still passed on. */
-  #endWait(awaited: Awaited): void {
+  #endWait(awaited: Awaited, { isUntraced = false } = {}): void {
     if (isDone(awaited) || !isReported(awaited) || awaited.sent.has('last')) return;
     const { hold, cutShort, lapse = { by: 'expired', atUs: hold.expiresUs ?? 0 } } = awaited;
-    this.#pass(awaited, cutShort ?? { kind: 'unfollowed', atUs: lapse.atUs, hold: tracedOf(hold), lapse });
+    const last = { kind: 'unfollowed', atUs: lapse.atUs, hold: tracedOf(hold), lapse } as const;
+    this.#pass(awaited, cutShort ?? { ...last, ...(isUntraced && { isUntraced }) });
   }
 
   #finish(awaited: Awaited): void {

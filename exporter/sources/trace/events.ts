@@ -120,6 +120,8 @@ export type TraceEvent = { readonly atUs: number } & (
       readonly hold: TracedHold;
       readonly lapse: Lapse | undefined;
       readonly hiddenBy?: BlindSpot;
+      /** It ended in a failover, and no stream came to be on the new master. */
+      readonly isUntraced?: boolean;
     }
   // `command`: the name of the command that caused it.
   | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })

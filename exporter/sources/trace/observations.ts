@@ -59,7 +59,8 @@ export function emitTraced(
     case 'unfollowed': {
       const { hold, lapse } = event;
       const holder = event.kind === 'silent' ? 'not_seen' : 'unfollowed';
-      if (lapse) emit({ kind: 'wait_ended', holder, ...afterEnd(hold, lapse, atUs, origin) });
+      const untraced = event.kind === 'unfollowed' && event.isUntraced && { isUntraced: true };
+      if (lapse) emit({ kind: 'wait_ended', holder, ...untraced, ...afterEnd(hold, lapse, atUs, origin) });
       else emit({ kind: 'unwatched', hasEnded: false, ...observationOf(hold, atUs, origin) });
       break;
     }

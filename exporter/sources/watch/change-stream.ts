@@ -260,7 +260,11 @@ export class ChangeStream {
     const isConfigured = method === 'notifications' && !isDeclared;
     const isTurnedOff = isConfigured && !(await areNotificationsOn(host, { areNotificationsOn: false }));
     if (isTurnedOff || change === 'replaced') this.#end('starting');
-    else if ((await listener.isDeposed()) && listener === this.#subscription?.listener) {
+    else if (
+      (change === 'demoted' || (await listener.isDeposed())) &&
+      listener === this.#subscription?.listener
+    ) {
+      // The address may lead to the new master by now.
       for (const { node } of this.#followers) node.redis.reconnect();
       this.#end('starting');
     }
@@ -333,13 +337,14 @@ class ServerCheck {
   /** Asking again would fill the server's ACL LOG. */
   #isRefused = false;
 
-  /** Reports changes since the last call. `replaced` follows SWAPDB, a new role, or a change of the replica’s master. */
-  async compareData(node: SampledNode): Promise<'replaced' | 'flushed' | undefined> {
+  /** Reports changes since the last call. `replaced` follows SWAPDB, or a change of the replica’s master. */
+  async compareData(node: SampledNode): Promise<'demoted' | 'replaced' | 'flushed' | undefined> {
     if (this.#isRefused) return undefined;
     const now = await node.readDataSet();
     const before = this.data ?? now;
     this.#isRefused = now.name === null;
     if (this.#isRefused) return undefined;
+    if (now.isReplica && !before.isReplica) return 'demoted';
     if (!isSameData(before, now)) return 'replaced';
     this.data = now;
     return wasFlushed(before, now) ? 'flushed' : undefined;

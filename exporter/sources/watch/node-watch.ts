@@ -4,7 +4,7 @@ import { type DataSet, readOrigin } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import type { WatchMethod } from '../../redis/subscription.js';
-import { type Disturbances, STALL_MS } from '../keys/disturbances.js';
+import { type Disturbances, REJOIN_MS, STALL_MS } from '../keys/disturbances.js';
 import type { InterruptedHold, ServerNow } from '../keys/interruption.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
@@ -47,6 +47,8 @@ export interface NodeWatchOptions extends FollowerOptions {
 export interface OldMaster {
   readonly address: HostPort;
   readonly data: DataSet;
+  /** To be called if it still runs as a master. */
+  readonly onAlive: () => void;
 }
 
 interface Following {
@@ -234,8 +236,11 @@ export class NodeWatch {
     this.#lost = undefined;
     if (data && formerMasters?.wereSucceededBy(data)) {
       this.#disturbances.failover = nowMs;
+      const onAlive = () => {
+        this.#disturbances.failover = nowMs + REJOIN_MS;
+      };
       if (lost?.address && lost.data && nowMs - lost.follower.reader.heardMs < DEAD_MS)
-        onDeposed?.({ address: lost.address, data: lost.data }, this.#options);
+        onDeposed?.({ address: lost.address, data: lost.data, onAlive }, this.#options);
     } else if (lost && (nowMs - lost.atMs >= STALL_MS || lost.serverId !== serverId))
       this.#disturbances.stall = nowMs;
   }

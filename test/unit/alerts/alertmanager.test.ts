@@ -70,6 +70,7 @@ describe('routes', () => {
   it.each([
     ['RedisLockLost', 'true', 'lock-page-events'],
     ['RedisLockLost', 'false', 'lock-ticket-events'],
+    ['RedisLockFailover', 'true', 'lock-page-events'],
     ['RedisLockMassLost', 'true', 'lock-page-events'],
     ['RedisLockSplitBrain', 'true', 'lock-page-events'],
     ['RedisLockRedisDown', 'true', 'lock-page-states'],
@@ -103,6 +104,8 @@ describe('inhibition', () => {
     ['Lost', 'ReleaseNotOwned'],
     ['Lost', 'GhostHolder'],
     ['MassLost', 'Lost'],
+    ['Failover', 'LikelyLost'],
+    ['Failover', 'ReleaseNotOwned'],
     ['Overrun', 'LocksExpired'],
     ['Overrun', 'Lost'],
     ...['Lost', 'Overrun'].flatMap((source) =>
@@ -136,6 +139,8 @@ describe('inhibition', () => {
 
   it.each([
     ['Lost', 'Overlap'],
+    ['Failover', 'Lost'],
+    ['Failover', 'Overrun'],
     ['LocksExpired', 'Overrun'],
     ['Lost', 'Overrun'],
     ['RedisDown', 'Lost'],

@@ -2,6 +2,9 @@ import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../known-families.js';
 import type { Lint, Pack } from './lint.js';
 
+/** A seed would show 0 losses where only the watch runs. Such a series begins at 0 by `--first-increment-hold`. */
+const WITH_FIRST_LOSS = ['failover'];
+
 /** A counter that an event alert picks by a label's value is shown as 0 from its creation on, or the first one is not seen. */
 export const seededWords: Lint = {
   name: 'seeded-words',
@@ -24,8 +27,8 @@ function unseeded(expr: string, { families }: Pack): string[] {
       const family = familyOf(name, families);
       const words = family?.labels.filter((label) => label !== 'store' && label !== 'resource') ?? [];
       if (family?.type !== 'counter' || words.length === 0) return [];
-      const seeds = new Set(family.seeds.flat());
-      if (seeds.size === 0) return [`${name} has no seeds`];
+      if (family.seeds.length === 0) return [`${name} has no seeds`];
+      const seeds = new Set([...family.seeds.flat(), ...WITH_FIRST_LOSS]);
       const asked = matchers.filter(({ op, label }) => op === '=' && words.includes(label));
       return asked
         .filter(({ value }) => !seeds.has(value))

@@ -126,7 +126,14 @@ it('opens a watch of format 1', async () => {
       serverId: 'run1',
       heardAtMs: atMs + 50,
     },
-    data: { name: 'run1 repl1 0', fullFlushes: 0, flushes: 0, countsFlushes: true, evicted: 0 },
+    data: {
+      name: 'run1 master 0',
+      replication: { id: 'repl1' },
+      fullFlushes: 0,
+      flushes: 0,
+      countsFlushes: true,
+      evicted: 0,
+    },
   };
   const ends = { released: 9, expired: 0, cameBack: false, longestMs: 20 };
   const watch = JSON.stringify({
