@@ -9,6 +9,10 @@ tests:
     input_series:
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
         values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockFailover
@@ -68,24 +72,15 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
             value: 1
-  - name: "fires: a resource with an ordinary policy"
-    interval: 1m
-    input_series:
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
-        values: 0x69 1x80
-      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
-        values: 1x150
-    promql_expr_test:
-      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
-        eval_time: 70m
-        exp_samples:
-          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
-            value: 1
   - name: fires after a scrape outage of ten minutes in which it happened
     interval: 1m
     input_series:
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
         values: 0x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
         eval_time: 76m
@@ -97,6 +92,10 @@ tests:
     input_series:
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
         values: 0x69 1x44 0x35
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
         eval_time: 116m
@@ -112,6 +111,10 @@ tests:
     input_series:
       - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
         values: 0x69 1x80
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
         eval_time: 70m
@@ -123,6 +126,10 @@ tests:
     input_series:
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
         values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
         eval_time: 60m

@@ -85,6 +85,23 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockOverrun", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="critical", signal="event", subject="foreign", page="true"}
             value: 1
+  - name: "fires: a failover lost another lock"
+    interval: 1m
+    input_series:
+      - series: redis_lock_overruns_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.1.7:8080", store="main", resource="stock", role="application", detected_by="failover"}
+        values: 0x68 1x81
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockOverrun", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockOverrun", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="critical", signal="event", subject="foreign", page="true"}
+            value: 1
   - name: "fires: a hold was given up on purpose"
     interval: 1m
     input_series:

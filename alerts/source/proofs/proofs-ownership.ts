@@ -192,10 +192,13 @@ function failover(): Proof[] {
     silent,
   });
   const many = { 'two resources are one page': [lostBy('failover'), lostBy('failover', 'order')] };
-  return [{ ...page, alsoFires: { ...page.alsoFires, ...many } }, ticket].map(({ seenBy: _, ...proof }) => ({
-    ...proof,
-    scope: 'store',
-  }));
+  const lines = [...page.lines, policyLine({}), policyLine(NO_PAGE, 'order')];
+  return [{ ...page, lines, alsoFires: { ...page.alsoFires, ...many } }, ticket].map(
+    ({ seenBy: _, ...proof }) => ({
+      ...proof,
+      scope: 'store',
+    }),
+  );
 }
 
 function massLost(): Proof {

@@ -495,6 +495,12 @@ function overrun(): Proof[] {
     alsoFires: {
       'with page-on: overruns': [overruns(1), LISTED, OVERRUNS_ONLY, policyLine({ page })],
       'the loss is reported a minute later': [overruns(1), loss(ONSET + 1), LISTED, policyLine({ page })],
+      'a failover lost another lock': [
+        overruns(1),
+        loss(ONSET - 1, 'failover'),
+        LISTED,
+        policyLine({ page }),
+      ],
       'a hold was given up on purpose': [
         overruns(1),
         loss(ONSET - 1, 'max_hold'),

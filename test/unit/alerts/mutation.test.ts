@@ -3,6 +3,7 @@ import { parsePromql } from '../../support/promql.js';
 import type { KnownFamily } from './known-families.js';
 import { LINTS } from './lints/all.js';
 import type { Pack } from './lints/lint.js';
+import { WITH_FIRST_LOSS } from './lints/seeded-words.js';
 import { findKillers, survivors } from './mutant-search.js';
 import { partMutants, thresholdMutants } from './mutations.js';
 import { shippedAlerts } from './shipped.js';
@@ -55,7 +56,10 @@ describe('a deletion that no lint would notice', () => {
     const mutants = pack.families.flatMap((family) => {
       const asked = selectors.filter(({ name }) => name === family.name).flatMap(({ matchers }) => matchers);
       if (family.type !== 'counter' || !selectors.some(({ name }) => name === family.name)) return [];
-      const words = asked.filter(({ op }) => op === '=').map(({ value }) => value);
+      const words = asked
+        .filter(({ op }) => op === '=')
+        .map(({ value }) => value)
+        .filter((word) => !WITH_FIRST_LOSS.includes(word));
       const seeds = [
         ['no seeds', []],
         ...words.map((word) => [`no ${word}`, family.seeds.filter((seed) => !seed.includes(word))]),

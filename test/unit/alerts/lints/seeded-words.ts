@@ -3,7 +3,7 @@ import { familyOf } from '../known-families.js';
 import type { Lint, Pack } from './lint.js';
 
 /** A seed would show 0 losses where only the watch runs. Such a series begins at 0 by `--first-increment-hold`. */
-const WITH_FIRST_LOSS = ['failover'];
+export const WITH_FIRST_LOSS = ['failover'];
 
 /** A counter that an event alert picks by a label's value is shown as 0 from its creation on, or the first one is not seen. */
 export const seededWords: Lint = {
