@@ -40,6 +40,8 @@ export interface Library {
   readonly hasNoOwnConnection?: boolean;
   /** For a lock that is a hash: whether these fields admit only one holder. Default: not known. */
   readonly isExclusiveHash?: (fields: ReadonlyMap<string, string>) => boolean;
+  /** With Sentinels it gives up a grant that no replica confirms, and leaves the key behind. Default false. */
+  readonly waitsForReplica?: boolean;
   /** Each lock is also stored on other, independent masters. Default false. */
   readonly isOnManyMasters?: boolean;
   /** For a lock with several keys: the key that represents it. */

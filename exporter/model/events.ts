@@ -118,7 +118,7 @@ export interface DroppedEvent extends ObservedEnd {
   readonly failover?: Exclude<FailoverEffect, 'expired'> | undefined;
   /** With `granted_twice`: the grant of the other master. */
   readonly rival?: Observation | undefined;
-  /** It had no expiry and was old, so its holder may have died long ago. Default false. */
+  /** It may have had no holder: it had no expiry and was old, or its caller may have given up. Default false. */
   readonly mayBeOrphan?: boolean;
 }
 

@@ -229,6 +229,18 @@ describe('a deposed master', () => {
     ]).toEqual([0, 0, 1]);
   });
 
+  it('may have kept a lock whose caller gave up, if its library waits for a replica', async () => {
+    const watched = await withSentinel();
+    const { old, depose, demote, total, findings } = watched;
+    await depose();
+    await redisson(watched)(old, KEY);
+    await demote();
+    expect(await findings()).toMatchObject([
+      { kind: 'likely_lost', failover: 'old_master', paging: { pages: false } },
+    ]);
+    expect(await total('lost')).toBe(0);
+  });
+
   it('loses the lock that is held at its demotion, and not those that it saw released', async () => {
     const { old, next, stopReplication, replicated, depose, demote, take, counted, total, findings } =
       await withSentinel();

@@ -120,6 +120,7 @@ export const REDISSON: readonly Library[] = [
     },
     shows: ['process', 'thread'],
     hasRunId: true,
+    waitsForReplica: true,
     expiry: '30 s, renewed every 10 s by its watchdog unless the caller gave a lease',
     advice: {
       logs: ['IllegalMonitorStateException', 'not locked by current thread'],

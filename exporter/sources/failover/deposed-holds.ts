@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { libraryById } from '../../libraries/all.js';
 import type { DroppedEvent, Observation, ObservedEvent } from '../../model/events.js';
 import type { EmitEvent } from '../keys/hold-follower.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
@@ -122,6 +123,8 @@ function dropOf(
   rival: Observation | undefined,
 ): DroppedEvent {
   const failover = event.failover ?? effect;
+  if (failover === 'old_master' && libraryById(event.library)?.waitsForReplica && !event.renewals)
+    return { ...event, cause: 'failover', failover, mayBeOrphan: true };
   // Otherwise the hold may have been over before the new master granted the key.
   const isTwice = rival !== undefined && failover === 'old_master';
   return { ...event, cause: 'failover', ...(isTwice ? { failover: 'granted_twice', rival } : { failover }) };
