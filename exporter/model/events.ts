@@ -83,7 +83,7 @@ export type Disturbance = 'failover' | 'stall';
  * What a failover did to a hold:
  * - `missing`: the new master does not have it, and it is not known why.
  * - `not_replicated`: the new master never got its grant. The holder may have finished while there was no master.
- * - `old_master`: only the deposed master had it, until that was demoted.
+ * - `old_master`: only the deposed master had it, until it expired there or that master was demoted.
  * - `granted_twice`: the other master granted the same key to another holder.
  * - `expired`: its lease ran out during or after the failover.
  */
@@ -120,6 +120,8 @@ export interface DroppedEvent extends ObservedEnd {
   readonly failover?: Exclude<FailoverEffect, 'expired'> | undefined;
   /** With `granted_twice`: the grant of the other master. */
   readonly rival?: Observation | undefined;
+  /** In a failover: the longest time for which the store may have had no master. Undefined if that was brief. */
+  readonly outageMs?: number | undefined;
   /** It may have had no holder: it had no expiry and was old, or its caller may have given up. Default false. */
   readonly mayBeOrphan?: boolean;
 }
@@ -139,6 +141,8 @@ export interface ObservedGrant extends Observation {
   readonly kind: 'acquire';
   readonly outcome: 'acquired';
   readonly isHandover: boolean;
+  /** The server has replicas, so a failover can happen. Default false. */
+  readonly hasReplicas?: boolean;
 }
 
 /**

@@ -44,6 +44,8 @@ export type LateCommand = AfterEnd & {
   readonly proof: 'token' | 'connection';
   /** The first grant to another since the end. */
   readonly next: ObservedGrant | undefined;
+  /** Only a deposed master has the lock, and the command went to the new one. Default false. */
+  readonly isStranded?: boolean;
 } & (
     | { readonly kind: 'lost'; readonly by: 'release' | 'renew' | 'check' }
     | { readonly kind: 'renew'; readonly outcome: NotOwnedOutcome; readonly lateMs?: undefined }

@@ -1,6 +1,7 @@
 import { discovers, type Settings, selectionOf } from '../config/settings.js';
 import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
+import type { Observation } from '../model/events.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
@@ -125,7 +126,8 @@ export function createSources(
     onDeposed: ({ address, ...old }, options) => {
       const node = deployment.connectTo?.(address);
       deposed?.close();
-      deposed = node && new DeposedMaster({ ...options, ...old, node, log, emit: context.emit });
+      const onStranded = (hold: Observation) => tracing.awaitStranded(hold);
+      deposed = node && new DeposedMaster({ ...options, ...old, node, log, emit: context.emit, onStranded });
     },
   });
   const tracing = makeTracing(settings, {

@@ -57,7 +57,12 @@ export class ObservedHolds {
     this.unreleased.changeRead(event);
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
+    // A new counter stays at 0 for `--first-increment-hold`, which would delay the failover's page. Without the trace it
+    // is not created early, because a `lost_total` of 0 would claim that late holders are seen.
+    if (event.kind === 'acquire' && event.hasReplicas && record.sources?.includes('trace'))
+      metrics.countDropped(event.resource, 'failover', 0);
     if (event.kind === 'release') record.ended('released', lengthOf(event), event.owner);
+    if (event.kind === 'release' && event.holdMs !== undefined) record.measured(event.holdMs);
     if (event.kind === 'unwatched' && event.hasEnded)
       this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
     if (event.kind === 'unwatched' && event.lapse) {
@@ -123,13 +128,15 @@ export class ObservedHolds {
 
   #dropped(event: DroppedEvent, { isFollowed }: TraceAnswer): void {
     const { clock, coverage, reach, hotKeys } = this.#context;
-    const { resource, library } = event;
+    const { resource, library, holdMs = 0, outageMs } = event;
+    const record = coverage.of(resource);
     const lock = this.#lockOf(event.key);
     hotKeys.applyWatched(event, lock, clock.monoMs());
     const awaitsToken =
       isFollowed && lateHolderSigns(libraryById(library)).token && reach.knowsTokens(resource);
     this.unreleased.dropped(lock, event, {
-      isNormallyReleased: coverage.of(resource).isNormallyReleased,
+      isNormallyReleased: record.isNormallyReleased,
+      mayHaveFinished: outageMs !== undefined && record.mayEndWithin(holdMs, outageMs),
       awaitsToken,
     });
   }

@@ -81,8 +81,8 @@ interface UnreleasedHold {
   /** Set if `cause` is `failover`. */
   failover: FailoverEffect | undefined;
   /**
-   * In a failover, the lock was certainly not replicated to the new master. The hold counts as lost, unless MONITOR on
-   * the new master can show whether the holder still uses the lock.
+   * In a failover, the lock was certainly not replicated to the new master, and its work probably lasted until there was
+   * one. The hold counts as lost, unless MONITOR on the new master can show whether the holder still uses the lock.
    */
   isLostUnlessTraced: boolean;
   shortenedToMs?: number | undefined;
@@ -105,6 +105,15 @@ interface UnreleasedHold {
    * original.
    */
   finding: ShownFinding | undefined;
+}
+
+/** The facts that decide whether a dropped lock was lost. */
+interface DropFacts {
+  readonly isNormallyReleased: boolean;
+  /** A usual hold of its resource would have ended while there was no master. */
+  readonly mayHaveFinished: boolean;
+  /** MONITOR runs on the new master, and would recognise the holder by its lock token. */
+  readonly awaitsToken: boolean;
 }
 
 /** Evidence about a holder, the weakest first. */
@@ -274,15 +283,11 @@ export class UnreleasedHolds {
   /**
    * Applies a lock that Redis lost in a flush, restart, eviction or failover. A holder is assumed to have been using it
    * only if the resource is a mutex whose locks are normally released.
-   * @param awaitsToken MONITOR runs on the new master, and would recognise the holder by its lock token
    */
   dropped(
     lock: string,
     drop: DroppedEvent,
-    {
-      isNormallyReleased,
-      awaitsToken,
-    }: { readonly isNormallyReleased: boolean; readonly awaitsToken: boolean },
+    { isNormallyReleased, mayHaveFinished, awaitsToken }: DropFacts,
   ): void {
     const { clock, metrics, findings, findingLog, note, kindOf } = this.#context;
     const { cause, failover, rival, resource, key } = drop;
@@ -291,24 +296,18 @@ export class UnreleasedHolds {
     const other =
       rival && observedParty({ ...rival, kind: 'acquire', outcome: 'acquired', isHandover: false });
     const rivalFacts = other && { other, others: [other] };
-    Object.assign(hold, { end: 'dropped', cause, failover });
+    Object.assign(hold, { end: 'dropped', cause, failover, endUs: end.serverUs });
     if (hold.length === 'pending') hold.length = 'withheld';
     if (hold.isLost) {
       this.#amend(hold, rivalFacts);
       return;
     }
     const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex' && !drop.mayBeOrphan;
-    if (awaitsToken) {
-      hold.trace ??= { holder: 'awaited' };
-      // Create the series at 0 now. A new counter stays at 0 for `--first-increment-hold`, so that increase() sees its
-      // first increment, and that delay can pass while we wait for the holder.
-      metrics.countDropped(resource, 'failover', 0);
-    }
-    // A lock that was not replicated is not yet counted as lost: MONITOR on the new master may show that its holder
-    // finished while there was no master.
-    hold.isLostUnlessTraced = hadHolder && failover === 'not_replicated';
-    if (hadHolder && failover !== 'missing' && !(hold.isLostUnlessTraced && awaitsToken))
-      this.#countLost(hold);
+    if (awaitsToken) hold.trace ??= { holder: 'awaited' };
+    // The holder of a lock that was not replicated may have finished while there was no master, so its token comes first.
+    hold.isLostUnlessTraced = hadHolder && failover === 'not_replicated' && !mayHaveFinished;
+    const isCertain = failover !== 'missing' && failover !== 'not_replicated';
+    if ((hadHolder && isCertain) || (hold.isLostUnlessTraced && !awaitsToken)) this.#countLost(hold);
     else if (hadHolder) metrics.countLikelyLost(resource);
     else metrics.countUnknownEnd(resource);
     note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);
@@ -321,7 +320,10 @@ export class UnreleasedHolds {
   }
 
   traced(lock: string, event: TracedEvent & UnreleasedEvent): void {
-    const hold = this.#holdOf(lock, event.end);
+    const isStranded = 'isStranded' in event && event.isStranded;
+    const hold = this.#holdOf(lock, event.end, isStranded ? 'dropped' : undefined);
+    if (isStranded && hold.end !== 'dropped')
+      Object.assign(hold, { end: 'dropped', cause: 'failover', failover: 'old_master', length: 'withheld' });
     switch (event.kind) {
       case 'ended':
         hold.trace ??= { holder: 'awaited' };
@@ -369,7 +371,7 @@ export class UnreleasedHolds {
     const known = holds.findLast(
       (one) =>
         isSameExpiry(one.endUs, serverUs) ||
-        ((end ?? one.end) === 'dropped' && one.sinceUs <= serverUs && sinceUs < one.endUs),
+        ((end ?? one.end) === 'dropped' && one.sinceUs <= serverUs && sinceUs <= one.endUs),
     );
     if (known) return known;
     const hold: UnreleasedHold = {

@@ -101,12 +101,14 @@ const FAILOVERS: Readonly<Record<FailoverEffect, string>> = {
   missing: 'the new master never had the lock, or the holder released it there before the exporter arrived',
   not_replicated:
     'the new master never got the grant, so others could take the lock if its holder was still working',
-  old_master: 'only the old master had the lock, and it was still held when that master was demoted',
+  old_master: 'only the old master had the lock, and no release reached it',
   granted_twice: 'the old and the new master each had the lock, for two different holders',
   expired: 'the lease ran out after a failover; the release may have reached only the old master, or none',
 };
 
-function failoverText({ failover = 'missing', provenBy }: ShownFinding): string {
+function failoverText({ kind, failover = 'missing', provenBy }: ShownFinding): string {
+  if (kind === 'likely_lost' && failover === 'old_master')
+    return `${FAILOVERS.old_master}; it may have had no holder, as when the caller gave up its grant`;
   if (!provenBy) return FAILOVERS[failover] ?? FAILOVERS.missing;
   return failover === 'expired'
     ? 'the lease ran out after a failover, and the holder came back with its token; it may have been waiting for the new master'

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
@@ -16,7 +17,16 @@ const LEASE_MS = 600_000;
 /** Outlasts a failover. */
 const SHORT_LEASE_MS = 12_000;
 const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
-const TAKE_AS_REDISSON = "redis.call('hincrby', KEYS[1], ARGV[1], 1) redis.call('pexpire', KEYS[1], ARGV[2])";
+const TAKE_AS_REDISSON = `
+  if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
+    return redis.call('pttl', KEYS[1])
+  end
+  redis.call('hincrby', KEYS[1], ARGV[1], 1)
+  redis.call('pexpire', KEYS[1], ARGV[2])`;
+const UNLOCK_AS_REDISSON = `
+  if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end
+  redis.call('hincrby', KEYS[1], ARGV[1], -1)
+  return redis.call('del', KEYS[1])`;
 const PAGES = { pages: true, text: 'RedisLockFailover' };
 
 type Client = Pick<Redis, 'set' | 'eval' | 'del'>;
@@ -58,9 +68,9 @@ async function watch(url: string, redis: Client, ...flags: string[]) {
       what: 'the grant',
     });
   };
-  const take = async (client: Client, key = KEY) => {
+  const take = async (client: Client, key = KEY, leaseMs = LEASE_MS) => {
     const token = seededUuid();
-    await client.set(key, token, 'PX', LEASE_MS, 'NX');
+    await client.set(key, token, 'PX', leaseMs, 'NX');
     await granted(key, token);
     return (on = client) => on.eval(UNLOCK, 1, key, token);
   };
@@ -71,9 +81,16 @@ async function watch(url: string, redis: Client, ...flags: string[]) {
       what: kind,
     });
   await exporter.process.stdout.next(/every change of a lock is seen/);
+  const beganMs = performance.now();
   for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:stock:3'])
     await counted('observed_released', await take(redis, key));
-  return { exporter, get, total, counted, granted, take, findings, found };
+  const healthyMs = performance.now() - beganMs;
+  /** Waits until the exporter has seen the open holds outlast the healthy ones. */
+  const outlastHealthy = async (server: Redis) => {
+    await sleep(healthyMs);
+    await untilPinged(server, 3);
+  };
+  return { exporter, get, total, counted, granted, take, findings, found, outlastHealthy };
 }
 
 async function withSentinel(...flags: string[]) {
@@ -108,8 +125,7 @@ async function withSentinel(...flags: string[]) {
 }
 
 /** Holds of one Redisson process. Each proves that the process lives. */
-function redisson({ granted }: Awaited<ReturnType<typeof watch>>) {
-  const owner = `${seededUuid()}:1`;
+function redisson({ granted }: Awaited<ReturnType<typeof watch>>, owner = `${seededUuid()}:1`) {
   return async (client: Client, key: string, leaseMs = LEASE_MS) => {
     await client.eval(TAKE_AS_REDISSON, 1, key, owner, leaseMs);
     await granted(key, owner);
@@ -118,12 +134,24 @@ function redisson({ granted }: Awaited<ReturnType<typeof watch>>) {
 
 describe('a master that dies', () => {
   it('loses the lock that its replica never got, and not the one that it got', async () => {
-    const { setup, old, next, stopReplication, replicated, take, total, found, findings, get } =
-      await withSentinel();
+    const {
+      setup,
+      old,
+      next,
+      stopReplication,
+      replicated,
+      take,
+      total,
+      found,
+      findings,
+      get,
+      outlastHealthy,
+    } = await withSentinel();
     await take(old, 'lock:stock:released');
     await replicated();
     await stopReplication();
     await take(old);
+    await outlastHealthy(old);
     // As if its holder reached the new master before the exporter.
     await next.config('SET', 'replica-read-only', 'no');
     await next.del('lock:stock:released');
@@ -139,6 +167,21 @@ describe('a master that dies', () => {
       await total('likely_lost'),
     ]).toEqual([1, 1, 0]);
     expect((await get('verdict')).answer).toBe('unsafe');
+  });
+
+  it('has only likely lost a lock whose work usually ends before there is a new master', async () => {
+    const { setup, old, stopReplication, take, counted, total, found, findings } = await withSentinel();
+    const releaseLonger = await take(old, 'lock:stock:longer');
+    await untilPinged(old, 50);
+    await stopReplication();
+    await take(old);
+    await counted('observed_released', releaseLonger);
+    await setup.failover('kill');
+    await found('likely_lost');
+    expect((await findings()).filter(({ key }) => key === KEY)).toMatchObject([
+      { kind: 'likely_lost', failover: 'not_replicated', paging: { pages: false } },
+    ]);
+    expect([await total('lost'), await total('likely_lost')]).toEqual([0, 1]);
   });
 
   it.each(['auto', 'after-expiry'])(
@@ -179,10 +222,14 @@ describe('a master that dies', () => {
   );
 
   it('loses the lock without a token if the new master refuses the trace', async () => {
-    const { setup, old, next, stopReplication, take, total, found } = await withSentinel('--trace', 'auto');
+    const { setup, old, next, stopReplication, take, total, found, outlastHealthy } = await withSentinel(
+      '--trace',
+      'auto',
+    );
     await next.acl('SETUSER', 'default', '-monitor');
     await stopReplication();
     await take(old);
+    await outlastHealthy(old);
     await setup.failover('kill');
     expect(await found('lost')).toMatchObject({
       key: KEY,
@@ -263,6 +310,75 @@ describe('a deposed master', () => {
     ]);
   });
 
+  it('keeps the finding of a Redisson thread that takes the same lock again on the new master', async () => {
+    const watched = await withSentinel();
+    const { old, next, depose, demote, total, found, findings } = watched;
+    const take = redisson(watched);
+    await depose();
+    await take(old, KEY);
+    await take(next, KEY);
+    await found('likely_lost');
+    await demote();
+    expect(await findings()).toMatchObject([{ key: KEY, failover: 'old_master', paging: { pages: false } }]);
+    expect([await total('lost'), await total('likely_lost')]).toEqual([0, 0]);
+  });
+
+  it.each(['auto', 'after-expiry'])(
+    'with --trace %s, loses a Redisson lock by a token that comes to the new master before the demotion',
+    async (mode) => {
+      const { old, next, depose, demote, total, found, findings } = await withSentinel('--trace', mode);
+      const owner = `${seededUuid()}:1`;
+      const take = (client: Client, key: string, by = owner) =>
+        client.eval(TAKE_AS_REDISSON, 1, key, by, LEASE_MS);
+      const release = (client: Client, key: string) => client.eval(UNLOCK_AS_REDISSON, 1, key, owner);
+      const [repeats, retries] = ['lock:stock:repeats', 'lock:stock:retries'];
+      await depose();
+      await take(next, retries, `${seededUuid()}:2`);
+      for (const key of [repeats, retries, KEY]) await take(old, key);
+      await untilPinged(old, 20);
+      expect(await release(old, repeats)).toBe(1);
+      await untilPinged(old, 20);
+      // Neither a release that the old master got, nor a new request for the lock, is a late command.
+      await waitFor(
+        async () => {
+          await Promise.all([release(next, repeats), take(next, retries), release(next, KEY)]);
+          return (await total('lost')) > 0;
+        },
+        { what: 'the token' },
+      );
+      const lost = { key: KEY, failover: 'old_master', provenBy: 'release', paging: PAGES };
+      expect(await findings()).toMatchObject([lost]);
+      await demote();
+      expect(await found('likely_lost')).toMatchObject({ key: retries });
+      expect(await findings()).toMatchObject([{ key: retries }, lost]);
+      expect([await total('lost', { detected_by: 'failover' }), await total('lost')]).toEqual([1, 1]);
+    },
+  );
+
+  it('loses a lock whose lease ends there before the demotion', async () => {
+    const { old, next, depose, take, total, found, findings } = await withSentinel();
+    await depose();
+    await take(old, 'lock:stock:twice', SHORT_LEASE_MS);
+    await take(old, KEY, SHORT_LEASE_MS);
+    await take(next, 'lock:stock:twice');
+    await found('lost');
+    await waitFor(async () => (await findings()).length === 2, { what: 'both findings' });
+    expect((await findings()).sort((a, b) => a.key.localeCompare(b.key))).toMatchObject([
+      { kind: 'lost', key: KEY, failover: 'old_master', paging: PAGES },
+      { kind: 'lost', key: 'lock:stock:twice', failover: 'granted_twice', paging: PAGES },
+    ]);
+    expect(await total('lost')).toBe(2);
+  });
+
+  it('has likely lost a lock that it granted too late to be read', async () => {
+    const { old, depose, total, found, findings } = await withSentinel();
+    await depose();
+    await old.multi().set(KEY, seededUuid(), 'PX', LEASE_MS, 'NX').call('CLIENT', 'PAUSE', LEASE_MS).exec();
+    await found('likely_lost');
+    expect(await findings()).toMatchObject([{ key: KEY, failover: 'old_master', paging: { pages: false } }]);
+    expect(await total('lost')).toBe(0);
+  });
+
   it.each(['old', 'next'] as const)('and the new one grant one key, the %s master first', async (first) => {
     const watched = await withSentinel();
     const { depose, take, counted, total, found, exporter } = watched;
@@ -286,6 +402,19 @@ describe('a deposed master', () => {
       'two Redis masters granted the same lock',
     );
   });
+});
+
+it('with the trace, the counter of a failover exists before it, so that its page is not held back', async () => {
+  const { old, exporter, take, counted } = await withSentinel('--trace', 'auto');
+  const counter = () => exporter.value('redis_lock_lost_total', { detected_by: 'failover' });
+  await waitFor(
+    async () => {
+      await counted('observed_released', await take(old));
+      return (await counter()) !== undefined;
+    },
+    { what: 'the counter' },
+  );
+  expect(await counter()).toBe(0);
 });
 
 it('a planned failover of a cluster under load loses nothing', async () => {

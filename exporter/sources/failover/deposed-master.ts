@@ -4,20 +4,21 @@ import { READY_MS } from '../../redis/connection.js';
 import { isSameData } from '../../redis/data-set.js';
 import type { ConnectedNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
-import type { EmitEvent } from '../keys/hold-follower.js';
 import { NodeSweeper } from '../sweep/node-sweeper.js';
 import { NodeWatch, type NodeWatchOptions, type OldMaster } from '../watch/node-watch.js';
-import { DeposedHolds } from './deposed-holds.js';
+import { DeposedHolds, type DeposedHoldsOptions } from './deposed-holds.js';
 
 /** A server whose changes cannot be read by then is given up. */
 const START_MS = 3000;
 /** The sweep finds the locks that were granted between the two streams. */
 const SWEEP_LIMITS = { deadlineMs: 5000, maxKeys: 10_000 };
 
-export interface DeposedMasterOptions extends NodeWatchOptions, Omit<OldMaster, 'address'> {
+export interface DeposedMasterOptions
+  extends NodeWatchOptions,
+    Omit<OldMaster, 'address'>,
+    Pick<DeposedHoldsOptions, 'emit' | 'onStranded'> {
   /** Connected to the old master. It is closed at the end. */
   readonly node: ConnectedNode;
-  readonly emit: EmitEvent;
   readonly log: Log;
 }
 
@@ -31,12 +32,13 @@ export class DeposedMaster {
   readonly #ended = new AbortController();
   readonly #startTimer: Timer;
   #watch: NodeWatch | undefined;
+  #isSwept = false;
 
   /** `options.view` is that of the new master, and still has the holds that wait for a stream. */
   constructor(options: DeposedMasterOptions) {
-    const { view, emit, clock, onInternalError } = options;
+    const { clock, onInternalError } = options;
     this.#options = options;
-    this.holds = new DeposedHolds(view, emit, clock);
+    this.holds = new DeposedHolds(options);
     this.#startTimer = clock.setTimer(() => this.#end({ wasWatched: false }), START_MS);
     void this.#start().catch(onInternalError);
   }
@@ -61,7 +63,11 @@ export class DeposedMaster {
       streamOf: (one) => this.#options.streamOf(one, null),
       hasKey: () => true,
       sweepSoon: () => void this.#sweep().catch(this.#options.onInternalError),
-      onInterrupted: () => this.#end({ wasWatched: true }),
+      onInterrupted: (_, unread) => {
+        // Before the sweep, a write to an unknown key may also be a release.
+        if (this.#isSwept && !this.#ended.signal.aborted) this.holds.dropUnread(unread);
+        this.#end({ wasWatched: true });
+      },
       onChange: () => {},
     });
   }
@@ -70,7 +76,8 @@ export class DeposedMaster {
     const { node, lockKeys, clock, log } = this.#options;
     const { view } = this.holds;
     this.#startTimer.cancel();
-    await new NodeSweeper({ view, lockKeys, clock }).sweep(node, SWEEP_LIMITS, this.#ended.signal);
+    const sweeper = new NodeSweeper({ view, lockKeys, clock });
+    this.#isSwept = (await sweeper.sweep(node, SWEEP_LIMITS, this.#ended.signal)).kind === 'done';
     for (const key of view.values()) if (!key.hold) this.#watch?.adopt(key);
     if (!this.#ended.signal.aborted)
       log.info('the old master still grants locks, and is watched until it is demoted');

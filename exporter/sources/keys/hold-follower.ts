@@ -15,7 +15,7 @@ import { expiryMonoMs, type KnownKey, type ReadingTime } from './known-key.js';
 export type EmitEvent = (event: ObservedEvent) => void;
 
 /** The reason, such as a restart or failover, why Redis itself lost a lock that was still held. */
-export type DropCause = Pick<DroppedEvent, 'cause' | 'failover'>;
+export type DropCause = Pick<DroppedEvent, 'cause' | 'failover' | 'outageMs' | 'mayBeOrphan'>;
 
 type HoldEnd = 'released' | 'expired';
 
@@ -67,6 +67,7 @@ export class HoldFollower {
       kind: 'acquire',
       outcome: 'acquired',
       isHandover,
+      ...(offset !== undefined && { hasReplicas: true }),
       ...observe(key, 'watch'),
       ...originOf(time),
     });
@@ -202,7 +203,7 @@ export class HoldFollower {
     const openUs = time.serverUs + Math.round((time.monoMs - key.lastSeen.monoMs) * 1000);
     const end = measuredEnd(key, 'released', time) ?? unmeasuredEnd(key, 'watch', openUs);
     const mayBeOrphan = key.leftMs === null && (end.holdMs ?? Infinity) > ORPHAN_MS;
-    this.#emit({ kind: 'dropped', ...why, mayBeOrphan, ...end });
+    this.#emit({ kind: 'dropped', mayBeOrphan, ...why, ...end });
     key.hold = undefined;
   }
 

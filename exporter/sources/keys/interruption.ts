@@ -54,6 +54,8 @@ export const INTERRUPTED_MS = 90_000;
  * broke off. After a longer gap, the exporter alone may have been cut off at first, while holders released their locks.
  */
 const RESTART_MS = 30_000;
+/** A shorter break at a failover is only the exporter's own time to reconnect: the new master was there already. */
+const OUTAGE_MS = 2000;
 /** Error of a server's start time, because INFO reports the uptime in whole seconds. */
 const UPTIME_ERROR_MS = 1100;
 
@@ -92,6 +94,11 @@ export function wasReplicated({
 }: InterruptedHold): 'yes' | 'no' | 'unknown' {
   if (hold?.state === 'granted' && (heldSince.offset ?? 0) > inheritedOffset) return 'no';
   return (hold?.offset ?? data?.replication?.offset ?? Infinity) <= inheritedOffset ? 'yes' : 'unknown';
+}
+
+/** The longest possible time without a master, if the new one first answered at `nowMs`. Undefined if it was brief. */
+export function outageMsOf({ heardMs }: Interruption, nowMs: number): number | undefined {
+  return nowMs - heardMs >= OUTAGE_MS ? nowMs - heardMs : undefined;
 }
 
 /** Monotonic time at which the server process started, to within a second. */

@@ -19,6 +19,7 @@ import {
   INTERRUPTED_MS,
   type InterruptedHold,
   inheritedOffsetOf,
+  outageMsOf,
   type ServerNow,
   startMsOf,
   wasReplicated,
@@ -181,9 +182,8 @@ export class KeyspaceView {
    * may have expired or been evicted.
    */
   missed(part: KeyspacePart, name: string, time: ChangeTime): void {
-    if (this.#reader.isHelper(name)) return;
-    const unread = { type: null, leftMs: null, owner: null, facts: UNREAD, time };
-    const key = newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, unread);
+    const key = this.#unreadKey(part, name, time);
+    if (key === undefined) return;
     if (part.isEvicting || !wasBrief(time, this.#hooks.shortestLeaseMs?.(key.resource)))
       this.#follower.vanished(key);
     else this.#follower.ended(key, 'released', time);
@@ -213,6 +213,12 @@ export class KeyspaceView {
     const key = this.#interrupted.get(name)?.key ?? this.#keys.get(name);
     if (key) this.#follower.dropped(key, why, openMs);
     this.#remove(name);
+  }
+
+  /** Records a lock that Redis granted and lost before the exporter could read its key. Its holder is unknown. */
+  dropUnread(name: string, why: DropCause, time: ReadingTime): void {
+    const key = this.#unreadKey(DETACHED, name, time);
+    if (key) this.#follower.dropped(key, why, time.monoMs);
   }
 
   /** Whether a reading shows that the lock still has its known owner. */
@@ -384,6 +390,13 @@ export class KeyspaceView {
     return this.#reader.read(name, live, serverUs / US_PER_MS, known);
   }
 
+  /** Undefined for a key that only accompanies a lock. */
+  #unreadKey(part: KeyspacePart, name: string, time: ReadingTime): KnownKey | undefined {
+    if (this.#reader.isHelper(name)) return undefined;
+    const unread = { type: null, leftMs: null, owner: null, facts: UNREAD, time };
+    return newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, unread);
+  }
+
   #update(known: KnownKey, live: LiveKey, lock: ReadLock, time: ReadingTime): void {
     // If change notifications cover this hold, ignore a SCAN result with another owner or expiry, because it may be
     // older or newer than the last notification.
@@ -433,7 +446,9 @@ export class KeyspaceView {
     const replicated = isFailover ? wasReplicated(interrupted) : undefined;
     if (interrupted?.wasOpen && isFailover && replicated !== 'yes' && isRunning(key, time.monoMs)) {
       const failover = replicated === 'no' ? 'not_replicated' : 'missing';
-      this.drop(name, { cause: 'failover', failover }, interrupted.interruption.heardMs);
+      const { interruption } = interrupted;
+      const outageMs = outageMsOf(interruption, time.monoMs);
+      this.drop(name, { cause: 'failover', failover, outageMs }, interruption.heardMs);
       return;
     }
     const isSameData = interrupted

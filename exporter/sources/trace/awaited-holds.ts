@@ -30,6 +30,8 @@ interface Awaited {
   isOptional?: boolean;
   /** It ended in a failover, so the short time until the new master is traced is no gap. */
   awaitsNewMaster?: boolean;
+  /** A deposed master still has it, and may get its release. The store waits for no event, and gets only a token. */
+  isStranded?: boolean;
   /** The event with which the last stream gave it up. */
   cutShort: TraceEvent | undefined;
   /** A holder that a reading found in its place. */
@@ -123,6 +125,22 @@ export class AwaitedHolds {
     awaited.isOptional = isUnseen || disturbedBy !== undefined;
     awaited.awaitsNewMaster = isUnseen && disturbedBy === 'failover' && awaited.progress === 'unread';
     return true;
+  }
+
+  /** Only a deposed master has the hold. It is awaited like an expired one, until {@link takeStranded}. */
+  stranded(hold: KnownHold): void {
+    if (this.#ofOwner(hold.key, hold.owner).some(({ isStranded }) => isStranded)) return;
+    const awaited = this.#add(hold);
+    if (awaited === undefined) return;
+    this.#confirm(awaited);
+    Object.assign(awaited, { certainty: 'expired', isStranded: true });
+  }
+
+  /** Removes a stranded hold that has ended, and returns it. */
+  takeStranded(key: string, owner: string | undefined): KnownHold | undefined {
+    const awaited = this.#byKey.get(key)?.find((one) => one.isStranded && one.hold.owner === owner);
+    if (awaited) this.#remove(awaited);
+    return awaited?.hold;
   }
 
   follows({ key, owner, serverUs }: ExpiredEvent): boolean {
@@ -303,8 +321,9 @@ export class AwaitedHolds {
 
   #pass(awaited: Awaited, event: TraceEvent): void {
     const { clock, emit, onUnfollowed } = this.#options;
-    const { sent, gap, hold } = awaited;
+    const { sent, gap, hold, isStranded } = awaited;
     if (event.kind === 'silent') awaited.openUntilMs = Number.NEGATIVE_INFINITY;
+    if (isStranded && !('proof' in event && event.proof === 'token')) return;
     if (event.kind === 'silent' || event.kind === 'unfollowed') {
       if (sent.has('last')) return;
       sent.add('last');
@@ -319,7 +338,11 @@ export class AwaitedHolds {
     if (event.kind === 'late_release') sent.add('last');
     if (event.kind === 'lost')
       awaited.openUntilMs = Math.min(awaited.openUntilMs, clock.monoMs() + RELEASE_WAIT_MS);
-    emit('next' in event ? { ...event, next: awaited.next ?? event.next } : event);
+    emit(
+      'next' in event
+        ? { ...event, next: awaited.next ?? event.next, ...(isStranded && { isStranded }) }
+        : event,
+    );
   }
 
   /** Gives the store the last event that it waits for. A token that comes back later is still passed on. */

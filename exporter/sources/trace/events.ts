@@ -1,5 +1,5 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
-import type { ExpiredEvent, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
+import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
 import type { TraceAnswer, TracedEvent } from '../../model/traced-events.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
@@ -70,6 +70,8 @@ export interface Comeback {
   readonly next: TracedHold | undefined;
   /** Another holds the lock now. Default false. */
   readonly isTaken?: boolean;
+  /** Only a deposed master has the lock, and the watch has not reported its end. Default false. */
+  readonly isStranded?: boolean;
 }
 
 /** One call of the application for a lock, with all its retries. */
@@ -235,6 +237,8 @@ export interface Tracer {
   seedExpired(hold: KnownHold): void;
   /** Removes a lock whose commands now go to another server, without an event. */
   forget(lock: Pick<TracedKey, 'db' | 'key'>): void;
+  /** Removes a seeded hold, without an event. */
+  unseed(hold: KnownHold): void;
   /** A reading has shown that a hold did not lapse. Follows it again, without an event. */
   reinstate(hold: KnownHold): void;
   /** Undefined for a lock that is not followed. */
@@ -291,6 +295,8 @@ export interface Tracing {
   observed(event: ObservedEvent): TraceAnswer;
   /** Looks for the holder of a lock whose expiry the watch has not seen. */
   awaitHolder(expiry: ExpiredEvent): void;
+  /** Looks on the new master for the holder of a lock that only a deposed one has, until {@link observed} gets its end. */
+  awaitStranded(hold: Observation): void;
   /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
   tracedSinceUs(key: string): number | undefined;
   /** Undefined unless all commands for the key are traced. */

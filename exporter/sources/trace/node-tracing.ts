@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { ExpiredEvent, ObservedEvent } from '../../model/events.js';
+import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../keys/known-key.js';
@@ -18,7 +18,14 @@ import { LeaseProbe } from './lease-probe.js';
 import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
 import { emitTraced } from './observations.js';
 import { createTracer } from './rules/tracer.js';
-import { type HoldSources, holdOfEnd, holdOfKey, readHolders, SeededStream } from './seeding.js';
+import {
+  type HoldSources,
+  holdOfEnd,
+  holdOfKey,
+  holdOfStranded,
+  readHolders,
+  SeededStream,
+} from './seeding.js';
 import type { Stopped } from './stopped.js';
 import { TimeShare } from './time-share.js';
 import { WithheldEnds } from './withheld-ends.js';
@@ -210,6 +217,21 @@ export class NodeTracing {
     // Without the right to read a lock, its token is not known.
     else if (!this.follows(expiry) && !expiry.isUnseen && !expiry.disturbedBy)
       port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
+  }
+
+  /** Only a deposed master has this hold, so for this server it is over. */
+  stranded(seen: Observation): void {
+    const hold = holdOfStranded(seen, this.node.db);
+    if (hold === undefined || !this.#options.port.claimWindow(hold.resource)) return;
+    this.#awaited.stranded(hold);
+    // Until the next tick the stream may still be that of the old master, where a release succeeds.
+    if (this.#connection === this.node.redis.connections()) this.#seedOrOpen(hold.key);
+  }
+
+  /** Takes the end of any hold. A release that the old master got may be repeated on this one, and proves nothing. */
+  endStranded({ key, owner }: Observation): void {
+    const hold = this.#awaited.takeStranded(key, owner);
+    if (hold) this.#tracer.unseed(hold);
   }
 
   /** Takes a renewal, or an end that is no expiry. */

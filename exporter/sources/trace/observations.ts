@@ -162,9 +162,14 @@ function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOr
   } as const;
 }
 
-function lateCommandOf({ hold, lapse, proof, next }: Comeback, atUs: number, origin: StreamOrigin) {
+function lateCommandOf(
+  { hold, lapse, proof, next, isStranded }: Comeback,
+  atUs: number,
+  origin: StreamOrigin,
+) {
   return {
     proof,
+    ...(isStranded && { isStranded }),
     next: next && grantOf(next, next.grantedUs ?? atUs, origin),
     ...afterEnd(hold, lapse, atUs, origin),
   };

@@ -1,7 +1,7 @@
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { currentHolders, type KeyRecognizer } from '../../libraries/recognizer.js';
 import { US_PER_MS } from '../../model/basics.js';
-import { expiryUs, type ObservedEvent } from '../../model/events.js';
+import { expiryUs, type Observation, type ObservedEvent } from '../../model/events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY } from '../../redis/queries.js';
@@ -200,6 +200,17 @@ export function holdOfEnd(end: ObservedEvent, db: number): KnownHold | undefined
     renewals,
     expiresUs,
   };
+}
+
+/** A hold that only a deposed master has, as if it had expired when it was last seen. */
+export function holdOfStranded(
+  seen: Observation & { readonly sinceUs?: number },
+  db: number,
+): KnownHold | undefined {
+  const { key, resource, library, owner, ownerInfo, leaseMs, serverUs, sinceUs = serverUs } = seen;
+  if (owner === undefined) return undefined;
+  const times = { grantedUs: sinceUs, leaseMs, renewals: 0, expiresUs: serverUs };
+  return { db, key, resource, library, owner, token: undefined, ownerInfo, ...times };
 }
 
 function historyOf(

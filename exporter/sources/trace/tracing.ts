@@ -1,7 +1,13 @@
 import type { Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
-import { asExpiry, type ExpiredEvent, type ObservedEvent, TRACE_MODES } from '../../model/events.js';
+import {
+  asExpiry,
+  type ExpiredEvent,
+  type Observation,
+  type ObservedEvent,
+  TRACE_MODES,
+} from '../../model/events.js';
 import type { Log } from '../../model/log.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
@@ -118,6 +124,11 @@ export class StoreTracing implements Tracing {
     else this.#unplaced.push(expiry);
   }
 
+  awaitStranded(hold: Observation): void {
+    if (hold.reports !== 'yes' && !this.#options.port.needsNoWindow(hold.resource))
+      this.#nodes.of(hold.key)?.stranded(hold);
+  }
+
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
     const { port } = this.#options;
     const { kind, key, source } = event;
@@ -127,8 +138,10 @@ export class StoreTracing implements Tracing {
       this.#tokens
         .granted(event.resource, () => readHolders(node.node, [key], this.#options))
         .catch(this.#options.onInternalError);
-    if (kind !== 'acquire' && kind !== 'renew') this.#leases.delete(key);
-    else if (!this.#leases.update(key)) port.countEvicted();
+    if (kind !== 'acquire' && kind !== 'renew') {
+      this.#leases.delete(key);
+      node?.endStranded(event);
+    } else if (!this.#leases.update(key)) port.countEvicted();
     const unseen = unseenExpiryOf(event);
     if (unseen) this.awaitHolder(unseen);
     else if (kind === 'expired') {
@@ -215,6 +228,7 @@ export function makeTracing(
       state: () => state,
       observed: () => NOT_TRACED,
       awaitHolder: () => {},
+      awaitStranded: () => {},
       tracedSinceUs: () => undefined,
       partiesOf: () => undefined,
       start: () => {},

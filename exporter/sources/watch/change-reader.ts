@@ -15,6 +15,7 @@ import {
   isRunning,
   KeyspacePart,
   type KnownKey,
+  type ReadingTime,
 } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import { judgeFlush } from './flush.js';
@@ -49,6 +50,12 @@ interface ChangeReaderOptions {
 
 /** The kind of a message. Those of tracking are all `end`, because it does not tell ends from other writes. */
 export type Message = 'write' | 'end' | 'ttl';
+
+/** A grant that Redis has reported, and whose key was not read. */
+export interface UnreadGrant {
+  readonly name: string;
+  readonly time: ReadingTime;
+}
 
 /** Changes within this time are read in one batch. */
 const BATCH_MS = 8;
@@ -220,6 +227,18 @@ export class ChangeReader {
     for (const key of this.#ownKeys()) {
       const wasOpen = pending.get(key.name)?.lastMs === undefined;
       if (this.#isCurrent(key)) yield { key, interruption, wasOpen, continuity: 'unknown', untilMs };
+    }
+  }
+
+  /** The free locks that were written once and not read since. */
+  *unreadGrants(): Iterable<UnreadGrant> {
+    const { view, clock } = this.#options;
+    for (const [name, { writes, firstMs: monoMs }] of this.#pending()) {
+      if (writes !== 1 || view.get(name) !== undefined) continue;
+      const heardUs = this.#serverClock.latestUsAt(monoMs);
+      // Redis's clock is not known before the first reading.
+      const ownUs = Math.round((clock.wallMs() - clock.monoMs() + monoMs) * US_PER_MS);
+      yield { name, time: { monoMs, serverUs: Number.isFinite(heardUs) ? heardUs : ownUs } };
     }
   }
 

@@ -8,6 +8,7 @@ import { type Disturbances, REJOIN_MS, STALL_MS } from '../keys/disturbances.js'
 import type { InterruptedHold, ServerNow } from '../keys/interruption.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
+import type { UnreadGrant } from './change-reader.js';
 import type { ChangeStream } from './change-stream.js';
 import { Follower, type FollowerOptions } from './follower.js';
 import type { FormerMasters } from './former-masters.js';
@@ -35,7 +36,7 @@ export interface NodeWatchOptions extends FollowerOptions {
   /** Whether this server has the key, or had it until a failover. */
   readonly hasKey: (node: SampledNode, name: string) => boolean;
   /** Called when a stream has ended, with the monotonic time up to which it was complete. */
-  readonly onInterrupted: (heardMs: number) => void;
+  readonly onInterrupted: (heardMs: number, unread: Iterable<UnreadGrant>) => void;
   /** Called when the state may have changed. */
   readonly onChange: () => void;
   /** Shared by the nodes of one store. Without it, no failover is noticed. */
@@ -258,7 +259,7 @@ export class NodeWatch {
     this.#retryMs = why === 'starting' ? 0 : clock.monoMs() + OVERLOAD_PAUSE_MS;
     // After an overload the next stream is too far off.
     if (why === 'starting') follower.reader.interrupt(data, { isLost: !this.#isClosed });
-    onInterrupted(follower.reader.heardMs);
+    onInterrupted(follower.reader.heardMs, follower.reader.unreadGrants());
     follower.reader.close();
     stream.leave(follower);
     view.forgetFollowed();

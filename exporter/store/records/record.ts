@@ -76,6 +76,8 @@ export class ResourceRecord {
   /** Wall time at which each counter that decides the verdict last rose before the exporter restarted. */
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};
   #windowMs = NEVER;
+  /** Durations of the released holds that were measured from their grant, since the start of the exporter. */
+  readonly #measured = { shortestMs: Number.POSITIVE_INFINITY, longestMs: NEVER };
   /** Owner of the longest hold, and the previous `ends.longestMs`, which {@link freedByPerson} may restore. */
   #longest: { readonly owner: string; readonly beforeMs: number } | undefined;
   #freedOwner: string | undefined;
@@ -114,6 +116,19 @@ export class ResourceRecord {
     }
     if (ends.released + ends.expired >= MAX_ENDS)
       Object.assign(ends, { released: ends.released / 2, expired: ends.expired / 2 });
+  }
+
+  /** Records the duration of a released hold that was followed from its grant. */
+  measured(holdMs: number): void {
+    const range = this.#measured;
+    range.shortestMs = Math.min(range.shortestMs, holdMs);
+    range.longestMs = Math.max(range.longestMs, holdMs);
+  }
+
+  /** Whether a hold of the age `ageMs` may end within the next `withinMs`, judged by the measured holds. True without any. */
+  mayEndWithin(ageMs: number, withinMs: number): boolean {
+    const { shortestMs, longestMs } = this.#measured;
+    return longestMs === NEVER || (ageMs < longestMs && ageMs + withinMs >= shortestMs);
   }
 
   /**

@@ -103,6 +103,13 @@ class StreamTracer implements Tracer {
     this.#table.delete(lock);
   }
 
+  unseed({ db, key, owner, expiresUs }: KnownHold): void {
+    const lock = this.#table.get(`${db} ${key}`);
+    if (lock === undefined) return;
+    for (const hold of [...lock.lapsed, ...lock.live])
+      if (hold.owner === owner && hold.expiresUs === expiresUs) this.#holds.forget(lock, hold);
+  }
+
   reinstate(known: KnownHold): void {
     const lock = this.#table.get(`${known.db} ${known.key}`);
     if (lock) {

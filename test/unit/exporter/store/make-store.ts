@@ -57,6 +57,7 @@ export function makeStore(options: TestStoreOptions = {}) {
   const tracing = {
     state: () => ({ mode: trace.mode, reason: 'ok' }),
     awaitHolder: () => {},
+    awaitStranded: () => {},
     partiesOf: () => undefined,
     observed: () => ({ tracedSinceUs: trace.sinceUs, isFollowed: trace.follows, confirmed: [] }),
   };
