@@ -133,7 +133,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   failover: [
     'text or absent',
-    'With the cause `failover`. `not_replicated`: the new master never got the grant. `old_master`: only the old master had the lock, until it was demoted. `granted_twice`: the other master granted it to `other` meanwhile. `missing`: the new master did not have it, and it is not known why. `expired`: its lease ran out during or after the failover.',
+    'With the cause `failover`. `not_replicated`: the new master never got the grant. `old_master`: only the old master had the lock, and got no release for it. `granted_twice`: the other master granted it to `other` meanwhile. `missing`: the new master did not have it, and it is not known why. `expired`: its lease ran out during or after the failover.',
   ],
   trace: [
     'object or absent',

@@ -103,7 +103,7 @@ export const FINDING_KINDS = {
   likely_lost: {
     title: 'Probably lost during the work',
     meaning:
-      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the source `watch`: the lock was missing after a failover and no loss is proven yet, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
+      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the source `watch`: a failover left the lock behind and no loss is proven yet, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
     severity: 'expiry',
     log: { level: 'info', msg: 'likely lost: the connection of an expired lock came back for it' },
     answer: 'unknown',

@@ -304,10 +304,11 @@ export class UnreleasedHolds {
     }
     const hadHolder = isNormallyReleased && kindOf(resource) === 'mutex' && !drop.mayBeOrphan;
     if (awaitsToken) hold.trace ??= { holder: 'awaited' };
-    // The holder of a lock that was not replicated may have finished while there was no master, so its token comes first.
     hold.isLostUnlessTraced = hadHolder && failover === 'not_replicated' && !mayHaveFinished;
     const isCertain = failover !== 'missing' && failover !== 'not_replicated';
-    if ((hadHolder && isCertain) || (hold.isLostUnlessTraced && !awaitsToken)) this.#countLost(hold);
+    // The token comes first only if there was a time without a master, in which the holder may have finished.
+    const isLeftToToken = awaitsToken && drop.outageMs !== undefined;
+    if ((hadHolder && isCertain) || (hold.isLostUnlessTraced && !isLeftToToken)) this.#countLost(hold);
     else if (hadHolder) metrics.countLikelyLost(resource);
     else metrics.countUnknownEnd(resource);
     note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);

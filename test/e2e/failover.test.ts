@@ -457,12 +457,16 @@ it('behind an address that moves, a demoted master loses the lock that the new o
   await once(address, 'listening');
   onTestFinished(() => void address.close());
   const admin = connect(old);
-  const { take, found } = await watch(`redis://127.0.0.1:${(address.address() as AddressInfo).port}`, admin);
+  const { take, found, outlastHealthy } = await watch(
+    `redis://127.0.0.1:${(address.address() as AddressInfo).port}`,
+    admin,
+  );
   const promoted = connect(next);
   await promoted.replicaof('NO', 'ONE');
   // The sync is held back, because its flush would drop the lock first.
   await promoted.acl('SETUSER', 'default', '-psync', '-sync');
   await take(admin);
+  await outlastHealthy(admin);
   master = next;
   await admin.replicaof(next.host, next.port);
   expect(await found('lost')).toMatchObject({ key: KEY, failover: 'not_replicated', paging: PAGES });
