@@ -60,6 +60,8 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
   const isGone = cause === 'deleted' || (isDropCause(cause) && failover !== 'expired');
   const { isGrantSeen, sinceUs, heldMs, renewals } = hold;
   const atLeast = isGrantSeen ? '' : 'at least ';
+  const held =
+    failover === 'old_master' && heldMs === 0 ? 'only on the old master' : `${atLeast}${leaseTime(heldMs)}`;
   const goneUs = suspectFromUs ?? undefined;
   const later =
     other?.grantUs !== undefined &&
@@ -68,7 +70,7 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
     other.grantUs - goneUs;
   return {
     [trace?.holder === 'came_back' ? 'Had the lock' : 'Held']:
-      `${atLeast}${leaseTime(heldMs)}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
+      `${held}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
     [isGone ? 'Gone' : 'Expired']: goneUs !== undefined && timeText(goneUs),
     [failover === 'granted_twice' ? 'Other holder' : 'Next holder']: other

@@ -5,6 +5,7 @@ import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
 import { Info } from '../../exporter/redis/info.js';
+import { findingFacts } from '../../exporter/text/finding.js';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { seededUuid } from '../support/ids.js';
 import { startCluster } from '../support/redis-cluster.js';
@@ -348,6 +349,10 @@ describe('a deposed master', () => {
       );
       const lost = { key: KEY, failover: 'old_master', provenBy: 'release', paging: PAGES };
       expect(await findings()).toMatchObject([lost]);
+      expect(findingFacts(await found('lost'), Date.now())).toContainEqual([
+        'Had the lock',
+        expect.stringMatching(/^only on the old master, since/),
+      ]);
       await demote();
       expect(await found('likely_lost')).toMatchObject({ key: retries });
       expect(await findings()).toMatchObject([{ key: retries }, lost]);
