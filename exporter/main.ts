@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
-import type { Clock, Random } from '../contract/clock.js';
 import type { ListenAddress } from '../contract/listen-address.js';
 import { BATCH_RESULTS, type RefusalId } from '../contract/wire/refusals.js';
 import type { StopMode } from './cli/run.js';
@@ -20,23 +19,19 @@ import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
 import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
-import { type Log, MESSAGES } from './model/log.js';
-import type { ReadFile } from './model/read-file.js';
+import { MESSAGES } from './model/log.js';
 import { sleep } from './model/sleep.js';
 import { Ingest } from './sources/client/ingest.js';
+import type { Surroundings } from './sources/redis-sources.js';
 import { statusOfStores } from './store/status.js';
 import type { Store } from './store/store.js';
 import { Stores } from './store/stores.js';
 import { addPages } from './web/pages.js';
 
-export interface ExporterContext {
-  readonly clock: Clock;
+export interface ExporterContext extends Surroundings {
   readonly version: string;
   /** Add Node's process metrics. Default true; each true starts watches that last with the process. */
   readonly processMetrics?: boolean;
-  readonly log: Log;
-  readonly random: Random;
-  readonly readFile: ReadFile;
 }
 
 /** An exporter that listens and samples. Several may live in one process. */
@@ -77,7 +72,8 @@ export async function startExporter(settings: Settings, context: ExporterContext
   return exporter;
 }
 
-function createParts(
+/** Builds everything but the listeners. Nothing runs before `stores.apply`. */
+export function createParts(
   settings: Settings,
   context: ExporterContext,
   onInternalError: (error: unknown) => void,

@@ -14,6 +14,9 @@ import { SentinelMaster } from './sentinel.js';
 /** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
 
+/** The methods of {@link ChangeListener}, for whatever stands in for it. */
+export type ChangeConnection = Pick<ChangeListener, keyof ChangeListener>;
+
 /** Callbacks of a listener. Key names have one character for each byte. */
 export interface ChangeHandlers {
   /** Some keys changed, by CLIENT TRACKING; `null` after FLUSHDB and FLUSHALL. */
@@ -21,7 +24,7 @@ export interface ChangeHandlers {
   /** One key changed, by a keyspace notification. @param channels the pattern that matched, decoded as UTF-8 */
   readonly onEvent: (name: string, event: string, channels: string) => void;
   /** The connection has ended. Called once. */
-  readonly onLost: (listener: ChangeListener) => void;
+  readonly onLost: (listener: ChangeConnection) => void;
 }
 
 /**

@@ -5,20 +5,33 @@ import { writeRedisAddress } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
 import type { Log } from '../model/log.js';
 import type { ReadFile } from '../model/read-file.js';
-import { ChangeListener } from './change-listener.js';
+import { type ChangeConnection, type ChangeHandlers, ChangeListener } from './change-listener.js';
 import { allKeysCheck, ClusterDeployment } from './cluster.js';
-import { SampleRedis } from './connection.js';
-import type { IgnoredLogin, ServerAddress } from './connection-options.js';
+import { type CommandConnection, SampleRedis } from './connection.js';
+import type { ConnectionSettings, IgnoredLogin, ServerAddress } from './connection-options.js';
 import { type ConnectedNode, createNode, type Deployment, type Listen, singleServer } from './deployment.js';
 import { readFailure, redisReasonOf } from './errors.js';
 import { failureHint } from './failure-hint.js';
 import { redisLogin } from './login.js';
+
+/** Opens the connections to one server. */
+export interface Connector {
+  commands(settings: ConnectionSettings): CommandConnection;
+  changes(settings: ConnectionSettings, handlers: ChangeHandlers): ChangeConnection;
+}
+
+const SOCKETS: Connector = {
+  commands: (settings) => new SampleRedis(settings),
+  changes: (settings, handlers) => new ChangeListener(settings, handlers),
+};
 
 export interface ConnectionContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
   readonly readFile: ReadFile;
+  /** Default: sockets, by ioredis. */
+  readonly connector?: Connector;
 }
 
 interface ConnectedRedis {
@@ -55,7 +68,7 @@ function connectDeployment(
   context: ConnectionContext,
   onError: (error: Error) => void,
 ): Deployment {
-  const { clock, random, readFile } = context;
+  const { clock, random, readFile, connector = SOCKETS } = context;
   const login = redisLogin(settings, readFile);
   const scripts = loadSamplingScripts();
   const onIgnoredLogin = ignoredLoginLog(context.log, settings);
@@ -68,8 +81,8 @@ function connectDeployment(
   };
   const connect = (address: ServerAddress, name: string, { readOnly = false } = {}): ConnectedNode => {
     const connection = { ...login, address, readOnly, clock, random };
-    const redis = new SampleRedis({ ...connection, onError, onIgnoredLogin, onNewLogin });
-    const listen: Listen = (handlers) => new ChangeListener(connection, handlers);
+    const redis = connector.commands({ ...connection, onError, onIgnoredLogin, onNewLogin });
+    const listen: Listen = (handlers) => connector.changes(connection, handlers);
     return createNode(name, redis, scripts, clock, { ...options, listen });
   };
   const { address } = settings.redisUrl;

@@ -14,6 +14,9 @@ import { onSentinelError } from './sentinel.js';
 
 export type BatchCommand = readonly [name: string, ...args: (string | Buffer | number)[]];
 
+/** The methods of {@link SampleRedis}, for whatever stands in for it. */
+export type CommandConnection = Pick<SampleRedis, keyof SampleRedis>;
+
 /** Longest wait for a pending connection before the sample fails. */
 export const READY_MS = 1000;
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import type { CommandGroup, SamplingScripts } from '../../lua/exporter/sampling-scripts.js';
-import type { ChangeHandlers, ChangeListener } from './change-listener.js';
-import type { SampleRedis } from './connection.js';
+import type { ChangeConnection, ChangeHandlers } from './change-listener.js';
+import type { CommandConnection } from './connection.js';
 import type { HostPort } from './connection-options.js';
 import { dataSetReader, type ReadDataSet } from './data-set.js';
 import { refusalText } from './errors.js';
@@ -15,7 +15,7 @@ export interface SampledNode extends Queries {
   /** Number of the database that is sampled. */
   readonly db: number;
   readonly redis: Pick<
-    SampleRedis,
+    CommandConnection,
     'errorReason' | 'explain' | 'untilReady' | 'connections' | 'reconnect' | 'keepOpen' | 'batch' | 'settings'
   >;
   readonly readDataSet: ReadDataSet;
@@ -24,7 +24,7 @@ export interface SampledNode extends Queries {
 }
 
 /** Opens a second connection to the server, which receives key changes. */
-export type Listen = (handlers: ChangeHandlers) => ChangeListener;
+export type Listen = (handlers: ChangeHandlers) => ChangeConnection;
 
 export interface NodeSet {
   /** Nodes to sweep. Each key is on exactly one of them. */
@@ -54,7 +54,7 @@ export interface Deployment {
 }
 
 export interface ConnectedNode extends SampledNode {
-  readonly redis: SampleRedis;
+  readonly redis: CommandConnection;
 }
 
 /** Whether a server has the whole keyspace; false for one of several masters of a cluster. Never rejects. */
@@ -99,7 +99,7 @@ export interface NodeOptions {
 /** Creates a node that queries by script, and falls back to plain commands if the server refuses scripts. */
 export function createNode(
   name: string,
-  redis: SampleRedis,
+  redis: CommandConnection,
   scripts: SamplingScripts,
   clock: Clock,
   { db = 0, commands = 'auto', onFallback = () => {}, onRefused, listen = cannotListen }: NodeOptions = {},

@@ -1,5 +1,5 @@
 import { toScanPattern } from '../libraries/patterns.js';
-import type { ChangeHandlers, ChangeListener } from './change-listener.js';
+import type { ChangeConnection, ChangeHandlers } from './change-listener.js';
 import type { BatchCommand } from './connection.js';
 import type { SampledNode } from './deployment.js';
 import { isLastingRefusal } from './errors.js';
@@ -11,7 +11,7 @@ type AddPrefixes = (prefixes: readonly string[]) => Promise<void>;
 
 export interface Subscription {
   readonly method: WatchMethod;
-  readonly listener: ChangeListener;
+  readonly listener: ChangeConnection;
   /** Subscribes to further notifications. False if the server refuses; rejects if it cannot be asked now. */
   readonly addChannels: (channels: readonly string[]) => Promise<boolean>;
   /** Adds prefixes to a tracking. Redis refuses one that overlaps a tracked one. */
@@ -85,7 +85,7 @@ export function channelsOf(db: number, prefixes: readonly string[]): readonly st
   return prefixes.map((prefix) => `__keyspace@${db}__:${toScanPattern([prefix, '']).toString('latin1')}`);
 }
 
-async function addChannels(listener: ChangeListener, channels: readonly string[]): Promise<boolean> {
+async function addChannels(listener: ChangeConnection, channels: readonly string[]): Promise<boolean> {
   try {
     await listener.subscribeToEvents(channels);
     return true;
@@ -98,7 +98,7 @@ async function addChannels(listener: ChangeListener, channels: readonly string[]
 async function start(
   method: WatchMethod,
   node: SampledNode,
-  listener: ChangeListener,
+  listener: ChangeConnection,
   { prefixes, channels }: SubscriptionOptions,
 ): Promise<AddPrefixes> {
   const serverId = await listener.connect(method === 'push' ? 3 : 2);

@@ -10,6 +10,7 @@ import { HolderNames } from './connections/holder-names.js';
 import { DeposedMaster } from './failover/deposed-master.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
+import type { cronSchedule } from './schedule.js';
 import type { SharedServers } from './shared-servers.js';
 import type { HeldSamplePort } from './sweep/held-sampler.js';
 import type { LeaseEndPort } from './sweep/held-watches.js';
@@ -17,6 +18,7 @@ import type { SamplePort } from './sweep/sample.js';
 import type { Sampler } from './sweep/sampler.js';
 import { makeSweep, type Sweeping } from './sweep/setup.js';
 import { UnusedKeys } from './sweep/unused-keys.js';
+import type { StartDrain } from './trace/drain-worker.js';
 import type { KeyUses, TracePort, Tracing } from './trace/events.js';
 import { makeTracing } from './trace/tracing.js';
 import { makeWatch } from './watch/setup.js';
@@ -41,7 +43,15 @@ export interface SourcePorts {
   readonly countDropped: (table: 'interrupted' | 'connections') => void;
 }
 
-interface SourcesContext extends ConnectionContext, SourcePorts {
+/** Everything by which the sources reach Redis and the time. */
+export interface Surroundings extends ConnectionContext {
+  /** Opens and reads the socket of the trace. Default: a worker thread does. */
+  readonly startDrain?: StartDrain;
+  /** Schedules the sweeps. Default {@link cronSchedule}, which reads the machine's clock. */
+  readonly scheduleSweeps?: typeof cronSchedule;
+}
+
+interface SourcesContext extends Surroundings, SourcePorts {
   readonly servers: SharedServers;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -134,6 +144,7 @@ export function createSources(
     ...shared,
     patterns: () => selection.allPatterns,
     port: context.trace,
+    startDrain: context.startDrain,
     uses: discovers(settings) ? context.uses : undefined,
     recognizer,
     watches: (key) => watch.watches(key),

@@ -2,13 +2,12 @@ import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { DiscoveryManager } from '../discovery/discovery-manager.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { MESSAGES, withFields } from '../model/log.js';
-import type { ConnectionContext } from '../redis/connect.js';
-import { connectSources } from '../sources/redis-sources.js';
+import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { MemoryLimits, Quota } from './limits.js';
 import { Store } from './store.js';
 
-interface StoresContext extends ConnectionContext {
+interface StoresContext extends Surroundings {
   readonly metrics: Metrics;
   readonly onInternalError: (error: unknown) => void;
 }

@@ -42,6 +42,7 @@ interface SweepContext {
   readonly onSwept: () => void;
   /** Called when sampling starts to fail or to work, or when its gaps change. */
   readonly onChange: () => void;
+  readonly scheduleSweeps?: typeof cronSchedule;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -76,7 +77,8 @@ export function makeSweep(settings: Settings, context: SweepContext): Sweeping {
   const source = scans
     ? new KeyspaceSource({ ...shared, lockKeys, limits, duty: duty('sweep') })
     : new HeldSource(held);
-  const schedule = scans ? cronSchedule(settings.sampleSchedule, clock, random) : held.schedule;
+  const { scheduleSweeps = cronSchedule } = context;
+  const schedule = scans ? scheduleSweeps(settings.sampleSchedule, clock, random) : held.schedule;
   const sampler = makeSampler(settings, context, { source, schedule });
   const samples = [
     sampler,

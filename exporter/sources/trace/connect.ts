@@ -4,7 +4,7 @@ import { redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
 import { ignoredPartOf } from '../../redis/login.js';
 import { SentinelMaster } from '../../redis/sentinel.js';
-import type { DrainJob } from './drain-worker.js';
+import type { DrainJob, StartDrain } from './drain-worker.js';
 import type { Words } from './lease.js';
 import { MonitorSocket } from './monitor-socket.js';
 import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
@@ -14,6 +14,8 @@ export interface ConnectOptions {
   readonly clock: Clock;
   /** Most bytes of the stream in any second. */
   readonly budgetBytesPerS: number;
+  /** Opens and reads the socket. Default: a worker thread does. */
+  readonly startDrain?: StartDrain | undefined;
 }
 
 /** A connection for MONITOR that is logged in to the node's server. */
@@ -60,12 +62,12 @@ export async function connectForTrace<Result extends object>(
 }
 
 async function openSocket(
-  { node, budgetBytesPerS }: ConnectOptions,
+  { node, budgetBytesPerS, startDrain }: ConnectOptions,
   sentinels: SentinelMaster | undefined,
 ): Promise<MonitorSocket | Stopped> {
   const address = await addressOf(node, sentinels);
   if (address === undefined) return connectionFailed('no Sentinel names the master');
-  return new MonitorSocket({ address, tls: node.redis.settings.readTls(), budgetBytesPerS });
+  return new MonitorSocket({ address, tls: node.redis.settings.readTls(), budgetBytesPerS }, startDrain);
 }
 
 async function addressOf(

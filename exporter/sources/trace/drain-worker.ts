@@ -1,11 +1,19 @@
 import type * as Net from 'node:net';
 import type * as Tls from 'node:tls';
-import { type MessagePort, Worker } from 'node:worker_threads';
+import { MessageChannel, Worker } from 'node:worker_threads';
 import { type RedisTls, verifying } from '../../redis/certificate.js';
+
+/** One end of a channel between two threads. */
+export interface Port<Received, Sent> {
+  on(event: 'message', listener: (message: Received) => void): unknown;
+  on(event: 'close', listener: () => void): unknown;
+  postMessage(message: Sent, transfer?: readonly ArrayBuffer[]): void;
+  close(): void;
+}
 
 /** One socket for the worker to read. It ends when either side closes the port. */
 export interface DrainJob {
-  readonly port: MessagePort;
+  readonly port: Port<ToWorker, FromWorker>;
   readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
   readonly tls: RedisTls | undefined;
   readonly budgetBytesPerS: number;
@@ -31,12 +39,24 @@ export interface DrainEnd {
 
 export type FromWorker = Uint8Array | DrainEnd;
 
+/** Starts {@link drain} for a job, and returns the other end of its port. */
+export type StartDrain = (job: Omit<DrainJob, 'port'>) => Port<FromWorker, ToWorker>;
+
+/** The globals by which {@link drain} measures and waits. */
+export interface DrainTime {
+  readonly performance: { now(): number };
+  setTimeout(callback: () => void, delayMs: number): unknown;
+  setImmediate(callback: () => void): unknown;
+}
+
 let worker: Worker | undefined;
 
 /** Hands a job to the one worker of this process, which starts on first use and never keeps the process alive. */
-export function startDrain(job: DrainJob): void {
-  readyWorker().postMessage(job, [job.port]);
-}
+export const drainInWorker: StartDrain = (job) => {
+  const { port1, port2 } = new MessageChannel();
+  readyWorker().postMessage({ ...job, port: port2 }, [port2]);
+  return port1;
+};
 
 /** Starts the thread unless it runs. Call it early, because the first window would otherwise open late. */
 export function readyWorker(): Worker {
@@ -48,7 +68,7 @@ export function readyWorker(): Worker {
 function startWorker(): Worker {
   const source = `const __name = (value) => value;
     const drain = ${drain};
-    require('node:worker_threads').parentPort.on('message', (job) => drain(job, require('node:net'), () => require('node:tls'), ${verifying}));`;
+    require('node:worker_threads').parentPort.on('message', (job) => drain(job, globalThis, require('node:net'), () => require('node:tls'), ${verifying}));`;
   const started = new Worker(source, { eval: true, execArgv: [] });
   // The ports of a worker that fails are closed, which ends its monitors.
   started.on('error', () => {});
@@ -60,7 +80,13 @@ function startWorker(): Worker {
 }
 
 /** Runs in the worker, so it may use nothing but its parameters and Node's globals. */
-function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls, verify: typeof verifying): void {
+export function drain(
+  job: DrainJob,
+  time: DrainTime,
+  net: Pick<typeof Net, 'connect'>,
+  loadTls: () => typeof Tls,
+  verify: typeof verifying,
+): void {
   const PAUSE_MS = { quiet: 125, busy: 40 };
   const QUIET_BYTES_PER_S = 1e6;
   // A larger read may have emptied only the kernel's receive buffer, with more waiting behind it.
@@ -81,7 +107,7 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls, verify
     port.close();
   };
   const isOverBudget = (bytes: number) => {
-    const atMs = performance.now();
+    const atMs = time.performance.now();
     lastSecond.push({ atMs, bytes });
     lastSecondBytes += bytes;
     while ((lastSecond[0]?.atMs ?? atMs) <= atMs - 1000) lastSecondBytes -= lastSecond.shift()?.bytes ?? 0;
@@ -118,7 +144,7 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls, verify
     else if (bytes < SMALL_READ_BYTES) {
       // Lines gather in the kernel meanwhile. A read for each line would cost more than all the parsing.
       socket?.pause();
-      setTimeout(
+      time.setTimeout(
         () => socket?.resume(),
         lastSecondBytes < QUIET_BYTES_PER_S ? PAUSE_MS.quiet : PAUSE_MS.busy,
       );
@@ -126,7 +152,7 @@ function drain(job: DrainJob, net: typeof Net, loadTls: () => typeof Tls, verify
   };
   const buffer = Buffer.allocUnsafe(256 * 1024);
   const callback = (bytes: number) => {
-    if (pieces.push(Buffer.from(buffer.subarray(0, bytes))) === 1) setImmediate(forward);
+    if (pieces.push(Buffer.from(buffer.subarray(0, bytes))) === 1) time.setImmediate(forward);
     return true;
   };
   const onSocketEnd = (error?: Error) => {

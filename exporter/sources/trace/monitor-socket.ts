@@ -1,5 +1,12 @@
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { type DrainEnd, type DrainJob, type FromWorker, startDrain, type ToWorker } from './drain-worker.js';
+import {
+  type DrainEnd,
+  type DrainJob,
+  drainInWorker,
+  type FromWorker,
+  type Port,
+  type StartDrain,
+  type ToWorker,
+} from './drain-worker.js';
 import type { Words } from './lease.js';
 import { connectionFailed, MB, overBudget, type Stopped, sizeText, tooMuchTraffic } from './stopped.js';
 
@@ -11,7 +18,7 @@ const MAX_REPLY_BYTES = 64 * 1024;
 export class MonitorSocket {
   /** Resolves after the last chunk; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
-  readonly #port: MessagePort;
+  readonly #port: Port<FromWorker, ToWorker>;
   readonly #backlog = new Int32Array(new SharedArrayBuffer(4));
   /** Chunks that came before `stream()`. */
   #received: Buffer[] = [];
@@ -20,17 +27,19 @@ export class MonitorSocket {
   #isEnded = false;
   #stop: Stopped | undefined;
 
-  constructor(target: Pick<DrainJob, 'address' | 'tls' | 'budgetBytesPerS'>) {
-    const { port1, port2 } = new MessageChannel();
-    this.#port = port1;
-    startDrain({ ...target, port: port2, backlog: this.#backlog, maxBacklogBytes: MAX_BACKLOG_BYTES });
+  constructor(
+    target: Pick<DrainJob, 'address' | 'tls' | 'budgetBytesPerS'>,
+    startDrain: StartDrain = drainInWorker,
+  ) {
+    const port = startDrain({ ...target, backlog: this.#backlog, maxBacklogBytes: MAX_BACKLOG_BYTES });
+    this.#port = port;
     let end: DrainEnd | undefined;
-    port1.on('message', (message: FromWorker) => {
+    port.on('message', (message: FromWorker) => {
       if ('cause' in message) end = message;
       else this.#receive(Buffer.from(message.buffer));
     });
     this.ended = new Promise((resolve) => {
-      port1.on('close', () => {
+      port.on('close', () => {
         this.#isEnded = true;
         this.#wake();
         resolve(this.#stop ?? stopOf(end, target.budgetBytesPerS));

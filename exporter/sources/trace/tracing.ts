@@ -16,6 +16,7 @@ import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import { readTotals } from './auto-mode.js';
+import type { StartDrain } from './drain-worker.js';
 import { EndingLeases } from './ending-leases.js';
 import type { KeyUses, TracedParties, TracePort, TraceState, Tracing } from './events.js';
 import { checkServer, openMonitor } from './monitor.js';
@@ -213,6 +214,7 @@ export interface TracingContext extends Pick<StoreTracingOptions, SharedOption> 
   /** The patterns of all selected keys; the same list as long as they stay the same. */
   readonly patterns: () => readonly KeyPattern[];
   readonly log: Log;
+  readonly startDrain?: StartDrain | undefined;
 }
 
 /** Builds the tracing for `--trace`. Sends nothing to Redis before `start()`. */
@@ -221,7 +223,7 @@ export function makeTracing(
   context: TracingContext,
 ): Tracing & Pick<StoreTracing, 'start' | 'stop'> {
   const { trace: mode, locksOf, redisUrl } = settings;
-  const { view, lockKeys } = context;
+  const { view, lockKeys, startDrain } = context;
   if (mode === 'off') {
     const state = { mode, reason: 'ok' } as const;
     return {
@@ -251,7 +253,11 @@ export function makeTracing(
       resourceOf: (db, key) =>
         db === redisUrl.db && lockKeys.matches(key) ? view.resourceOf(view.mainKeyOf(key)) : undefined,
     },
-    server: { open: openMonitor, check: checkServer, readTotals },
+    server: {
+      open: (options) => openMonitor({ ...options, startDrain }),
+      check: (options) => checkServer({ ...options, startDrain }),
+      readTotals,
+    },
     onChange: logTracing(settings, context),
   });
 }

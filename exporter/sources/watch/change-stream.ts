@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { ChangeListener } from '../../redis/change-listener.js';
+import type { ChangeConnection } from '../../redis/change-listener.js';
 import type { HostPort } from '../../redis/connection-options.js';
 import { type DataSet, isSameData, wasFlushed } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
@@ -303,7 +303,7 @@ export class ChangeStream {
     if (isChange) this.#budget.heard(1);
   }
 
-  #onLost(listener: ChangeListener): void {
+  #onLost(listener: ChangeConnection): void {
     if (listener === this.#subscription?.listener) this.#end('starting');
   }
 
