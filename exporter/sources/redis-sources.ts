@@ -89,16 +89,7 @@ export interface RedisSources {
 
 /** Builds the sources for `--sample-mode` and `--trace`. Starts connecting, but reads nothing before `start()`. */
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
-  return createSources(settings, context, connectRedis(settings, context));
-}
-
-/** As {@link connectSources}, on a given connection. */
-export function createSources(
-  settings: Settings,
-  context: Omit<SourcesContext, keyof ConnectionContext> &
-    Pick<ConnectionContext, 'clock' | 'random' | 'log'>,
-  { deployment, lastError }: Pick<ReturnType<typeof connectRedis>, 'deployment' | 'lastError'>,
-): RedisSources {
+  const { deployment, lastError } = connectRedis(settings, context);
   const { clock, log, onInternalError, heldKeys } = context;
   const selection = new LiveSelection(selectionOf(settings));
   const { recognizer, patterns, lockKeys } = selection;

@@ -243,7 +243,8 @@ async function play({ policy = '', config = '', before, once, always }: Partial<
   const page = overviewPage(answers, {}, clock.wallMs());
   const { answer } = answers.verdict();
   const paged = answers.findings().findings.map(({ id }) => answers.finding(id)?.paging);
-  await bench.store.close();
+  // A sample may still be waiting for its connection.
+  await Promise.all([bench.store.close(), clock.advance(2000)]);
   expect(bench.faults).toEqual([]);
   const scraped = [...values].map(([name, all]) => ({
     series: name.includes('{') ? name.replace('{', `{${TARGET},`) : `${name}{${TARGET}}`,

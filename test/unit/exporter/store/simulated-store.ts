@@ -3,27 +3,28 @@ import { policiesOf } from '../../../../exporter/config/settings.js';
 import { type WholeFinding, wholeFinding } from '../../../../exporter/findings/list.js';
 import { answersFrom } from '../../../../exporter/http/answers.js';
 import { createLog } from '../../../../exporter/model/log.js';
-import { createSources } from '../../../../exporter/sources/redis-sources.js';
+import { connectSources } from '../../../../exporter/sources/redis-sources.js';
+import { intervalSchedule } from '../../../../exporter/sources/schedule.js';
 import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
-import type { Sampler } from '../../../../exporter/sources/sweep/sampler.js';
 import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
 import { restoreWatch, saveWatch } from '../../../../exporter/store/saved-watch.js';
 import { statusOfStores } from '../../../../exporter/store/status.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { Stores } from '../../../../exporter/store/stores.js';
+import { connectorOf } from '../../../simulation/redis/connector.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { ObservedEvents } from '../../../support/observed-events.js';
 import { Story } from '../discovery/story.js';
 import { makeMetrics } from '../metrics/page-reader.js';
 import { START_MS } from './make-store.js';
-import { SimulatedServer } from './simulated-server.js';
+import { StagedRedis } from './staged-redis.js';
 
 const SWEEP_MS = 7000;
 
 /** The state that an exporter leaves to the next, as in `--state-dir`. */
 interface EarlierRun {
   readonly clock: FakeClock;
-  readonly server: SimulatedServer;
+  readonly server: StagedRedis;
   readonly watch: string;
   readonly findings: readonly WholeFinding[];
 }
@@ -34,10 +35,10 @@ function settingsOf(config: string) {
   return reading.config.settings;
 }
 
-/** A store with its real sweep and watch, on a simulated Redis. Locks are named as `lock:stock:1`. */
+/** A store with its real sweep and watch, on the model of Redis. Locks are named as `lock:stock:1`. */
 export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   const clock = earlier?.clock ?? new FakeClock(START_MS);
-  const server = earlier?.server ?? new SimulatedServer(clock);
+  const server = earlier?.server ?? new StagedRedis(clock);
   const settings = settingsOf(config);
   const metrics = makeMetrics({ clock, policies: policiesOf(settings) });
   const events = new ObservedEvents();
@@ -45,7 +46,9 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   const producers = new Map<string, number>();
   const servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
   const context = {
-    ...{ clock, random: seededRandom(1), log: createLog('error', () => {}, clock) },
+    ...{ clock, random: seededRandom(1), log: createLog('error', () => {}, clock), readFile: () => '' },
+    connector: connectorOf(server.network),
+    scheduleSweeps: () => intervalSchedule(SWEEP_MS, clock, () => 1),
     onInternalError: (fault: unknown) => void faults.push(fault),
   };
   const store = new Store(settings, {
@@ -55,8 +58,7 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
         events.emit(event);
         ports.emit(event);
       };
-      const connection = { deployment: server.connect(), lastError: () => undefined };
-      return createSources(current, { ...context, ...ports, emit, servers }, connection);
+      return connectSources(current, { ...context, ...ports, emit, servers });
     },
   });
   const stores = { byName: new Map([[settings.store, store]]), isAdded: () => false } as unknown as Stores;
@@ -66,16 +68,9 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
     uptimeS: 60,
   });
   let reloads = Promise.resolve();
-  // The schedule of sweeps follows the real clock.
-  const sweepLater = () =>
-    clock.setTimer(() => {
-      void (store.sampling?.sampler as Sampler | undefined)?.tick();
-      sweepLater();
-    }, SWEEP_MS);
   for (const finding of earlier?.findings ?? []) store.findings.restore(finding);
   if (earlier) restoreWatch(store, JSON.parse(earlier.watch), { clock, metrics, isStillWatched: false });
   store.start();
-  sweepLater();
   return {
     ...{ clock, server, store, metrics, events, faults, producers },
     answers: () => answersFrom(stores, statusOf, clock)(),

@@ -1,0 +1,79 @@
+import { bytesOf } from './keyspace.js';
+import { globOf, OK, type Reply, replyError, type Words } from './protocol.js';
+import type { Command, ModelRedis } from './server.js';
+
+const WRONG_TYPE = replyError('WRONGTYPE Operation against a key holding the wrong kind of value');
+
+/** The commands that read and write keys. */
+export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
+  set: (server, [key = '', value = '', ...options]) => {
+    if (options.some((option) => option.toUpperCase() === 'NX') && server.keys.use(key)) return null;
+    const leaseMs = Number(optionOf(options, 'PX') ?? Number(optionOf(options, 'EX') ?? Infinity) * 1000);
+    server.keys.put(key, value, server.nowMs() + leaseMs);
+    return OK;
+  },
+  get: (server, [key = '']) => withString(server, key, (value) => value ?? null),
+  getrange: (server, [key = '', from, to]) =>
+    withString(server, key, (value = '') => value.slice(Number(from), Number(to) + 1)),
+  del: ({ keys }, names) => {
+    const found = names.filter((name) => keys.peek(name));
+    for (const name of found) keys.remove(name, 'deleted');
+    return found.length;
+  },
+  exists: ({ keys }, names) => names.filter((name) => keys.peek(name)).length,
+  pexpire: (server, [key = '', ms]) => Number(server.keys.expire(key, server.nowMs() + Number(ms))),
+  pttl: (server, [key = '']) => {
+    const expiresMs = server.keys.peek(key)?.expiresMs;
+    if (expiresMs === undefined) return -2;
+    return Number.isFinite(expiresMs) ? expiresMs - server.nowMs() : -1;
+  },
+  type: ({ keys }, [key = '']) => {
+    const value = keys.peek(key)?.value;
+    if (value === undefined) return { status: 'none' };
+    return { status: typeof value === 'string' ? 'string' : 'hash' };
+  },
+  'memory|usage': ({ keys }, [key = '']) => {
+    const entry = keys.peek(key);
+    return entry ? bytesOf(entry) : null;
+  },
+  hexists: (server, [key = '', field = '']) => withHash(server, key, (hash) => Number(hash.has(field))),
+  hlen: (server, [key = '']) => withHash(server, key, (hash) => hash.size),
+  hscan: (server, [key = '']) => withHash(server, key, (hash) => ['0', [...hash].flat()]),
+  hincrby: (server, [key = '', field = '', by]) =>
+    withHash(server, key, (hash) => {
+      const count = Number(hash.get(field) ?? 0) + Number(by);
+      const entry = server.keys.peek(key);
+      hash.set(field, String(count));
+      if (entry) server.keys.notify(key, 'written', entry);
+      else server.keys.put(key, hash);
+      return count;
+    }),
+  dbsize: ({ keys }) => keys.size,
+  scan: ({ keys, meter }, [cursor, ...options]) => {
+    const { next, names } = keys.scan(Number(cursor), Number(optionOf(options, 'COUNT') ?? 10));
+    const glob = globOf(optionOf(options, 'MATCH') ?? '*');
+    meter.scanned(names.length);
+    return [String(next), names.filter((name) => glob.test(name) && keys.peek(name))];
+  },
+  flushdb: (server) => {
+    server.keys.flush();
+    server.flushed();
+    return OK;
+  },
+};
+
+/** The word after the name of an option. */
+export function optionOf(words: Words, name: string): string | undefined {
+  const at = words.findIndex((word) => word.toUpperCase() === name);
+  return at < 0 ? undefined : words[at + 1];
+}
+
+function withString(server: ModelRedis, key: string, read: (value: string | undefined) => Reply): Reply {
+  const value = server.keys.use(key)?.value;
+  return value instanceof Map ? WRONG_TYPE : read(value);
+}
+
+function withHash(server: ModelRedis, key: string, read: (hash: Map<string, string>) => Reply): Reply {
+  const value = server.keys.use(key)?.value ?? new Map<string, string>();
+  return value instanceof Map ? read(value) : WRONG_TYPE;
+}
