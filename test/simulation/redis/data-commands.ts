@@ -48,6 +48,9 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
       else server.keys.put(key, hash);
       return count;
     }),
+  // The queues of fair locks, which the exporter looks for and no recipe has.
+  llen: () => 0,
+  zcard: () => 0,
   dbsize: ({ keys }) => keys.size,
   scan: ({ keys, meter }, [cursor, ...options]) => {
     const { next, names } = keys.scan(Number(cursor), Number(optionOf(options, 'COUNT') ?? 10));

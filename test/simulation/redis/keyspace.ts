@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import { hashOf } from '../chance.js';
+import { Chance, hashOf } from '../chance.js';
 
 export type Value = string | Map<string, string>;
 
@@ -7,6 +7,8 @@ export interface Entry {
   readonly value: Value;
   /** Wall time. Infinity without expiry. */
   expiresMs: number;
+  /** Redis knows the last use of a key to the second. */
+  usedS: number;
 }
 
 /** `renewed`: only the expiry has changed. */
@@ -15,17 +17,21 @@ export type Change = 'created' | 'written' | 'renewed' | 'deleted' | 'expired' |
 const BUCKETS = 1024;
 /** Redis looks at this many keys with an expiry in each cycle, so a large cache delays the removal of a lock. */
 const EXPIRY_CYCLE = { ms: 100, keys: 20 };
+/** Redis evicts the longest unused of a few random keys, and remembers the best candidates for the next time. */
+const LRU = { samples: 5, candidates: 16 };
 const KEY_OVERHEAD_BYTES = 80;
 
-/** The keys of one database, with their expiry and their order of use. */
+/** The keys of one database, with their expiry and eviction. */
 export class Keyspace {
   bytes = 0;
   readonly #clock: Clock;
   readonly #nowMs: () => number;
   readonly #observers: ((name: string, change: Change, entry: Entry) => void)[] = [];
-  /** The least recently used first. */
   readonly #entries = new Map<string, Entry>();
   readonly #buckets = Array.from({ length: BUCKETS }, () => new Set<string>());
+  readonly #chance = new Chance('evictions');
+  /** For eviction, the best last. */
+  #candidates: { readonly name: string; readonly idleS: number }[] = [];
 
   /** @param nowMs the server's wall time */
   constructor(clock: Clock, nowMs: () => number) {
@@ -51,13 +57,13 @@ export class Keyspace {
 
   use(name: string): Entry | undefined {
     const entry = this.peek(name);
-    if (entry && this.#entries.delete(name)) this.#entries.set(name, entry);
+    if (entry) entry.usedS = this.#nowS();
     return entry;
   }
 
   put(name: string, value: Value, expiresMs = Number.POSITIVE_INFINITY): void {
-    const before = this.use(name);
-    const entry = { value, expiresMs };
+    const before = this.peek(name);
+    const entry = { value, expiresMs, usedS: this.#nowS() };
     this.bytes += bytesOf(entry) - (before ? bytesOf(before) : 0);
     this.#entries.set(name, entry);
     this.#bucketOf(name).add(name);
@@ -85,8 +91,16 @@ export class Keyspace {
 
   /** Returns false if there was no key left. */
   evict(): boolean {
-    for (const name of this.#entries.keys()) {
-      if (this.peek(name) === undefined) continue;
+    while (this.size > 0) {
+      const { names } = this.scan(this.#chance.between(0, BUCKETS - 1), LRU.samples);
+      const sampled = names
+        .slice(0, LRU.samples)
+        .map((name) => ({ name, idleS: this.#nowS() - Number(this.#entries.get(name)?.usedS) }));
+      this.#candidates = [...this.#candidates, ...sampled]
+        .sort((a, b) => a.idleS - b.idleS)
+        .slice(-LRU.candidates);
+      const name = this.#candidates.pop()?.name;
+      if (name === undefined || this.peek(name) === undefined) continue;
       this.remove(name, 'evicted');
       return true;
     }
@@ -110,6 +124,10 @@ export class Keyspace {
 
   notify(name: string, change: Change, entry: Entry): void {
     for (const observer of this.#observers) observer(name, change, entry);
+  }
+
+  #nowS(): number {
+    return Math.floor(this.#clock.monoMs() / 1000);
   }
 
   #bucketOf(name: string): Set<string> {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 
 /** CPU time of Redis 7.0, rounded from measurements. A command in a script or a pipeline needs no system call. */
-const COST_US = { command: 7, inScript: 1, scannedKey: 0.3, inputByte: 0.001 };
+const COST_US = { command: 7, inScript: 2, scannedKey: 0.3, inputByte: 0.001, byteInScript: 0.005 };
 const MONITOR_COST_US = { command: 5, inScript: 1.7, byte: 0.049 };
 
 /** Redis averages its instantaneous rates over 16 samples. */
@@ -38,6 +38,11 @@ export class Meter {
   ran(work: Work, inputBytes: number): void {
     this.#count(1, inputBytes);
     this.#work(COST_US[work] + inputBytes * COST_US.inputByte);
+  }
+
+  /** A script has read a value, which Lua copies and encodes. */
+  readInScript(bytes: number): void {
+    this.#work(bytes * COST_US.byteInScript);
   }
 
   scanned(keys: number): void {

@@ -3,12 +3,14 @@ import type { Client, Pushes } from './client.js';
 import type { Reply, Words } from './protocol.js';
 import type { ModelRedis } from './server.js';
 
-const EXPORTER_HOST = '10.0.0.2';
+export const EXPORTER_HOST = '10.0.0.2';
 
 /** The way between the exporter and Redis. A request arrives at once, and what Redis sends takes a millisecond. */
 export class Network {
   /** Commands that the exporter has caused, with those in its scripts. */
   commands = 0;
+  /** Gaps in the model. The exporter takes them for failures of Redis, and goes on. */
+  readonly modelErrors: unknown[] = [];
   readonly server: ModelRedis;
   readonly clock: Clock;
   readonly #clients = new Set<Client>();
@@ -36,9 +38,14 @@ export class Network {
 
   execute(client: Client, words: Words): Reply {
     const before = this.server.meter.commands;
-    const reply = this.server.execute(client, words);
-    this.commands += this.server.meter.commands - before;
-    return reply;
+    try {
+      return this.server.execute(client, words);
+    } catch (error) {
+      this.modelErrors.push(error);
+      throw error;
+    } finally {
+      this.commands += this.server.meter.commands - before;
+    }
   }
 
   /** Calls back when something that Redis sends now has arrived. */

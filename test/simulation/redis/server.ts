@@ -50,6 +50,7 @@ export class ModelRedis {
   /** By SHA-1. */
   readonly scripts = new Map<string, ModelScript>();
   run: Run;
+  onDisconnect: (client: Client) => void = () => {};
   /** Keys that the running command has changed. Undefined between commands. */
   #changed: Set<string> | undefined;
 
@@ -80,6 +81,7 @@ export class ModelRedis {
   disconnect(client: Client): void {
     if (this.clients.get(client.id) === client) this.clients.delete(client.id);
     for (const set of [this.monitors, this.subscribers, this.trackers, this.watchers]) set.delete(client);
+    this.onDisconnect(client);
   }
 
   /** Closes all connections, and goes on as another run. The caller flushes the keys that this run does not have. */
@@ -122,6 +124,7 @@ export class ModelRedis {
     if (!isScript && !HIDDEN.has(name)) this.print(source, words, work);
     this.run.calls.set(name, (this.run.calls.get(name) ?? 0) + 1);
     this.meter.ran(work, work === 'command' ? requestBytes(words) : 0);
+    if (work === 'inScript' && typeof reply === 'string') this.meter.readInScript(reply.length);
     return reply;
   }
 

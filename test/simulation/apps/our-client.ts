@@ -1,0 +1,132 @@
+import type { PostPort } from '../../../client/emitter/http/batch-sender.js';
+import { HttpChannel } from '../../../client/emitter/http/http-channel.js';
+import { judgeAnswer, retry } from '../../../client/emitter/http/verdict.js';
+import { AcquireTimeoutError, type Emitter, LockClient, type LockConnection } from '../../../client/index.js';
+import { Warnings } from '../../../client/warnings.js';
+import { BINDINGS } from '../../../lua/bindings.js';
+import type { ScriptArgument } from '../../../lua/connection.js';
+import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
+import { callTime, modelScript, type ScriptCall } from '../redis/script.js';
+import type { Caller, Locker, Recipe } from './recipe.js';
+
+const NO_HOLD_LIMIT_MS = 1e10;
+
+/** The twins cover locks with a fence, on a clock that never goes back. */
+const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
+  const [token = '', leaseMs = '', fenceTtlMs = ''] = args;
+  const nowUs = callTime(call);
+  if (call('GET', key) !== null) return `held ${nowUs} ${call('PTTL', key)}`;
+  call('GET', fence);
+  call('SET', fence, `${nowUs} ${nowUs}`, 'PX', fenceTtlMs);
+  call('SET', key, token, 'PX', leaseMs);
+  return `granted ${nowUs} ${nowUs}`;
+});
+
+function ownScript(source: string, act: (call: ScriptCall, key: string, args: Words) => string) {
+  return modelScript(source, (call, [key = '', fence = ''], args): Reply => {
+    const nowUs = callTime(call);
+    const holder = call('GET', key);
+    if (holder === args[0]) return `${act(call, key, args)} ${nowUs}`;
+    return `${holder === null ? 'expired' : 'stolen'} ${nowUs} ${call('GET', fence) ?? '- -'}`;
+  });
+}
+
+const RENEW = ownScript(BINDINGS.renew.source, (call, key, [, leaseMs = '']) => {
+  call('PEXPIRE', key, leaseMs);
+  return 'renewed';
+});
+
+const RELEASE = ownScript(BINDINGS.release.source, (call, key) => {
+  call('DEL', key);
+  return 'released';
+});
+
+function connectionOf(caller: Caller): LockConnection {
+  const send = async (...words: ScriptArgument[]) => {
+    const reply = await caller.send(...words.map(wordOf));
+    if (reply instanceof Error) throw reply;
+    return decodeReply(reply, String);
+  };
+  return {
+    ...{ status: 'ready', isCluster: false, options: {}, on() {}, off() {} },
+    connect: () => Promise.resolve(),
+    info: (section) => send('INFO', section),
+    evalsha: (...words) => send('EVALSHA', ...words),
+    eval: (...words) => send('EVAL', ...words),
+  };
+}
+
+/** The real channel of events, which posts to the exporter without HTTP. */
+function emitterOf(caller: Caller): Emitter {
+  const { process: clock, chance } = caller;
+  const port: PostPort = {
+    post: async (body) => {
+      await clock.sleep(1);
+      const answer = caller.report(JSON.parse(body.toString()));
+      return answer ? judgeAnswer(answer.status, JSON.stringify(answer.body)) : retry('is down', 'transient');
+    },
+    close() {},
+  };
+  const identity = {
+    producer: chance.uuid(),
+    startedAtMs: clock.wallMs(),
+    app: 'shop',
+    instance: clock.host,
+  };
+  return {
+    open: (source) =>
+      new HttpChannel({
+        ...{ identity, source, port, clock, random: chance.of('emitter').random },
+        ...{
+          queueLimit: undefined,
+          warnings: new Warnings(() => {}, clock),
+          address: 'exporter',
+          onClosed() {},
+        },
+      }),
+  };
+}
+
+function open(caller: Caller): Locker {
+  const { process: clock, chance } = caller;
+  const client = new LockClient({
+    redis: connectionOf(caller),
+    emitter: emitterOf(caller),
+    clock,
+    random: chance.of('client').random,
+    fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
+    // A caller has one call at a time, so there is nothing to join.
+    jointCommands: false,
+    onWarning() {},
+  });
+  return {
+    acquire: async ({ key, leaseMs, waitMs, isLeftToExpire }) => {
+      const options = {
+        leaseMs,
+        waitMs,
+        maxHoldMs: NO_HOLD_LIMIT_MS,
+        holdAtLeastMs: isLeftToExpire ? leaseMs : 0,
+      };
+      const result = waitMs === 0 ? await client.tryAcquire(key, options) : undefined;
+      if (result && result.outcome !== 'acquired') return undefined;
+      const lease = result?.lease ?? (await client.acquire(key, options).catch(ignoreTimeout));
+      if (lease === undefined) return undefined;
+      const release = () => lease.release();
+      return { keep: async () => (await lease.renew()).outcome === 'renewed', release, leave: release };
+    },
+    close: () => client.close(),
+  };
+}
+
+function ignoreTimeout(error: unknown): undefined {
+  if (error instanceof AcquireTimeoutError) return undefined;
+  throw error;
+}
+
+/** The real lock client of this package. */
+export const OUR_CLIENT: Recipe = {
+  keyOf: (resource, id) => `lock:${resource}:${id}`,
+  lateSign: 'report',
+  scripts: [ACQUIRE, RENEW, RELEASE],
+  open,
+};
