@@ -1,0 +1,100 @@
+import { loadConfig } from '../../exporter/config/load.js';
+import { type Settings, storesOf } from '../../exporter/config/settings.js';
+import { type Answers, answersFrom } from '../../exporter/http/answers.js';
+import { createParts } from '../../exporter/main.js';
+import { createLog } from '../../exporter/model/log.js';
+import { intervalSchedule } from '../../exporter/sources/schedule.js';
+import { statusOfStores } from '../../exporter/store/status.js';
+import type { Caller } from './apps/recipe.js';
+import type { Chance } from './chance.js';
+import { SECOND, type VirtualClock } from './clock.js';
+import { connectorOf } from './redis/connector.js';
+import type { Network } from './redis/network.js';
+import { drainOf } from './redis/trace-socket.js';
+
+/** The command of the README. Its address is never dialled. */
+const ARGUMENTS = ['redis://redis.invalid:6379', '--trace', 'auto'];
+/** The default of `--sample-schedule`, as an interval. */
+const SWEEP = { expression: '*/15 * * * * *', intervalMs: 15 * SECOND };
+/** Time for running samples and open streams to end. */
+const STOP_MS = 2 * SECOND;
+
+interface ExporterOptions {
+  readonly clock: VirtualClock;
+  readonly network: Network;
+  readonly chance: Chance;
+  readonly stateDir: string;
+  readonly onLog: (line: string) => void;
+  readonly onInternalError: (error: unknown) => void;
+}
+
+/** One run of the real exporter, without its two HTTP listeners. Call its methods while the clock stands still. */
+export class SimulatedExporter {
+  readonly answers: () => Answers;
+  readonly #clock: VirtualClock;
+  readonly #settings: Settings;
+  readonly #parts: ReturnType<typeof createParts>;
+
+  constructor({ clock, network, chance: { random }, stateDir, onLog, onInternalError }: ExporterOptions) {
+    const readFile = () => '';
+    const reading = loadConfig({ argv: [...ARGUMENTS, '--state-dir', stateDir], env: {}, readFile });
+    if (!reading.ok) throw new Error(reading.problems.join('; '));
+    const context = {
+      ...{
+        clock,
+        random,
+        readFile,
+        log: createLog('info', onLog, clock),
+        version: '0',
+        processMetrics: false,
+      },
+      connector: connectorOf(network),
+      startDrain: drainOf(network),
+      scheduleSweeps: (expression: string) => {
+        if (expression !== SWEEP.expression)
+          throw new Error(`The simulation lacks the schedule ${expression}`);
+        return intervalSchedule(SWEEP.intervalMs, clock, random);
+      },
+    };
+    this.#clock = clock;
+    this.#settings = reading.config.settings;
+    this.#parts = createParts(this.#settings, context, onInternalError);
+    const { stores, ingest } = this.#parts;
+    this.answers = answersFrom(
+      stores,
+      (chosen) => ({ ...statusOfStores(chosen, ingest.producersByStore()), version: '0', uptimeS: 0 }),
+      clock,
+    );
+  }
+
+  async start(): Promise<void> {
+    const { stores } = this.#parts;
+    await stores.apply(storesOf(this.#settings));
+    // A write takes real time, in which hours may pass. So the state is written only at the stop.
+    for (const { stateFile } of stores.all()) if (stateFile) stateFile.save = () => Promise.resolve();
+  }
+
+  readonly receive: Caller['report'] = (body) => {
+    const result = this.#parts.ingest.receive(body);
+    return { status: result.status, body: result.status === 200 ? result.answer : result.refusal };
+  };
+
+  /** The text of `/metrics`. */
+  async scrape(): Promise<string> {
+    const { metrics, ingest } = this.#parts;
+    metrics.setProducers(ingest.forgetIdle());
+    let page = '';
+    for await (const part of metrics.render()) page += part;
+    return page;
+  }
+
+  /** Moves the clock on by a few seconds. */
+  async stop(): Promise<void> {
+    const { stores } = this.#parts;
+    const wait = () => this.#clock.runUntil(this.#clock.monoMs() + STOP_MS);
+    await Promise.all([stores.stopDiscovery(), wait()]);
+    for (const store of stores.all()) store.freeze();
+    await wait();
+    for (const store of stores.all()) await store.close();
+  }
+}

@@ -1,0 +1,147 @@
+import { lockId } from '../../contract/lock-id.js';
+import type { Answers } from '../../exporter/http/answers.js';
+import { RECENT_MS } from '../../exporter/model/figures.js';
+import { makeTempDir } from '../support/temp-dir.js';
+import { metricsIn, STARTER_RULES } from './alerts.js';
+import { Application } from './apps/application.js';
+import { RECIPE_SCRIPTS } from './apps/recipes.js';
+import type { Hold } from './apps/truth.js';
+import { Chance } from './chance.js';
+import { SECOND, START_MS, VirtualClock } from './clock.js';
+import { SimulatedExporter } from './exporter.js';
+import { type Account, isResourceOf, PAGE_DUE_MS, type Recording, type Span } from './recording.js';
+import { setUpRedis } from './redis/kinds.js';
+import { EXPORTER_HOST, Network } from './redis/network.js';
+import { ModelRedis } from './redis/server.js';
+import type { World } from './scenario.js';
+import { NUMBER_METRICS } from './score/numbers.js';
+import { SCRAPE_MS, Scrapes } from './scrapes.js';
+
+/** The exporter needs a moment to see that a lock has ended. */
+const NOTICE_MS = 5 * SECOND;
+
+/** Plays a world to its end. @throws the first internal error of the exporter or the model */
+export async function play(world: World, onLog: (line: string) => void = () => {}): Promise<Recording> {
+  const stateDir = makeTempDir('state');
+  try {
+    return await new Play(world, stateDir.path, onLog).run();
+  } finally {
+    stateDir.remove();
+  }
+}
+
+class Play {
+  readonly #world: World;
+  readonly #clock = new VirtualClock();
+  readonly #server = new ModelRedis(this.#clock, RECIPE_SCRIPTS);
+  readonly #network = new Network(this.#server);
+  readonly #scrapes = new Scrapes([...metricsIn(STARTER_RULES), ...NUMBER_METRICS]);
+  readonly #accounts = new Map<Hold, Account>();
+  readonly #downtimes: Span[] = [];
+  readonly #errors: unknown[] = [];
+  readonly #apps: readonly Application[];
+  readonly #newExporter: () => SimulatedExporter;
+  #exporter: SimulatedExporter | undefined;
+
+  constructor(world: World, stateDir: string, onLog: (line: string) => void) {
+    const chance = new Chance(String(world.seed));
+    const report: Application['report'] = (body) => this.#exporter?.receive(body);
+    const options = {
+      clock: this.#clock,
+      network: this.#network,
+      chance: chance.of('exporter'),
+      stateDir,
+      onLog,
+    };
+    this.#world = world;
+    this.#apps = world.scenarios.map(
+      (scenario, index) => new Application(scenario, index, { server: this.#server, chance, report }),
+    );
+    this.#newExporter = () =>
+      new SimulatedExporter({ ...options, onInternalError: (error) => this.#errors.push(error) });
+  }
+
+  async run(): Promise<Recording> {
+    const [world, apps, server] = [this.#world, this.#apps, this.#server];
+    const closings: number[] = [];
+    server.onDisconnect = ({ address }) => {
+      if (!address.startsWith(`${EXPORTER_HOST}:`)) closings.push(this.#clock.monoMs());
+    };
+    setUpRedis(server, world);
+    for (const app of apps) app.start();
+    const restarts = world.scenarios.flatMap(({ incident, timesMs }) =>
+      incident === 'restart' ? timesMs : [],
+    );
+    for (let atMs = 0; atMs <= world.lengthMs; atMs += SCRAPE_MS) {
+      await this.#clock.runUntil(atMs);
+      await this.#scrape();
+      for (const error of [...this.#network.modelErrors, ...this.#errors]) throw error;
+      if (this.#exporter === undefined) await this.#start();
+      else if (restarts.some((restartMs) => restartMs > atMs - SCRAPE_MS && restartMs <= atMs))
+        await this.#stop();
+    }
+    const cost = { commands: this.#network.commands, monitorCpuMs: server.meter.monitorCpuUs / 1000 };
+    return {
+      world,
+      apps,
+      closings,
+      cost,
+      scrapes: this.#scrapes,
+      accounts: this.#accounts,
+      downtimes: this.#downtimes,
+    };
+  }
+
+  async #start(): Promise<void> {
+    this.#exporter = this.#newExporter();
+    await this.#exporter.start();
+  }
+
+  /** The next exporter starts after one scrape has failed. */
+  async #stop(): Promise<void> {
+    const [exporter, fromMs] = [this.#exporter, this.#clock.monoMs()];
+    this.#exporter = undefined;
+    this.#downtimes.push({ fromMs, untilMs: fromMs + SCRAPE_MS });
+    await exporter?.stop();
+  }
+
+  async #scrape(): Promise<void> {
+    this.#scrapes.add(await this.#exporter?.scrape());
+    const answers = this.#exporter?.answers();
+    if (answers === undefined) return;
+    for (const app of this.#apps) this.#askAboutLosses(answers, app);
+  }
+
+  #askAboutLosses(answers: Answers, app: Application): void {
+    const nowMs = this.#clock.monoMs();
+    let safeMs: number | undefined;
+    for (const hold of app.truth.losses) {
+      const account = this.#accounts.get(hold) ?? {};
+      const endMs = hold.end?.atMs ?? nowMs;
+      this.#accounts.set(hold, account);
+      if (hold.done && nowMs >= hold.done.atMs + PAGE_DUE_MS) account.findings ??= findingsOf(answers, hold);
+      if (nowMs < endMs + NOTICE_MS || nowMs >= endMs + RECENT_MS - NOTICE_MS) continue;
+      safeMs ??= safeSinceMs(answers, app);
+      if (safeMs < endMs) account.calledSafeMs ??= nowMs;
+    }
+  }
+}
+
+/** A finding belongs to a hold by its key, and by the time of the grant or, without that, of the finding. */
+function findingsOf(answers: Answers, { key, grantedMs, end }: Hold): NonNullable<Account['findings']> {
+  const endMs = end?.atMs ?? Number.POSITIVE_INFINITY;
+  return answers.findings().findings.flatMap(({ id, kind, store, lock, hold, holder, foundAtMs }) => {
+    const sinceUs = hold?.sinceUs ?? holder.grantUs;
+    const sinceMs = (sinceUs === undefined ? foundAtMs : sinceUs / 1000) - START_MS;
+    const isOfHold = sinceMs >= grantedMs && (sinceUs === undefined || sinceMs < endMs);
+    const paging = lock === lockId(store, key) && isOfHold ? answers.finding(id)?.paging : undefined;
+    return paging ? [{ kind, pages: paging.pages, why: paging.text }] : [];
+  });
+}
+
+/** The beginning of the time for which the verdict calls the locks of an application safe; Infinity if it does not. */
+function safeSinceMs(answers: Answers, app: Application): number {
+  const resource = answers.verdict().resources.find((one) => isResourceOf(app, one.resource))?.resource;
+  const { answer, sinceAtMs } = answers.verdict(resource);
+  return answer === 'safe' ? sinceAtMs - START_MS : Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,46 @@
+import type { Application } from '../apps/application.js';
+import type { Hold } from '../apps/truth.js';
+import { timeText } from '../clock.js';
+import type { Account } from '../recording.js';
+
+const ENDS = {
+  released: 'the holder releases the lock',
+  expired: 'the lock expires',
+  deleted: 'somebody else deletes the lock',
+  evicted: 'Redis evicts the lock',
+};
+const WORK_ENDS = {
+  finished: 'the work ends',
+  left: 'the work ends, and leaves the lock to expire',
+  killed: 'the process is killed',
+};
+
+/** What happened to one hold, a line for each step. */
+export function storyOf({ leaseMs }: Application, hold: Hold, account?: Account): string[] {
+  const { key, grantedMs, grantedOn, renewedMs, incident, end, done, back } = hold;
+  const struck = incident ? `; incident: ${incident}` : '';
+  const steps: (readonly [number, string] | false | undefined)[] = [
+    [grantedMs, `${key} is granted to ${grantedOn.address} for ${leaseMs / 1000} s${struck}`],
+    renewedMs > grantedMs && [renewedMs, 'the last renewal'],
+    done && [done.atMs, WORK_ENDS[done.how]],
+    end && [end.atMs, ENDS[end.how]],
+    back && [back.atMs, `the holder comes back on ${back.on.address}`],
+    account?.calledSafeMs !== undefined && [account.calledSafeMs, 'the verdict is "Safe"'],
+  ];
+  const findings = account?.findings?.map(
+    ({ kind, pages, why }) => `${kind} (${pages ? 'pages as' : 'no page:'} ${why})`,
+  );
+  return [
+    ...steps
+      .flatMap((step) => (step ? [step] : []))
+      .sort(([a], [b]) => a - b)
+      .map(([atMs, text]) => `${timeText(atMs)}  ${text}`),
+    ...(findings ? [`findings: ${findings.join('; ') || 'none'}`] : []),
+  ];
+}
+
+/** The hold that an alert without a cause is most likely about: the last that was not released, or else the last. */
+export function suspectOf({ truth }: Application, atMs: number): Hold | undefined {
+  const earlier = truth.holds.filter(({ grantedMs }) => grantedMs <= atMs).slice(-100);
+  return earlier.findLast(({ end }) => end && end.how !== 'released' && end.atMs <= atMs) ?? earlier.at(-1);
+}
