@@ -1,0 +1,9 @@
+// `npm run simulate`: sets up what is missing, and runs the simulation of test/simulation/ from its sources.
+import { register } from 'node:module';
+import { ensureDependencies, ensurePrograms, requireNode } from './setup.mjs';
+
+requireNode();
+await ensureDependencies();
+register('./typescript-hooks.mjs', import.meta.url);
+const { main } = await import(new URL('../test/simulation/main.ts', import.meta.url).href);
+process.exitCode = await main(process.argv.slice(2), () => ensurePrograms(['promtool']));

@@ -1,0 +1,67 @@
+import { HOUR, MINUTE } from './clock.js';
+import { PAIR_WORLDS, scenario } from './pair-worlds.js';
+import type { Scenario, World } from './scenario.js';
+
+function world(
+  name: string,
+  minutes: number,
+  scenarios: readonly Scenario[],
+  rest: Partial<World> = {},
+): World {
+  return { name, seed: 1, lengthMs: minutes * MINUTE, redis: 'quiet', scenarios, ...rest };
+}
+
+function minutes(first: number, last: number, step = 1): number[] {
+  return Array.from({ length: (last - first) / step + 1 }, (_, at) => (first + at * step) * MINUTE);
+}
+
+const TRY_LOCKS = [
+  scenario(['try-lock', 'token', 'per-process', 'none']),
+  scenario(['try-lock', 'redisson', 'per-process', 'none']),
+];
+const THROTTLE = scenario(['throttle', 'redisson', 'per-process', 'none']);
+const HANG = ['mutex', 'watchdog', 'per-process', 'hang'] as const;
+const LATE_HOLDERS = [scenario(['mutex', 'token', 'per-process', 'late'], ...minutes(3, 7))];
+const KILLED_THEN_LATE = [
+  scenario(['mutex', 'token', 'per-holder', 'killed'], ...minutes(1, 19)),
+  scenario(['mutex', 'token', 'per-process', 'late'], ...minutes(14, 18)),
+];
+const CACHE = { redis: 'full-cache', hasNeighbour: true } as const;
+const PAGES = { redis: 'many-bytes', hasNeighbour: true } as const;
+
+/** Faults that were seen on a real Redis. Each has a control, which differs in one point and was healthy there. */
+const SEEN_ON_REDIS: readonly World[] = [
+  world('standbys-retry', 8, [scenario(['leader', 'retries', 'per-holder', 'none'])]),
+  world('standbys-retry-control', 8, [scenario(['leader', 'token', 'per-holder', 'none'])]),
+
+  world('throttle-released', 5, [{ ...THROTTLE, failsEvery: 15 }]),
+  world('throttle-released-control', 5, [{ ...THROTTLE, failsEvery: Infinity }]),
+
+  world('second-hang', 20, [scenario(HANG, 4 * MINUTE, 15 * MINUTE)]),
+  world('second-hang-control', 10, [scenario(HANG, 4 * MINUTE)]),
+
+  world(
+    'impatient-users',
+    10,
+    TRY_LOCKS.map((one) => ({ ...one, clicks: 4 })),
+  ),
+  world('impatient-users-control', 10, TRY_LOCKS),
+
+  world('cache-evicts', 12, LATE_HOLDERS, CACHE),
+  world('cache-evicts-control', 12, LATE_HOLDERS, { ...CACHE, cache: { maxmemory: 300 * 2 ** 20 } }),
+
+  world('workers-killed', 22, KILLED_THEN_LATE, PAGES),
+  world('workers-killed-control', 22, KILLED_THEN_LATE, { ...PAGES, cache: { pagesPerS: 4 } }),
+];
+
+/** Long enough for the rules that wait an hour, and for incidents that come again after their pages have closed. */
+const HOURS_LATER = world('hours-later', 150, [
+  scenario(['mutex', 'token', 'pool', 'late'], 10 * MINUTE, 2 * HOUR + 5 * MINUTE),
+  scenario(['one-of-n', 'redisson', 'pool', 'killed'], 15 * MINUTE, 2 * HOUR + 10 * MINUTE),
+  scenario(['try-lock', 'token', 'per-holder', 'left-over'], 20 * MINUTE, 2 * HOUR + 15 * MINUTE),
+  scenario(['leader', 'watchdog', 'per-process', 'deploy'], 45 * MINUTE, 2 * HOUR + 20 * MINUTE),
+  scenario(['nightly', 'token', 'per-process', 'restart'], 35 * MINUTE, 2 * HOUR),
+]);
+
+/** The worlds that CI plays. */
+export const FIXED_SET: readonly World[] = [...PAIR_WORLDS, ...SEEN_ON_REDIS, HOURS_LATER];
