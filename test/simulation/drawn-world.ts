@@ -22,14 +22,27 @@ export function drawWorld(draw: Draw): World {
   const chance = new Chance(`world ${seed}`);
   const lengthMs = Math.round(hours * HOUR);
   const redis = chance.pick(LISTS.redis);
-  return {
-    ...{ name: `seed-${seed}`, seed, lengthMs, redis: draw.redis ?? redis },
-    hasNeighbour: chance.random() < 0.5,
-    scenarios: Array.from({ length: locks }, (_, index) => drawScenario(draw, lengthMs, chance.of(index))),
-  };
+  const hasNeighbour = chance.random() < 0.5;
+  const scenarios: Scenario[] = [];
+  for (let index = 0; index < locks; index += 1)
+    scenarios.push(drawScenario(draw, usesAfter(scenarios, draw), lengthMs, chance.of(index)));
+  return { name: `seed-${seed}`, seed, lengthMs, redis: draw.redis ?? redis, hasNeighbour, scenarios };
 }
 
-function drawScenario(pins: Pins, lengthMs: number, chance: Chance): Scenario {
+/** No use comes twice before each that goes with the pins has come once. */
+function usesAfter(earlier: readonly Scenario[], pins: Pins): readonly EntryOf<'use'>[] {
+  const pinned = [pins.recipe, pins.connections, pins.incident].filter((entry) => entry !== undefined);
+  const possible = pins.use ? [pins.use] : LISTS.use.filter((use) => !conflictOf([use, ...pinned]));
+  const unused = possible.filter((use) => earlier.every((scenario) => scenario.use !== use));
+  return unused.length > 0 ? unused : possible;
+}
+
+function drawScenario(
+  pins: Pins,
+  uses: readonly EntryOf<'use'>[],
+  lengthMs: number,
+  chance: Chance,
+): Scenario {
   for (;;) {
     const {
       use = chance.pick(LISTS.use),
@@ -37,7 +50,7 @@ function drawScenario(pins: Pins, lengthMs: number, chance: Chance): Scenario {
       connections = chance.pick(LISTS.connections),
       incident = chance.pick(LISTS.incident),
     } = pins;
-    if (conflictOf([use, recipe, connections, incident])) continue;
+    if (!uses.includes(use) || conflictOf([use, recipe, connections, incident])) continue;
     const timesMs: number[] = [];
     for (let atMs = chance.between(...FIRST_MS); atMs < lengthMs; atMs += chance.between(...AGAIN_MS))
       timesMs.push(atMs);

@@ -37,6 +37,7 @@ export const PAIR_WORLDS: readonly World[] = [
     ['varied', 'get-del', 'pool', 'hang'],
     ['varied', 'watch-del', 'pool', 'deploy'],
     ['varied', 'our-client', 'pool', 'late'],
+    ['one-of-n', 'retries', 'pool', 'none'],
   ]),
   pairs('quiet', 'churn', [
     ['mutex', 'host-pid', 'pool', 'none'],
@@ -147,5 +148,6 @@ export const PAIR_WORLDS: readonly World[] = [
     ['throttle', 'watch-del', 'per-holder', 'killed'],
     ['marker', 'silent-if-late', 'proxy', 'hang'],
     ['nightly', 'host-pid', 'per-request', 'killed'],
+    ['mutex', 'redisson', 'pool', 'late'],
   ]),
 ];

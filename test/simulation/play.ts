@@ -7,7 +7,7 @@ import { Application } from './apps/application.js';
 import { RECIPE_SCRIPTS } from './apps/recipes.js';
 import type { Hold } from './apps/truth.js';
 import { Chance } from './chance.js';
-import { SECOND, START_MS, VirtualClock } from './clock.js';
+import { HOUR, SECOND, START_MS, VirtualClock } from './clock.js';
 import { SimulatedExporter } from './exporter.js';
 import { type Account, isResourceOf, PAGE_DUE_MS, type Recording, type Span } from './recording.js';
 import { setUpRedis } from './redis/kinds.js';
@@ -20,11 +20,18 @@ import { SCRAPE_MS, Scrapes } from './scrapes.js';
 /** The exporter needs a moment to see that a lock has ended. */
 const NOTICE_MS = 5 * SECOND;
 
+export interface Observer {
+  /** Gets each line of the exporter's log. */
+  readonly onLog?: ((line: string) => void) | undefined;
+  /** Called after each simulated hour, with its number. */
+  readonly onHour?: (hour: number) => void;
+}
+
 /** Plays a world to its end. @throws the first internal error of the exporter or the model */
-export async function play(world: World, onLog: (line: string) => void = () => {}): Promise<Recording> {
+export async function play(world: World, observer: Observer = {}): Promise<Recording> {
   const stateDir = makeTempDir('state');
   try {
-    return await new Play(world, stateDir.path, onLog).run();
+    return await new Play(world, stateDir.path, observer).run();
   } finally {
     stateDir.remove();
   }
@@ -32,6 +39,7 @@ export async function play(world: World, onLog: (line: string) => void = () => {
 
 class Play {
   readonly #world: World;
+  readonly #onHour: Observer['onHour'];
   readonly #clock = new VirtualClock();
   readonly #server = new ModelRedis(this.#clock, RECIPE_SCRIPTS);
   readonly #network = new Network(this.#server);
@@ -43,7 +51,7 @@ class Play {
   readonly #newExporter: () => SimulatedExporter;
   #exporter: SimulatedExporter | undefined;
 
-  constructor(world: World, stateDir: string, onLog: (line: string) => void) {
+  constructor(world: World, stateDir: string, { onLog = () => {}, onHour }: Observer) {
     const chance = new Chance(String(world.seed));
     const report: Application['report'] = (body) => this.#exporter?.receive(body);
     const options = {
@@ -54,6 +62,7 @@ class Play {
       onLog,
     };
     this.#world = world;
+    this.#onHour = onHour;
     this.#apps = world.scenarios.map(
       (scenario, index) => new Application(scenario, index, { server: this.#server, chance, report }),
     );
@@ -75,6 +84,7 @@ class Play {
     for (let atMs = 0; atMs <= world.lengthMs; atMs += SCRAPE_MS) {
       await this.#clock.runUntil(atMs);
       await this.#scrape();
+      if (atMs > 0 && atMs % HOUR === 0) this.#onHour?.(atMs / HOUR);
       for (const error of [...this.#network.modelErrors, ...this.#errors]) throw error;
       if (this.#exporter === undefined) await this.#start();
       else if (restarts.some((restartMs) => restartMs > atMs - SCRAPE_MS && restartMs <= atMs))

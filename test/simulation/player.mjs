@@ -6,6 +6,8 @@ const loading = import(new URL('./simulate.ts', import.meta.url).href);
 
 process.on('message', async ({ world, showsLog }) => {
   const { simulate } = await loading;
-  process.send(await simulate(world, showsLog ? (line) => process.stderr.write(line) : undefined));
+  const onLog = (line) => showsLog && process.stderr.write(line);
+  const onHour = (hour) => hour % 6 === 0 && process.stderr.write(`${world.name}: ${hour} hours played\n`);
+  process.send(await simulate(world, { onLog, onHour }));
 });
 process.on('disconnect', () => process.exit());

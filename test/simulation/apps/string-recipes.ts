@@ -126,11 +126,11 @@ export const STRING_RECIPES = {
   }),
   /** Celery's recipe on Django's cache: a holder that is past its lease does not release. */
   'silent-if-late': stringRecipe({
-    keyOf: (resource, id) => `${resource}-lock-${id}`,
+    keyOf: (resource, id) => `:1:${resource}-lock-${id}`,
     lateSign: 'nothing',
     repeatsValue: true,
-    value: ({ process }) => process.uuid,
-    setOptions: inMs,
+    value: ({ process }) => `celery$${process.uuid}`,
+    setOptions: (leaseMs) => ['NX', 'EX', String(Math.ceil(leaseMs / SECOND))],
     release: async ({ process, send }, { key, leaseMs, atMs }) =>
       process.monoMs() < atMs + leaseMs && send('DEL', key),
   }),

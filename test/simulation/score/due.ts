@@ -4,7 +4,7 @@ import type { Application } from '../apps/application.js';
 import { CONNECTION_KINDS } from '../apps/connections.js';
 import type { Hold } from '../apps/truth.js';
 import { MINUTE, SECOND } from '../clock.js';
-import { PAGE_DUE_MS, type Recording } from '../recording.js';
+import type { Recording } from '../recording.js';
 import { dueTraceOf } from '../redis/kinds.js';
 
 /** `apart`: why nothing in Redis can show it. */
@@ -12,6 +12,8 @@ export type Due<Owed> = { readonly owed: Owed; readonly apart?: undefined } | { 
 
 /** Releases after which a resource is known as a mutex, with a few for the time until it is discovered. */
 const HISTORY = 25;
+/** Every living host sends something within this time, which shows that its connections are not merely left open. */
+const SIGN_OF_LIFE_MS = 30 * SECOND;
 const HANG = { leastMs: MINUTE, timesUsual: 10, alertMs: 150 * SECOND };
 
 export function dueForLoss(
@@ -53,12 +55,12 @@ function isHolderSeenAlive(
 ): boolean {
   const { process, renewedMs, end, done } = hold;
   const endMs = end?.atMs ?? Infinity;
-  const untilMs = (done?.atMs ?? endMs) + PAGE_DUE_MS / 4;
+  const untilMs = (done?.atMs ?? endMs) + SIGN_OF_LIFE_MS;
   const isLater = (one: Hold) => one.process === process && one.grantedMs > endMs && one.grantedMs < untilMs;
   if (recipe.namesProcess && truth.holds.some(isLater)) return true;
   // A proxy keeps the connections of a dead holder open.
   if (scenario.connections === 'proxy') return false;
-  return !closings.some((atMs) => atMs >= renewedMs - SECOND && atMs <= endMs + 2 * SECOND);
+  return !closings.some((atMs) => atMs >= renewedMs - SECOND && atMs <= endMs + SIGN_OF_LIFE_MS);
 }
 
 /** Whether a hold blocks its key for far longer than its work would take. */
