@@ -5,6 +5,7 @@ type Project = NonNullable<TestProjectInlineConfiguration['test']> & { include: 
 /** Tests in the folders of short ones that need another program, run the whole compiler, or search for rare cases. */
 const LONG = [
   'test/unit/support/**/*.test.ts',
+  'test/simulation/breaks.test.ts',
   'test/unit/**/{alertmanager,compose,hosted,mutation,one-verdict,promtool,verdict-queries}.test.ts',
   'test/unit/**/{accounts.property,examples,grafana-types,histories,public-api,world.property}.test.ts',
   'test/redis/**/{client-certificate,tls}.test.ts',
@@ -49,6 +50,7 @@ const PROJECTS: readonly Project[] = [
     name: 'short:servers',
     include: [
       'test/{behaviour,e2e,redis}/**/*.test.ts',
+      'test/simulation/real-redis.test.ts',
       // These set the umask or the time zone, which a thread cannot, or start processes.
       'test/unit/exporter/**/{local-app,listen,schedule}.test.ts',
       'test/unit/client/emitter/**/{http-emitter-network,process-exit}.test.ts',
