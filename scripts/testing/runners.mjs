@@ -95,6 +95,20 @@ export async function runLab(env) {
 }
 
 /**
+ * A scenario passes if it fails exactly the checks that it is known to fail.
+ *
+ * @param {Variables} env
+ * @returns {Promise<Result>}
+ */
+export async function runSimulation(env) {
+  const { code, output } = await runNode(['scripts/simulate.mjs', '--json'], { env, stdout: 'pipe' });
+  const { tally = {}, differences = [] } = parse(() => output) ?? {};
+  const differing = new Set(differences.map((line) => line.split(' | ', 2).join()));
+  const passed = Math.max(0, (tally.scenarios ?? 0) - differing.size);
+  return withExitCode({ passed, failures: differences.map(oneLine) }, 'the simulation', code);
+}
+
+/**
  * A leaked process, an unhandled rejection or a crash has no test of its own.
  *
  * @type {(result: Result, program: string, code: number | string) => Result}

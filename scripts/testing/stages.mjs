@@ -1,7 +1,7 @@
 // The stages of `npm test`, in their order. vitest.config.ts says which files each project has.
 import { ensureBuilt } from '../setup.mjs';
 import { needsOfTests } from './needs.mjs';
-import { runChecks, runLab, runVitest } from './runners.mjs';
+import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
 
 /**
  * @typedef {object} Stage
@@ -49,6 +49,7 @@ export const ALL_STAGES = [
   vitest('short', REDIS, ['--project=short:*']),
   vitest('long', [...REDIS, ...PROMETHEUS, 'openssl', 'browser'], ['--project=long']),
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone']),
+  { name: 'simulation', needs: ['promtool'], run: runSimulation },
   vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
   vitest('deployment', ['helm', 'kube-apiserver', 'actionlint'], ['--project=deployment']),
   {
