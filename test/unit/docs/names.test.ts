@@ -7,6 +7,7 @@ import { commandHelp } from '../../../exporter/cli/command.js';
 import { COMMANDS } from '../../../exporter/cli/run.js';
 import { ACTIONS, OPTIONS } from '../../../exporter/config/options.js';
 import { USAGE as LAB_USAGE } from '../../../lab/command/options.js';
+import { HELP as SIMULATION_HELP } from '../../simulation/options.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -81,7 +82,11 @@ function strangers(text: string): string[] {
 
 describe('pages name only options that there are', () => {
   it.each(pages)('%s', (page) => {
-    expect(strangers(readFileSync(join(ROOT, page), 'utf8'))).toEqual([]);
+    // On any other page, a flag of the simulation is a mistake for one of the exporter's.
+    const own = page === 'docs/simulation.md' ? strangers(SIMULATION_HELP) : [];
+    expect(strangers(readFileSync(join(ROOT, page), 'utf8')).filter((name) => !own.includes(name))).toEqual(
+      [],
+    );
   });
 
   it('a flag or variable that is none is found out', () => {
