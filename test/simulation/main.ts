@@ -1,8 +1,9 @@
+import { timeText } from './clock.js';
 import { drawWorld } from './drawn-world.js';
 import { FIXED_SET } from './fixed-set.js';
 import { HELP, type Options, readOptions } from './options.js';
 import { simulateAll } from './players.js';
-import { nameOf, type World } from './scenario.js';
+import type { World } from './scenario.js';
 import { compareWithKnown, readKnownFailures, writeKnownFailures } from './score/known-failures.js';
 import { failuresText, scoreText } from './score/report.js';
 import { idOf, type Score, sumOf } from './score/tally.js';
@@ -31,9 +32,13 @@ export async function main(args: readonly string[], install: () => void): Promis
   install();
   if (options.draw || options.world) for (const world of worlds) process.stderr.write(worldText(world));
   const onDone = ({ name }: World, { failures }: Score) =>
-    process.stderr.write(`${name}: ${new Set(failures.map(idOf)).size} checks fail\n`);
+    process.stderr.write(`${name}: done; failed checks: ${new Set(failures.map(idOf)).size}\n`);
   const score = sumOf(await simulateAll(worlds, { showsLog: options.log, onDone }));
-  if (options.update) writeKnownFailures(score.failures);
+  if (options.update)
+    writeKnownFailures(
+      score.failures,
+      readKnownFailures().filter((id) => !isOfPlayed(id, options)),
+    );
   const commandOf = (world: string) => `${COMMAND} ${options.draw ? args.join(' ') : `--world ${world}`}`;
   return report(score, options, commandOf);
 }
@@ -46,31 +51,46 @@ function worldsOf({ world, draw }: Options): readonly World[] {
   return chosen;
 }
 
-function worldText({ name, redis, hasNeighbour, scenarios }: World): string {
+function worldText({ name, redis, cache, hasNeighbour, scenarios }: World): string {
   const neighbour = hasNeighbour ? ', beside a neighbour that connects for each request' : '';
-  return `${name}: Redis ${redis}${neighbour}\n${scenarios.map((one) => `    ${nameOf(one)}\n`).join('')}`;
+  const settings = (values: object = {}) =>
+    Object.entries(values)
+      .map(([key, value]) => `, ${key} ${value}`)
+      .join('');
+  const lines = scenarios.map(({ use, recipe, connections, incident, timesMs, ...habits }) => {
+    const times = [...timesMs.slice(0, 3).map(timeText), ...(timesMs.length > 3 ? ['…'] : [])].join(', ');
+    const when =
+      incident === 'none'
+        ? ''
+        : ` ${times ? `from ${times}` : 'never happens, because the world ends too early'}`;
+    return `    ${use}, recipe ${recipe}, connections ${connections}${settings(habits)}, incident ${incident}${when}\n`;
+  });
+  return `${name}: Redis ${redis}${settings(cache)}${neighbour}\n${lines.join('')}`;
 }
 
-function report(
-  { tally, failures }: Score,
-  { world, draw, json }: Options,
-  commandOf: (world: string) => string,
-): number {
-  const known = readKnownFailures().filter((id) => !draw && (!world || id.startsWith(`${world} |`)));
+function isOfPlayed(id: string, { world }: Options): boolean {
+  return world === undefined || id.startsWith(`${world} |`);
+}
+
+function report({ tally, failures }: Score, options: Options, commandOf: (world: string) => string): number {
+  const { world, draw, json } = options;
+  const known = draw ? [] : readKnownFailures().filter((id) => isOfPlayed(id, options));
   const { added, fixed } = compareWithKnown(failures, known);
-  const differences = [
-    ...new Set(added.map((failure) => `${idOf(failure)}: fails; see ${commandOf(failure.world)}`)),
-    ...fixed.map((id) => `${id}: passes now; take it off the list with ${COMMAND} --update`),
-  ];
-  const stories = failuresText(world ? failures : added, commandOf);
-  const verdict = draw
+  const update = (id: string) => `${commandOf(id.split(' ')[0] ?? '')} --update`;
+  const differences = draw
     ? []
-    : differences.length > 0
-      ? differences
-      : [`All ${known.length} failed checks are known.`];
-  (json ? process.stderr : process.stdout).write(
-    `\n${stories}${scoreText(tally)}\n${verdict.map((line) => `${line}\n`).join('')}`,
-  );
+    : [
+        ...new Set(
+          added.map(idOf).map((id) => `${id}: a new failure. Fix it, or list it with ${update(id)}`),
+        ),
+        ...fixed.map((id) => `${id}: passes now. Take it off the list with ${update(id)}`),
+      ];
+  const summary = draw
+    ? []
+    : [...differences, `Known failures: ${known.length - fixed.length}. Differences: ${differences.length}.`];
+  const stories = failuresText(world ? failures : added, commandOf);
+  const text = `\n${stories}${scoreText(tally)}\n${summary.map((line) => `${line}\n`).join('')}`;
+  (json ? process.stderr : process.stdout).write(text);
   if (json) process.stdout.write(`${JSON.stringify({ tally, failures, differences })}\n`);
-  return Number(differences.length > 0);
+  return Number(added.length + fixed.length > 0);
 }

@@ -1,24 +1,28 @@
 import { parseArgs } from 'node:util';
 import type { Draw } from './drawn-world.js';
+import { FIXED_SET } from './fixed-set.js';
 import { conflictOf, LISTS, RESOURCES } from './scenario.js';
 
 export const HELP = `Plays the real exporter and the shipped rules against a model of Redis, and prints the score.
 
 npm run simulate                          the fixed set, compared with its list of known failures
 npm run simulate -- --world NAME          one world of it, with the story of each failure
-npm run simulate -- --seed N --hours H    a world that is drawn from the seed
+npm run simulate -- --seed N --hours H    a random world, drawn from the seed
 
-  --update      rewrites the list of known failures from the fixed set
+  --update      rewrites the list of known failures, for the worlds that were played
   --log         prints the exporter's log too
-  --json        prints the result as JSON
+  --json        prints raw counts and failures as JSON; use it with npm run -s
 
 A drawn world has these options too. What is not given is drawn.
-  --hours H     default 1
+  --seed N      default 1
+  --hours H     default 1; incidents begin after 12 to 20 minutes
   --locks N     scenarios, 1 to ${RESOURCES.length}; default 3
 ${Object.entries(LISTS)
   .map(([list, entries]) => `  ${`--${list}`.padEnd(14)}${entries.join(', ')}`)
   .join('\n')}
-`;
+
+The worlds of the fixed set:
+${FIXED_SET.map(({ name }) => `  ${name}\n`).join('')}`;
 
 export interface Options {
   readonly world: string | undefined;
@@ -42,13 +46,21 @@ const MAX_HOURS = 744;
 export function readOptions(args: readonly string[]): Options {
   const { values } = parseArgs({
     args: [...args],
-    options: { ...DRAW_OPTIONS, world: TEXT, update: SWITCH, log: SWITCH, json: SWITCH, help: SWITCH },
+    options: {
+      ...DRAW_OPTIONS,
+      world: TEXT,
+      update: SWITCH,
+      log: SWITCH,
+      json: SWITCH,
+      help: { ...SWITCH, short: 'h' },
+    },
   });
   const { world, update, log, json, help, ...drawn } = values;
   const isDrawn = Object.keys(drawn).length > 0;
   if (world !== undefined && isDrawn)
     throw new Error('--world plays a world of the fixed set, which cannot be changed');
-  if (update && (world !== undefined || isDrawn)) throw new Error('--update needs the whole fixed set');
+  if (update && isDrawn)
+    throw new Error('--update is for the fixed set; a drawn world has no known failures');
   return { world, update, log, json, help, draw: isDrawn ? readDraw(drawn) : undefined };
 }
 

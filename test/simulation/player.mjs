@@ -7,7 +7,8 @@ const loading = import(new URL('./simulate.ts', import.meta.url).href);
 process.on('message', async ({ world, showsLog }) => {
   const { simulate } = await loading;
   const onLog = (line) => showsLog && process.stderr.write(line);
-  const onHour = (hour) => hour % 6 === 0 && process.stderr.write(`${world.name}: ${hour} hours played\n`);
+  const onHour = (hour) =>
+    (hour < 6 || hour % 6 === 0) && process.stderr.write(`${world.name}: hour ${hour} is over\n`);
   process.send(await simulate(world, { onLog, onHour }));
 });
 process.on('disconnect', () => process.exit());

@@ -33,6 +33,10 @@ describe('the fixed set', () => {
     );
   });
 
+  it('has only scenarios that make sense', () => {
+    expect(FIXED_SET.flatMap(entriesOf).flatMap((row) => conflictOf(row) ?? [])).toEqual([]);
+  });
+
   it('has no known failure in a control', () => {
     expect(readKnownFailures().filter((id) => id.includes('-control |'))).toEqual([]);
   });
@@ -101,7 +105,7 @@ it.each([
   ['--use lock', '--use must be one of mutex, try-lock'],
   ['--use leader --incident hang', 'leader and hang do not go together: a leader has a short lease'],
   ['--world hours-later --seed 2', '--world plays a world of the fixed set'],
-  ['--update --world hours-later', '--update needs the whole fixed set'],
+  ['--update --seed 2', '--update is for the fixed set'],
   ['--days 7', "Unknown option '--days'"],
 ])('%s is refused with the reason', (args, message) => {
   expect(() => readOptions(args.split(' '))).toThrow(message);

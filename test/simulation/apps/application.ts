@@ -37,6 +37,7 @@ export class Application {
   readonly #workers = new Map<AppProcess, readonly Worker[]>();
   #proxy: readonly Client[] | undefined;
   #started = 0;
+  #strikes = 0;
   #isIncidentDue = false;
   #run: (worker: Worker) => Promise<void> = () => Promise.resolve();
 
@@ -52,6 +53,12 @@ export class Application {
     this.chance = chance.of(index);
     this.report = report;
     this.#index = index;
+  }
+
+  /** Incidents that are still waiting for a hold, or that found an earlier one waiting. */
+  get unstruckIncidents(): number {
+    const { incident, timesMs } = this.scenario;
+    return INCIDENTS[incident].strike ? timesMs.length - this.#strikes : 0;
   }
 
   start(): void {
@@ -71,6 +78,7 @@ export class Application {
     const { strike } = INCIDENTS[incident];
     if (!this.#isIncidentDue || strike === undefined) return undefined;
     this.#isIncidentDue = false;
+    this.#strikes += 1;
     hold.incident = incident;
     return strike(worker, hold, workMs);
   }

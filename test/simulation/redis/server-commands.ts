@@ -34,6 +34,7 @@ export const SERVER_COMMANDS: Readonly<Record<string, Command>> = {
     const listed = [...server.clients.values()].filter((one) => id === undefined || one.id === Number(id));
     return listed.map((one) => clientLine(server, one)).join('');
   },
+  'client|no-touch': () => replyError("ERR unknown subcommand 'NO-TOUCH'. Try CLIENT HELP."),
   'client|tracking': track,
   monitor: ({ monitors }, _words, client) => {
     monitors.add(client);

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../exporter/model/basics.js';
 import type { Firing } from '../alerts.js';
 import type { Application } from '../apps/application.js';
 import type { Hold } from '../apps/truth.js';
@@ -7,11 +8,12 @@ import { nameOf } from '../scenario.js';
 import { alertsForLoss, hasCause } from './causes.js';
 import { dueForHang, dueForLoss, isHang } from './due.js';
 import { measure } from './numbers.js';
-import { storyOf, suspectOf } from './story.js';
+import { linesOf, type Step, storyOf, suspectOf } from './story.js';
 import { add, type Failure, NUMBER_NAMES, type NumberName, type Score, type Tally } from './tally.js';
 
 /** A number fails if it is absent for more than this share of its time, and for more than a minute. */
 const MAX_ABSENT_SHARE = 0.1;
+const HANG_ALERT = 'RedisLockWatchdogRunaway';
 
 /** Compares what the exporter and the rules have said with the truth. */
 export function judge(recording: Recording, firings: readonly Firing[]): Score {
@@ -30,6 +32,7 @@ class Judge {
     this.#firings = firings;
     this.#tally = {
       scenarios: apps.length,
+      'incidents that struck no hold': sumBy(apps, (app) => app.unstruckIncidents),
       'simulated ms': world.lengthMs,
       commands: cost.commands,
       'MONITOR CPU ms': cost.monitorCpuMs,
@@ -53,21 +56,21 @@ class Judge {
     if (hasCause(firing, app ? [app] : resource === undefined ? apps : [], world)) return;
     const hold = app && suspectOf(app, fromMs);
     add(this.#tally, pages ? 'false pages' : 'needless tickets');
-    this.#fail(app, `${pages ? 'false page' : 'needless ticket'} ${alert}`, [
-      ...(hold ? storyOf(app, hold) : []),
-      `${timeText(fromMs)}  ${alert} fires for ${resource ?? 'the store'}, until ${timeText(untilMs)}`,
-    ]);
+    const fires: Step = [fromMs, `${alert} fires for ${resource ?? 'the store'}, until ${timeText(untilMs)}`];
+    const story = hold
+      ? storyOf(app, hold, [fires])
+      : [...linesOf([fires]), 'the exporter’s log (--log) may say why'];
+    this.#fail(app, `${pages ? 'false page' : 'needless ticket'} ${alert}`, story);
   }
 
   /** An open page may be that of an earlier loss, so the hold must also have a finding of its own. */
   #judgeLoss(app: Application, hold: Hold): void {
     const account = this.#recording.accounts.get(hold);
     const due = dueForLoss(this.#recording, app, hold);
-    const story = storyOf(app, hold, account);
     const isEndVisible = due.apart === undefined || hold.end?.how !== 'deleted';
     if (account?.calledSafeMs !== undefined && isEndVisible) {
       add(this.#tally, 'false Safe');
-      this.#fail(app, 'false Safe', story);
+      this.#fail(app, 'false Safe', storyOf(app, hold, [], account));
     }
     if (account?.findings === undefined) return;
     if (due.apart !== undefined) {
@@ -80,19 +83,21 @@ class Judge {
     const hasTicket =
       account.findings.some(({ kind }) => kind === 'likely_lost') &&
       this.#fires(app, alertsForLoss('ticket'), span);
+    const missed: Step = [span[1], `no ${due.owed} has come, although ${due.because}`];
     add(this.#tally, 'losses due');
     if (isPaged || (due.owed === 'page or ticket' && hasTicket)) add(this.#tally, 'losses reported');
-    else this.#fail(app, 'missed loss', [...story, `${timeText(span[1])}  a ${due.owed} was due`]);
+    else this.#fail(app, 'missed loss', storyOf(app, hold, [missed], account));
   }
 
   #judgeHang(app: Application, hold: Hold): void {
     const due = dueForHang(hold);
     if (due.apart !== undefined) add(this.#tally, `hangs apart: ${due.apart}`);
     if (due.apart !== undefined || due.owed > this.#recording.world.lengthMs) return;
+    const missed: Step = [due.owed, `${HANG_ALERT} has not fired, although ${due.because}`];
     add(this.#tally, 'hangs due');
-    if (this.#fires(app, ['RedisLockWatchdogRunaway'], [hold.grantedMs + MINUTE, due.owed]))
+    if (this.#fires(app, [HANG_ALERT], [hold.grantedMs + MINUTE, due.owed]))
       add(this.#tally, 'hangs reported');
-    else this.#fail(app, 'missed hang', [...storyOf(app, hold), `${timeText(due.owed)}  a ticket was due`]);
+    else this.#fail(app, 'missed hang', storyOf(app, hold, [missed]));
   }
 
   #judgeNumber(app: Application, name: NumberName): void {

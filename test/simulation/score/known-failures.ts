@@ -11,8 +11,9 @@ export function readKnownFailures(): string[] {
   return lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
 }
 
-export function writeKnownFailures(failures: readonly Failure[]): void {
-  const ids = [...new Set(failures.map(idOf))].sort();
+/** @param kept the lines of the worlds that were not played */
+export function writeKnownFailures(failures: readonly Failure[], kept: readonly string[]): void {
+  const ids = [...new Set([...kept, ...failures.map(idOf)])].sort();
   writeFileSync(FILE, HEADER + ids.map((id) => `${id}\n`).join(''));
 }
 

@@ -9,22 +9,29 @@ export function scoreText(tally: Tally): string {
     Object.entries(tally)
       .filter(([count]) => count.startsWith(`${subject} apart: `))
       .sort(([, a = 0], [, b = 0]) => b - a)
-      .map(([count, amount]) => ['', `${amount} ${count.slice(subject.length + 1)}`]);
+      .map(([count, amount]) => [
+        '',
+        `${amount} more cannot be seen: ${count.slice(`${subject} apart: `.length)}`,
+      ]);
   const numbers = NUMBER_NAMES.map((name) => {
     const [compared, dueMs] = [of(`${name}: compared`), of(`${name}: due ms`)];
     const meanError = (of(`${name}: sum of errors`) / compared).toFixed(3);
     const error =
       compared > 0
         ? `mean error ${meanError}, wrong in ${of(`${name}: wrong`)} of ${compared}`
-        : 'not compared';
+        : 'too few events to compare';
     return [
       name,
-      dueMs > 0 ? `${error}, absent ${percent(of(`${name}: absent ms`), dueMs)} of the time` : 'not due',
+      dueMs > 0
+        ? `${error}, absent ${percent(of(`${name}: absent ms`), dueMs)} of the time`
+        : 'not expected here',
     ];
   });
   const simulatedMs = of('simulated ms');
+  const unstruck = of('incidents that struck no hold');
   const rows = [
     ['scenarios', `${of('scenarios')}, in ${(simulatedMs / HOUR).toFixed(1)} simulated hours`],
+    ...(unstruck > 0 ? [['', `incidents that struck no hold before the end: ${unstruck}`]] : []),
     ...(['false pages', 'needless tickets', 'false Safe'] as const).map((count) => [count, of(count)]),
     ['losses reported', `${of('losses reported')} of ${of('losses due')}`],
     ...apart('losses'),

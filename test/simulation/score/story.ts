@@ -15,13 +15,18 @@ const WORK_ENDS = {
   killed: 'the process is killed',
 };
 
-/** What happened to one hold, a line for each step. */
-export function storyOf({ leaseMs }: Application, hold: Hold, account?: Account): string[] {
+export type Step = readonly [atMs: number, text: string];
+
+/** What happened to one hold, a line for each step. @param more further steps, such as alerts */
+export function storyOf(app: Application, hold: Hold, more: readonly Step[], account?: Account): string[] {
   const { key, grantedMs, grantedOn, renewedMs, incident, end, done, back } = hold;
   const struck = incident ? `; incident: ${incident}` : '';
-  const steps: (readonly [number, string] | false | undefined)[] = [
-    [grantedMs, `${key} is granted to ${grantedOn.address} for ${leaseMs / 1000} s${struck}`],
-    renewedMs > grantedMs && [renewedMs, 'the last renewal'],
+  const steps: (Step | false | undefined)[] = [
+    [grantedMs, `${key} is granted to ${grantedOn.address} for ${app.leaseMs / 1000} s${struck}`],
+    renewedMs > grantedMs && [
+      renewedMs,
+      end ? 'the last renewal' : 'it is still renewed when the world ends',
+    ],
     done && [done.atMs, WORK_ENDS[done.how]],
     end && [end.atMs, ENDS[end.how]],
     back && [back.atMs, `the holder comes back on ${back.on.address}`],
@@ -31,12 +36,25 @@ export function storyOf({ leaseMs }: Application, hold: Hold, account?: Account)
     ({ kind, pages, why }) => `${kind} (${pages ? 'pages as' : 'no page:'} ${why})`,
   );
   return [
-    ...steps
-      .flatMap((step) => (step ? [step] : []))
-      .sort(([a], [b]) => a - b)
-      .map(([atMs, text]) => `${timeText(atMs)}  ${text}`),
+    historyOf(app, grantedMs),
+    ...linesOf([...steps.flatMap((step) => (step ? [step] : [])), ...more]),
     ...(findings ? [`findings: ${findings.join('; ') || 'none'}`] : []),
   ];
+}
+
+export function linesOf(steps: readonly Step[]): string[] {
+  return steps.toSorted(([a], [b]) => a - b).map(([atMs, text]) => `${timeText(atMs)}  ${text}`);
+}
+
+/** The earlier holds, from which the exporter has learned. */
+function historyOf({ truth }: Application, untilMs: number): string {
+  const earlier = truth.holds.filter(({ grantedMs }) => grantedMs < untilMs);
+  const [released, expired] = ['released', 'expired'].map(
+    (how) => earlier.filter(({ end }) => end?.how === how).length,
+  );
+  const last = earlier.findLast(({ incident }) => incident);
+  const incident = last ? `; the last incident was at ${timeText(last.grantedMs)}` : '';
+  return `earlier holds: ${released} released, ${expired} expired${incident}`;
 }
 
 /** The hold that an alert without a cause is most likely about: the last that was not released, or else the last. */

@@ -9,6 +9,7 @@ export type NumberName = (typeof NUMBER_NAMES)[number];
 /** The counts behind the score. Those of several worlds add up. */
 export type Count =
   | 'scenarios'
+  | 'incidents that struck no hold'
   | 'simulated ms'
   | 'false pages'
   | 'needless tickets'
