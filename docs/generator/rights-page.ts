@@ -71,6 +71,7 @@ export function rightsPage(): string {
     ...USERS.flatMap(([title, ...needed]) => [`## ${title}`, aclBlock(needed)]),
     '## Finding locks',
     `For ${code('--discover')}, an address alone and the command ${code('discover')}, add ${code(DISCOVER_RIGHTS)} to one of the lines above. The user can then read every key. The exporter reads the values of small keys only.`,
+    `From Redis 7.2 on, and on Valkey, add ${code('+client|no-touch')} too, so that [the search does not change what Redis evicts](running.md#discovery). Older servers refuse that rule. Without it, the search reads only a few values of each shape, and leaves one entry in ${code('ACL LOG')} for each server.`,
     '## Trace',
     `**MONITOR shows every command with all its values, whatever the key patterns of the user.** For ${code('--trace')}, add ${code(`${COMMANDS.trace} ${COMMANDS.traceLease}`)} to one of the lines above. A trace never starts without ${code('+info')} and ${code('+time')}.`,
     '## What each command is for',

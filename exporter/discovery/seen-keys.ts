@@ -44,19 +44,19 @@ export interface KeyFamily {
 
 type Traits = Pick<KeyFamily, 'category' | 'library'> & { readonly hasNoExpiry: boolean };
 
-const KEYS_PER_FAMILY = 100;
-const DATA_KEYS_PER_FAMILY = 3;
+export const KEYS_PER_FAMILY = 100;
+export const DATA_KEYS_PER_FAMILY = 3;
 /**
  * Most key families (groups such as `order:*`) and most keys in the sample. Each category of key has its own limits, so
  * that data and tokens cannot crowd out locks.
  */
-const MAX_FAMILIES = 3000;
+export const MAX_FAMILIES = 3000;
 const MAX_KEYS = 10_000;
 /**
  * Most key families whose names have the same first segment. If discovery fails to recognise the ids in some names,
  * each of those keys is a family of its own, and they must not crowd out the others.
  */
-const FAMILIES_PER_SEGMENT = 300;
+export const FAMILIES_PER_SEGMENT = 300;
 /**
  * Number of non-lock key families admitted beyond the other limits if they share a prefix with a possible lock.
  * Discovery needs them to choose a key pattern that matches only the lock.
@@ -69,11 +69,17 @@ const UNIQUE_NAMES = LIBRARIES.filter(({ hasUniqueNames }) => hasUniqueNames).ma
   (one) => new LibraryNames(one),
 );
 
+/** Whether the name alone shows that a lock library has written this key. */
+export function hasLibraryName(name: string): boolean {
+  return UNIQUE_NAMES.some((names) => names.isOwn(name));
+}
+
 /** A bounded sample of the keys of one database, with the history of those that may be locks. */
 export class SeenKeys {
   readonly #recognizer = new LockRecognizer();
   readonly #families = new Map<string, KeyFamily>();
   readonly #followed = new Map<string, { readonly history: KeyHistory; readonly category: KeyCategory }>();
+  readonly #lockShapes = new Set<string>();
   readonly #lockPrefixes = new Set<string>();
   /**
    * Separate size limits for keys found by SCAN and by change notifications, so that the many static keys cannot crowd
@@ -94,6 +100,18 @@ export class SeenKeys {
 
   isFollowed(name: string): boolean {
     return this.#followed.has(name);
+  }
+
+  /** Whether a sampled key of this shape may be a lock. */
+  hasPossibleLock(shape: string): boolean {
+    return this.#lockShapes.has(shape);
+  }
+
+  /** The longest beginning of a shape with which a possible lock begins too, up to the lock's first id. */
+  lockPrefixOf(shape: string): string | undefined {
+    for (let length = shape.length; length > 0; length -= 1)
+      if (this.#lockPrefixes.has(shape.slice(0, length))) return shape.slice(0, length);
+    return undefined;
   }
 
   /** Names of the possible locks that existed when they were last read. */
@@ -200,6 +218,7 @@ export class SeenKeys {
     const family = { shape, category, library, keys: [], hasMore: false, hasKeyWithoutExpiry: false };
     this.#families.set(id, family);
     if (category !== 'data') this.#lockPrefixes.add(shape.split('*')[0] ?? '');
+    if (category !== 'data' && category !== 'brief') this.#lockShapes.add(shape);
     return family;
   }
 
@@ -212,11 +231,8 @@ export class SeenKeys {
       this.isFull ||= category !== 'brief';
       return false;
     }
-    for (let length = shape.length; length > 0; length -= 1) {
-      const prefix = shape.slice(0, length);
-      if (this.#lockPrefixes.has(prefix)) return quota.take([`under ${prefix}`, FAMILIES_PER_LOCK_PREFIX]);
-    }
-    return false;
+    const prefix = this.lockPrefixOf(shape);
+    return prefix !== undefined && quota.take([`under ${prefix}`, FAMILIES_PER_LOCK_PREFIX]);
   }
 }
 

@@ -12,6 +12,7 @@ import { channelsOf, type Subscription, subscribe, unsubscribe } from '../redis/
 import type { ReadPace } from './read-pace.js';
 import type { SeenKeys } from './seen-keys.js';
 import type { TimeBudget } from './time-budget.js';
+import { readsUnnoticed, ValueChoice } from './value-choice.js';
 
 /**
  * Pause between two full SCANs: while change notifications arrive (`tracked`), while they are unavailable
@@ -191,16 +192,19 @@ export class ServerWatch {
   }
 }
 
+type StepEnd = Awaited<ReturnType<Scan['step']>>;
+
 /** Reads the keys of one database on one server into a sample. */
 export class DatabaseReader {
   readonly node: SampledNode;
   readonly seen: SeenKeys;
-  /** Number of keys read in the first full scan. */
+  /** Number of keys in the first full scan. */
   keys = 0;
   passes = 0;
-  /** Number of key readings so far, by scan or by name. */
+  /** Number of keys that were listed or read so far. */
   readings = 0;
   readonly #scan: Scan;
+  readonly #choice: ValueChoice;
   #nextPassMs = 0;
   #nextPollMs = 0;
   #unpolled: string[] = [];
@@ -209,6 +213,7 @@ export class DatabaseReader {
     this.node = node;
     this.seen = seen;
     this.#scan = new Scan(node, ALL_KEYS);
+    this.#choice = new ValueChoice(seen);
   }
 
   isDue(nowMs: number): boolean {
@@ -220,7 +225,7 @@ export class DatabaseReader {
    * Returns the time that Redis spent, in µs.
    */
   async advance(nowMs: number, pauseMs: number): Promise<number> {
-    const scanUs = nowMs >= this.#nextPassMs ? await this.#scanOnce(nowMs + pauseMs) : 0;
+    const scanUs = nowMs >= this.#nextPassMs ? await this.#scanOnce(nowMs, pauseMs) : 0;
     if (nowMs < this.#nextPollMs) return scanUs;
     if (this.#unpolled.length === 0) this.#unpolled = this.seen.held();
     const { costUs } = await this.read(this.#unpolled.splice(-KEYS_PER_QUERY));
@@ -231,6 +236,7 @@ export class DatabaseReader {
   /** Reads keys by name, and returns those that exist. */
   async read(
     names: readonly string[],
+    source: 'scan' | 'change' = 'change',
   ): Promise<{ readonly costUs: number; readonly found: readonly string[] }> {
     if (names.length === 0) return { costUs: 0, found: [] };
     this.readings += names.length;
@@ -238,20 +244,55 @@ export class DatabaseReader {
       names.map((name) => Buffer.from(name, 'latin1')),
     );
     for (const [at, reading] of readings.entries())
-      this.seen.add(names[at] ?? '', reading, serverUs / 1000, 'change');
+      this.seen.add(names[at] ?? '', reading, serverUs / 1000, source);
     return { costUs, found: names.filter((_, at) => readings[at]?.state !== 'gone') };
   }
 
-  async #scanOnce(nextPassMs: number): Promise<number> {
-    const step = await this.#scan.step(({ name, reading }, serverUs) => {
-      if (this.passes === 0) this.keys += 1;
-      this.readings += 1;
-      this.seen.add(name, reading, serverUs / 1000, 'scan');
-    });
+  async #scanOnce(nowMs: number, pauseMs: number): Promise<number> {
+    const step = await ((await readsUnnoticed(this.node)) ? this.#readAll() : this.#readChosen(nowMs));
     if (step.isLast) {
       this.passes += 1;
-      this.#nextPassMs = nextPassMs + (this.seen.hasUnreadable ? PAUSE_MS.refused : 0);
+      this.#nextPassMs = nowMs + pauseMs + (this.seen.hasUnreadable ? PAUSE_MS.refused : 0);
     }
     return step.costUs;
+  }
+
+  #readAll(): Promise<StepEnd> {
+    return this.#scan.step(({ name, reading }, serverUs) => {
+      this.#count(1);
+      this.seen.add(name, reading, serverUs / 1000, 'scan');
+    });
+  }
+
+  async #readChosen(nowMs: number): Promise<StepEnd> {
+    const listed = await this.#scan.listNames();
+    const unread = new Set(listed.names);
+    let { costUs } = listed;
+    this.#count(unread.size);
+    // Chosen again after each reading, because more keys of a shape are wanted once one looks like a lock.
+    const choose = () => this.#choice.choose([...unread], nowMs);
+    for (let chosen = choose(); chosen.length > 0; chosen = choose()) {
+      costUs += await this.#readValues(chosen);
+      for (const name of chosen) unread.delete(name);
+    }
+    if (listed.isLast) this.#choice.endPass();
+    return { costUs, isLast: listed.isLast };
+  }
+
+  /** Returns the time that Redis spent, in µs. */
+  async #readValues(names: readonly string[]): Promise<number> {
+    let totalUs = 0;
+    for (let at = 0; at < names.length; at += KEYS_PER_QUERY) {
+      const some = names.slice(at, at + KEYS_PER_QUERY);
+      const { costUs, found } = await this.read(some, 'scan');
+      totalUs += costUs;
+      for (const name of some) if (!found.includes(name)) this.#choice.forget(name);
+    }
+    return totalUs;
+  }
+
+  #count(keys: number): void {
+    if (this.passes === 0) this.keys += keys;
+    this.readings += keys;
   }
 }

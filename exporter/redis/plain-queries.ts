@@ -86,7 +86,8 @@ export function createCommandQueries(
   };
 }
 
-function readScan(reply: unknown): { cursor: string; names: string[] } {
+/** Reads the reply to SCAN. @throws StepFailure */
+export function readScan(reply: unknown): { cursor: string; names: string[] } {
   if (reply instanceof Error) throw StepFailure.of(reply);
   const [next, keys]: unknown[] = Array.isArray(reply) ? reply : [];
   if (!Buffer.isBuffer(next) || !Array.isArray(keys) || !keys.every(Buffer.isBuffer)) {

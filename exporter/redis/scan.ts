@@ -3,6 +3,7 @@ import type { LockKeys } from '../libraries/patterns.js';
 
 import { READY_MS } from './connection.js';
 import type { SampledNode } from './deployment.js';
+import { readScan } from './plain-queries.js';
 
 /** Average server time of a step. Leaves a margin, so that 99 % of the steps block the server for less than 1 ms. */
 const TARGET_US = 500;
@@ -11,6 +12,8 @@ const MAX_COUNT = 4000;
 const START_COUNT = 50;
 /** Largest growth from one step to the next, because later parts of the keyspace may cost more. */
 const MAX_GROWTH = 1.5;
+/** Charged for each name without a value. Redis lists names far faster than the exporter should work through them. */
+const NAME_US = 4;
 
 /** Adapts the size of a SCAN step to the server time that the previous steps cost. */
 export class StepSize {
@@ -41,12 +44,12 @@ export interface KeysRead {
 
 /** Passes through the keys of one server, one step at a time. The sweep has its own loop, which overlaps the steps. */
 export class Scan {
-  readonly #node: Pick<SampledNode, 'step'>;
+  readonly #node: Pick<SampledNode, 'step' | 'ask'>;
   readonly #lockKeys: LockKeys;
   readonly #size = new StepSize();
   #cursor = '0';
 
-  constructor(node: Pick<SampledNode, 'step'>, lockKeys: LockKeys) {
+  constructor(node: Pick<SampledNode, 'step' | 'ask'>, lockKeys: LockKeys) {
     this.#node = node;
     this.#lockKeys = lockKeys;
   }
@@ -67,6 +70,23 @@ export class Scan {
     for (const key of keys) onKey(key, serverUs);
     this.#cursor = cursor;
     return { costUs, isLast: cursor === '0' };
+  }
+
+  /** As {@link step}, but only lists the names, which Redis does not count as a use of the keys. */
+  async listNames(): Promise<{
+    readonly names: readonly string[];
+    readonly costUs: number;
+    readonly isLast: boolean;
+  }> {
+    const { pattern, matches } = this.#lockKeys;
+    const answer = await this.#node.ask([
+      ['SCAN', this.#cursor, 'MATCH', pattern, 'COUNT', this.#size.count],
+    ]);
+    const { cursor, names } = readScan(answer.replies[0]);
+    const costUs = answer.costUs + names.length * NAME_US;
+    this.#size.learn(costUs);
+    this.#cursor = cursor;
+    return { names: names.filter(matches), costUs, isLast: cursor === '0' };
   }
 }
 

@@ -1,4 +1,5 @@
-import { expect, it, onTestFinished } from 'vitest';
+import type { Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { DiscoveryLoop, type ScanReport } from '../../../../exporter/discovery/discovery-loop.js';
 import { planSettings } from '../../../../exporter/discovery/plan.js';
@@ -9,9 +10,10 @@ import { waitFor } from '../../../support/wait-for.js';
 import { settingsOf, UUID } from '../../../unit/exporter/discovery/story.js';
 
 /** A search whose time the test moves on. */
-async function loop() {
+async function loop(prepare: (redis: Redis) => Promise<unknown> = async () => {}) {
   const server = await startRedis();
   const redis = server.client();
+  await prepare(redis);
   const real = systemClock();
   let last: ScanReport | undefined;
   const selected = new Set<string>();
@@ -68,4 +70,68 @@ it('a flush does not turn tokens into released locks', async () => {
   await redis.flushall();
   await skipUntil('a new sample', () => families().length === 0);
   expect([...selected]).toEqual([]);
+});
+
+describe('the keys that nobody has used for a day', () => {
+  const DAY_S = 86_400;
+  const named = (count: number, nameOf: (at: number) => string) =>
+    Array.from({ length: count }, (_, at) => nameOf(at));
+  const word = (at: number) => at.toString(26).replace(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)] ?? '');
+  const OLD = {
+    pages: named(500, (at) => `page:${at}`),
+    tokens: named(500, (at) => `login:${at}`),
+    articles: named(500, (at) => `article:about-${word(at)}`),
+  };
+
+  async function fill(redis: Redis) {
+    const age = async (name: string, value: string) => {
+      await redis.set(name, value);
+      await redis.restore(name, 0, await redis.dumpBuffer(name), 'REPLACE', 'IDLETIME', DAY_S);
+    };
+    for (const name of [...OLD.pages, ...OLD.articles]) await age(name, '<p>Some text</p>');
+    for (const name of OLD.tokens) await age(name, seededHex(16));
+    await age('article:import-lock', seededHex(16));
+  }
+
+  /** Searches through several full scans, and returns how many keys of each kind now look used. */
+  async function usedBy({ redis, skipUntil, families, isTracking }: Awaited<ReturnType<typeof loop>>) {
+    const knows = (shape: string) => families().some((family) => family.shape === shape);
+    await skipUntil('the old lock', () => knows('article:import-lock'));
+    await skipUntil('a rest', async () => !(await isTracking()));
+    await redis.set('article:nightly', seededHex(16));
+    await skipUntil('a new key among too many shapes', () => knows('article:nightly'));
+    expect(families().find(({ shape }) => shape === 'login:*')).toMatchObject({
+      category: 'token',
+      hasMore: true,
+    });
+    const used = async (names: string[]) =>
+      (await Promise.all(names.map((name) => redis.object('IDLETIME', name)))).filter(
+        (idle) => Number(idle) < DAY_S,
+      ).length;
+    return {
+      pages: await used(OLD.pages),
+      tokens: await used(OLD.tokens),
+      articles: await used(OLD.articles),
+    };
+  }
+
+  const hasNoTouch = (redis: Redis) => redis.call('CLIENT', 'NO-TOUCH', 'OFF').then(Boolean, () => false);
+  const FEW = { pages: 3, tokens: 101, articles: 300 };
+
+  it('stay unused, apart from a few of each shape where Redis lacks CLIENT NO-TOUCH', async () => {
+    const running = await loop(fill);
+    const none = { pages: 0, tokens: 0, articles: 0 };
+    expect(await usedBy(running)).toEqual((await hasNoTouch(running.redis)) ? none : FEW);
+  });
+
+  it('stay unused, apart from a few of each shape, where the user may not send it', async () => {
+    const running = await loop(async (redis) => {
+      await fill(redis);
+      if (await hasNoTouch(redis)) await redis.acl('SETUSER', 'default', '-client|no-touch');
+    });
+    expect(await usedBy(running)).toEqual(FEW);
+    expect(((await running.redis.acl('LOG')) as unknown[][]).map((entry) => entry[1])).toSatisfy(
+      (counts: unknown[]) => counts.every((count) => count === 1),
+    );
+  });
 });
