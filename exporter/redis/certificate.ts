@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { ConnectionOptions, checkServerIdentity, PeerCertificate } from 'node:tls';
 
 /** TLS settings of a connection to Redis. Plain data, because they are also posted to a worker thread. */
@@ -5,6 +6,15 @@ export interface RedisTls extends ConnectionOptions {
   readonly ca?: string;
   /** The certificate must be for one of these names. Default: for the host that is connected to. */
   readonly serverNames?: readonly string[];
+}
+
+/**
+ * Asks for a host by SNI, unless the settings already ask for one. Node sends no name by itself, and a TLS front that
+ * routes by name then drops the connection. SNI allows only a host name, without a final dot.
+ */
+export function askingFor(host: string | undefined, tls: RedisTls): RedisTls {
+  const isHostName = host !== undefined && isIP(host) === 0 && /^[\w.-]+$/.test(host);
+  return isHostName ? { servername: host.replace(/\.$/, ''), ...tls } : tls;
 }
 
 /**

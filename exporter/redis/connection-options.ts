@@ -1,7 +1,7 @@
 import { checkServerIdentity } from 'node:tls';
 import type { RedisOptions } from 'ioredis';
 import type { Clock, Random } from '../../contract/clock.js';
-import { type RedisTls, verifying } from './certificate.js';
+import { askingFor, type RedisTls, verifying } from './certificate.js';
 
 /** Shown by CLIENT LIST. The name of every connection of the exporter begins with it. */
 export const CONNECTION_NAME = 'redis-lock-exporter';
@@ -93,7 +93,9 @@ export function connectionOptions(
 export function accessOptions(settings: ConnectionSettings): PlainOptions {
   const given = settings.readTls();
   if (given === undefined) return loginOf(settings);
-  const tls = verifying(given, checkServerIdentity);
+  // With Sentinels, ioredis uses one set of options for all hosts.
+  const host = settings.address.kind === 'tcp' ? settings.address.host : undefined;
+  const tls = verifying(askingFor(host, given), checkServerIdentity);
   const sentinelTls =
     settings.address.kind === 'sentinel' ? { sentinelTLS: tls, enableTLSForSentinelMode: true } : {};
   return { ...loginOf(settings), tls, ...sentinelTls };

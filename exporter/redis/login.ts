@@ -1,10 +1,9 @@
-import { isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import type { Redis } from 'ioredis';
 import type { Timer } from '../../contract/clock.js';
 import type { Settings } from '../config/settings.js';
 import type { ReadFile } from '../model/read-file.js';
-import type { RedisTls } from './certificate.js';
+import { askingFor, type RedisTls } from './certificate.js';
 import type { ConnectionSettings, IgnoredLogin } from './connection-options.js';
 
 /** Login and TLS settings, shared by all servers of a deployment. */
@@ -79,10 +78,7 @@ function tlsReader(settings: Settings, readFile: ReadFile): () => RedisTls | und
 }
 
 function namesOf(serverNames: readonly string[]): RedisTls {
-  const [first] = serverNames;
-  if (first === undefined) return {};
-  // SNI allows only a host name.
-  return isIP(first) === 0 && /^[\w.-]+$/.test(first) ? { serverNames, servername: first } : { serverNames };
+  return serverNames.length === 0 ? {} : askingFor(serverNames[0], { serverNames });
 }
 
 const CHECK_MS = 1000;

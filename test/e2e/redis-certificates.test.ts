@@ -236,6 +236,14 @@ describe('a server that shows a refused certificate', () => {
     },
   );
 
+  it('is asked for the host of the address by SNI, unless that is an IP address', async () => {
+    const [byName, byNumber] = [await startRecorder(), await startRecorder()];
+    await start(['--redis-url', `rediss://localhost:${byName.port}`, '--redis-ca', named.cert]);
+    await start(['--redis-url', `rediss://127.0.0.1:${byNumber.port}`, '--redis-ca', named.cert]);
+    await waitFor(() => byName.seen.names.length > 0 && byNumber.seen.names.length > 0, { what: 'both' });
+    expect([byName.seen.names[0], byNumber.seen.names[0]]).toEqual(['localhost', false]);
+  });
+
   it('is asked for the first name by SNI', async () => {
     const { seen, port } = await startRecorder();
     await start(['--redis-url', `rediss://127.0.0.1:${port}`, ...WAYS['its name']()]);

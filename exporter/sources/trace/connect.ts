@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { askingFor } from '../../redis/certificate.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
@@ -67,7 +68,9 @@ async function openSocket(
 ): Promise<MonitorSocket | Stopped> {
   const address = await addressOf(node, sentinels);
   if (address === undefined) return connectionFailed('no Sentinel names the master');
-  return new MonitorSocket({ address, tls: node.redis.settings.readTls(), budgetBytesPerS }, startDrain);
+  const given = node.redis.settings.readTls();
+  const tls = given && askingFor('host' in address ? address.host : undefined, given);
+  return new MonitorSocket({ address, tls, budgetBytesPerS }, startDrain);
 }
 
 async function addressOf(
