@@ -13,6 +13,7 @@ import { type ConnectedNode, createNode, type Deployment, type Listen, singleSer
 import { readFailure, redisReasonOf } from './errors.js';
 import { failureHint } from './failure-hint.js';
 import { redisLogin } from './login.js';
+import { followingAddress } from './moving-address.js';
 
 /** Opens the connections to one server. */
 export interface Connector {
@@ -94,7 +95,7 @@ function connectDeployment(
       connect: (at, name, role) => connect({ kind: 'tcp', ...at }, name, { readOnly: role === 'replica' }),
     });
   if (address.kind !== 'sentinel') {
-    const server = connect(address, 'swept');
+    const server = followingAddress(connect(address, 'swept'), () => connect(address, 'probe'), clock);
     return singleServer(server, server, allKeysCheck(server.redis));
   }
   const swept = connect({ ...address, role: fromReplica ? 'replica' : 'master' }, 'swept');

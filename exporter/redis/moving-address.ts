@@ -1,0 +1,45 @@
+import type { Clock } from '../../contract/clock.js';
+import { READY_MS } from './connection.js';
+import type { ConnectedNode } from './deployment.js';
+import { ignoreFailure } from './errors.js';
+
+/** The pause doubles, because an exporter may be pointed at a replica on purpose. */
+const PAUSE_MS = { first: 2000, longest: 16_000 };
+
+/**
+ * Makes a node follow its address to a new master. After a failover behind one name, the old master may live on as a
+ * replica and keep our connection, while the name moves seconds later. So whenever the node turns out to read a replica,
+ * a new connection asks from time to time where the address leads.
+ * @param connectAgain opens another connection to the same address
+ */
+export function followingAddress(
+  node: ConnectedNode,
+  connectAgain: () => ConnectedNode,
+  clock: Clock,
+): ConnectedNode {
+  let next: { readonly atMs: number; readonly pauseMs: number } | undefined;
+  const askAfter = (pauseMs: number) => {
+    next = { atMs: clock.monoMs() + pauseMs, pauseMs };
+  };
+  const readDataSet = async () => {
+    const data = await node.readDataSet();
+    if (!data.isReplica) next = undefined;
+    else if (next === undefined) askAfter(PAUSE_MS.first);
+    else if (clock.monoMs() >= next.atMs) {
+      askAfter(Math.min(PAUSE_MS.longest, 2 * next.pauseMs));
+      void reconnectIfMoved(node, connectAgain());
+    }
+    return data;
+  };
+  return { ...node, readDataSet };
+}
+
+async function reconnectIfMoved(node: ConnectedNode, probe: ConnectedNode): Promise<void> {
+  const connection = node.redis.connections();
+  await probe.redis.untilReady(READY_MS);
+  const data = await probe.readDataSet().catch(ignoreFailure);
+  const [there, here] = await Promise.all([probe.readServerInfo(), node.readServerInfo()]);
+  probe.redis.close();
+  const isOtherMaster = data?.isReplica === false && there.id !== here.id;
+  if (isOtherMaster && connection === node.redis.connections()) node.redis.reconnect();
+}
