@@ -1,12 +1,14 @@
 import type { SampledNode } from '../../redis/deployment.js';
 import { Info } from '../../redis/info.js';
-import { streamBytesOf } from './guards.js';
+import { streamBytesOf, streamRateOf } from './guards.js';
 import { isRefusal, overBudget, type Stopped } from './stopped.js';
 
 /** Totals of a server since its start. One that INFO does not show is undefined. */
 export interface ServerTotals {
   /** An estimate of what MONITOR would have sent. */
   readonly streamBytes: number | undefined;
+  /** The same as a present rate, which serves where the total is missing. */
+  readonly streamBytesPerS?: number | undefined;
   readonly cpuMs: number | undefined;
 }
 
@@ -49,6 +51,7 @@ export async function readTotals({ redis }: SampledNode): Promise<ServerTotals |
   );
   return {
     streamBytes: input === undefined || commands === undefined ? undefined : streamBytesOf(input, commands),
+    streamBytesPerS: streamRateOf(stats),
     cpuMs: system === undefined || user === undefined ? undefined : (system + user) * 1000,
   };
 }
@@ -92,8 +95,13 @@ export class AutoMode {
     this.#samples = [...earlier.slice(-INTERVALS), last];
     if (first === undefined) return;
     this.#judgeCpu(last);
-    const estimate = (last.streamBytes ?? Infinity) - (first.streamBytes ?? 0);
-    const bytesPerS = (Math.max(estimate, trace.bytes - first.trace.bytes) * 1000) / (atMs - first.atMs);
+    const perSecond = (bytes: number) => (bytes * 1000) / (atMs - first.atMs);
+    // A server that shows nothing of its traffic may be busy, so it gets only windows.
+    const estimate =
+      last.streamBytes === undefined
+        ? (last.streamBytesPerS ?? Infinity)
+        : perSecond(last.streamBytes - (first.streamBytes ?? 0));
+    const bytesPerS = Math.max(estimate, perSecond(trace.bytes - first.trace.bytes));
     const isBusy = this.overload !== undefined || bytesPerS > this.#budgetBytesPerS * QUIET_BUDGET_SHARE;
     this.#startIntervals = isBusy ? Math.max(0, this.#startIntervals - 1) : 0;
     if (this.#startIntervals > 0) {

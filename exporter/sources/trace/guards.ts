@@ -39,6 +39,8 @@ const LIMIT_RISK =
   'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
 /** A line of MONITOR is about this much longer than the request, because of its time and address. */
 const LINE_OVERHEAD_BYTES = 25;
+/** For a server that shows its commands, but not their size. */
+const ASSUMED_REQUEST_BYTES = 100;
 
 const READ_LOAD: readonly BatchCommand[] = [
   ['INFO', 'stats'],
@@ -96,8 +98,8 @@ export class Guards {
     const needsLimit = protection === 'server_limit';
     const replies = await node.redis.batch([...extra, ...READ_LOAD, ...(needsLimit ? READ_LIMITS : [])]);
     const [stats, memory, ...limits] = replies.slice(extra.length);
-    const rateOf = (name: string) => Info.of(stats)?.number(`instantaneous_${name}`) ?? 0;
-    const bytesPerS = streamBytesOf(rateOf('input_kbps') * 1024, rateOf('ops_per_sec'));
+    // If the server shows no rate at all, only the measured size of the stream limits it.
+    const bytesPerS = streamRateOf(Info.of(stats)) ?? 0;
     const result = (stop: Stopped | undefined) => ({ stop, bytesPerS, reply: replies[0] });
     if (isRefusal(memory)) return result(failureOf('INFO', memory));
     const failure = [memory, ...limits].find((one) => one instanceof Error && !isRefusal(one));
@@ -111,6 +113,17 @@ export class Guards {
 /** Estimates what MONITOR would send for this input of Redis. Binary values and scripts make more. */
 export function streamBytesOf(inputBytes: number, commands: number): number {
   return inputBytes + commands * LINE_OVERHEAD_BYTES;
+}
+
+/** Estimates the bytes a second that MONITOR would send now, from INFO stats. Undefined if that shows no rate. */
+export function streamRateOf(stats: Info | undefined): number | undefined {
+  const [commands, kilobytes] = ['ops_per_sec', 'input_kbps'].map((name) =>
+    stats?.number(`instantaneous_${name}`),
+  );
+  // Azure Cache has its own name for the input.
+  const bytes = kilobytes === undefined ? stats?.number('bytes_received_per_sec') : kilobytes * 1024;
+  if (commands === undefined) return bytes;
+  return streamBytesOf(bytes ?? commands * ASSUMED_REQUEST_BYTES, commands);
 }
 
 interface MemoryNeeds {
