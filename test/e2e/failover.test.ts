@@ -446,12 +446,13 @@ it('a planned failover of a cluster under load loses nothing', async () => {
   expect([await findings(), await total('likely_lost'), await total('lost')]).toEqual([[], 0, 0]);
 });
 
-it('behind an address that moves, a demoted master loses the lock that the new one never got', async () => {
+/** Like a DNS name: new connections go to the server that it names now, and open ones stay where they are. */
+async function behindAddress(nextArgs: (old: RedisServer) => string[], ...flags: string[]) {
   const old = await startRedis();
   onTestFinished(() => old.stop());
-  const next = await startRedis({ args: ['--replicaof', old.host, String(old.port)] });
+  const next = await startRedis({ args: nextArgs(old) });
   onTestFinished(() => next.stop());
-  await inSync(next);
+  if (nextArgs(old).length > 0) await inSync(next);
   let master = old;
   const address = createServer((near) => {
     const far = connectTcp(master.port, master.host);
@@ -462,19 +463,72 @@ it('behind an address that moves, a demoted master loses the lock that the new o
   await once(address, 'listening');
   onTestFinished(() => void address.close());
   const admin = connect(old);
-  const { take, found, outlastHealthy } = await watch(
+  const watched = await watch(
     `redis://127.0.0.1:${(address.address() as AddressInfo).port}`,
     admin,
+    ...flags,
   );
+  const move = () => {
+    master = next;
+  };
+  return { ...watched, old, next, admin, move };
+}
+
+const asReplica = ({ host, port }: RedisServer) => ['--replicaof', host, String(port)];
+
+it('behind an address that moves, a demoted master loses the lock that the new one never got', async () => {
+  const { next, admin, move, take, found, outlastHealthy } = await behindAddress(asReplica);
   const promoted = connect(next);
   await promoted.replicaof('NO', 'ONE');
   // The sync is held back, because its flush would drop the lock first.
   await promoted.acl('SETUSER', 'default', '-psync', '-sync');
   await take(admin);
   await outlastHealthy(admin);
-  master = next;
+  move();
   await admin.replicaof(next.host, next.port);
   expect(await found('lost')).toMatchObject({ key: KEY, failover: 'not_replicated', paging: PAGES });
+});
+
+it('an address that moves only after the demotion is followed, and nothing is lost', async () => {
+  const { next, admin, move, take, counted, findings } = await behindAddress(asReplica);
+  const promoted = connect(next);
+  const connections = async () =>
+    new Info(await admin.info('stats')).number('total_connections_received') ?? 0;
+  const watches = async (server: Redis) => String(await server.client('LIST')).includes('exporter-watch');
+  await promoted.replicaof('NO', 'ONE');
+  const before = await connections();
+  await admin.replicaof(next.host, next.port);
+  await waitFor(async () => (await connections()) >= before + 2 && (await watches(admin)), {
+    what: 'the exporter on the replica',
+  });
+  move();
+  await waitFor(() => watches(promoted), { what: 'the exporter on the new master' });
+  await untilPinged(promoted, 3);
+  await counted('observed_released', await take(promoted));
+  expect(await findings()).toEqual([]);
+});
+
+it('a lock that is missing on a master that does not say where it came from is lost by its token', async () => {
+  const { old, next, admin, move, take, found, exporter } = await behindAddress(
+    () => [],
+    '--trace',
+    'always',
+  );
+  const successor = connect(next);
+  const uptime = async () => new Info(await successor.info('server')).number('uptime_in_seconds') ?? 0;
+  await waitFor(async () => (await uptime()) >= 4, { what: 'a server that is older than the failover' });
+  const release = await take(admin);
+  move();
+  await old.kill('SIGKILL');
+  expect(await found('likely_lost')).toMatchObject({ key: KEY, failover: 'missing' });
+  await waitFor(async () => String(await successor.client('LIST')).includes('exporter-trace'), {
+    what: 'the trace',
+  });
+  await waitFor(async () => (await exporter.value('redis_lock_tracing', { reason: 'ok' })) === 1, {
+    what: 'its start',
+  });
+  expect(await release(successor)).toBe(0);
+  expect(await found('lost')).toMatchObject({ key: KEY, paging: PAGES });
 });
 
 it('a first replica interrupts nothing', async () => {

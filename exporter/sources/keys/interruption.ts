@@ -9,13 +9,15 @@ export interface Interruption {
   readonly heardMs: number;
   /** Notifications arrived until the other side closed the connection, as when the Redis process ends. */
   readonly isSudden: boolean;
+  /** The settings were reloaded meanwhile, and may name another Redis now. */
+  readonly isReload?: boolean;
 }
 
 /**
  * What happened to a server's data while its change notifications were interrupted:
  * - `same`: the server lost no keys.
  * - `restart`: the server certainly lost all keys.
- * - `failover`: a replica took over, and may lack the latest locks.
+ * - `failover`: a replica or another running server took over, and may lack the latest locks.
  */
 export type Continuity = 'same' | 'restart' | 'failover' | 'unknown';
 
@@ -63,15 +65,31 @@ const UPTIME_ERROR_MS = 1100;
  * Decides whether Redis kept its keys, restarted or failed over while its change notifications were interrupted, by
  * comparing the server's INFO before and after.
  */
-export function continuityOf({ data, heardMs, isSudden }: Interruption, now: ServerNow): Continuity {
+export function continuityOf(
+  { data, heardMs, isSudden, isReload }: Interruption,
+  now: ServerNow,
+): Continuity {
   if (!data?.name || !now.data.name) return 'unknown';
   if (isSameData(data, now.data)) return hasKeptAll(data, now.data) ? 'same' : 'unknown';
   // No failover if this is the same process or the old master, which an outdated Sentinel may still point to.
   if (runOf(data) === runOf(now.data) || inheritedOffsetOf(now.data, data) !== undefined) return 'unknown';
   const downMs = startMsOf(now) - heardMs;
-  if (now.origin.kind === 'promoted' && !data.isReplica && downMs <= UPTIME_ERROR_MS) return 'failover';
+  const hasTakenOver =
+    now.origin.kind === 'promoted'
+      ? downMs <= UPTIME_ERROR_MS
+      : downMs < -UPTIME_ERROR_MS && !isReload && maySucceed(now.data);
+  if (hasTakenOver && !data.isReplica) return 'failover';
   const isNewRun = downMs >= -UPTIME_ERROR_MS && downMs <= RESTART_MS;
   return now.origin.kind === 'empty' && isNewRun && isSudden ? 'restart' : 'unknown';
+}
+
+/**
+ * Whether a server that was already running, and does not say that it was a replica, can be the successor of a master.
+ * Some services hide that. In a cluster that would show it, such a server has only been given the slot.
+ */
+function maySucceed({ isReplica, migrations, replication }: DataSet): boolean {
+  const isCluster = migrations !== undefined;
+  return !isReplica && (!isCluster || replication === undefined);
 }
 
 /**

@@ -299,7 +299,9 @@ export class KeyspaceView {
       const resource = this.#classify(Buffer.from(name, 'latin1'));
       this.#keys.set(name, Object.assign(key, { resource, part: DETACHED }));
       const hold = old.#interrupted.get(name);
-      if (hold) this.#interrupted.set(name, { ...hold, key: { ...hold.key, resource } });
+      if (hold === undefined) continue;
+      const interruption = { ...hold.interruption, isReload: true };
+      this.#interrupted.set(name, { ...hold, interruption, key: { ...hold.key, resource } });
     }
     old.#keys.clear();
     old.#interrupted.clear();

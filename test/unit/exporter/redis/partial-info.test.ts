@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { dataSetReader } from '../../../../exporter/redis/data-set.js';
 import { continuityOf } from '../../../../exporter/sources/keys/interruption.js';
+import { AutoMode, readTotals } from '../../../../exporter/sources/trace/auto-mode.js';
 
 const WHOLE = ['maxmemory:0', 'maxmemory_policy:volatile-lru', 'evicted_keys:0', 'cmdstat_info:calls=1'];
 
@@ -18,4 +19,36 @@ it.each([
     evictionPolicy,
     continuity,
   ]);
+});
+
+it.each([
+  ['role:master', 60_000, 'failover'],
+  ['role:master', 500, 'unknown'],
+  ['role:master', Number.NaN, 'unknown'],
+  ['role:slave', 60_000, 'unknown'],
+  ['role:master\r\nredis_mode:cluster', 60_000, 'failover'],
+  ['role:master\r\nredis_mode:cluster\r\nmaster_replid:b', 60_000, 'unknown'],
+])('another server with only %j and an uptime of %d ms means: %s', async (role, uptimeMs, continuity) => {
+  const read = (...lines: string[]) =>
+    dataSetReader({ connections: () => 1, batch: async () => [Buffer.from(lines.join('\r\n'))] }, 0)();
+  const [before, data] = [await read('run_id:a', 'role:master'), await read('run_id:b', role)];
+  const now = { data, origin: { kind: 'other', uptimeMs }, monoMs: 1000 } as const;
+  expect(continuityOf({ data: before, heardMs: 0, isSudden: true }, now)).toBe(continuity);
+  expect(continuityOf({ data: before, heardMs: 0, isSudden: false, isReload: true }, now)).toBe('unknown');
+});
+
+it.each([
+  ['bytes_received_per_sec:2000\r\ninstantaneous_ops_per_sec:50', true],
+  ['bytes_received_per_sec:900000\r\ninstantaneous_ops_per_sec:50', false],
+  ['instantaneous_ops_per_sec:50', true],
+  ['instantaneous_ops_per_sec:20000', false],
+  ['', false],
+])('a server without a total of its input, and with %j, is quiet: %s', async (stats, isQuiet) => {
+  const redis = {
+    batch: async () => [Buffer.from(`total_commands_processed:9\r\n${stats}`), Buffer.from('')],
+  };
+  const auto = new AutoMode(1e6);
+  for (let second = 0; second < 6; second += 1)
+    auto.add((await readTotals({ redis } as never)) as never, { bytes: 0, windowMs: 0 }, second * 1000);
+  expect([auto.isMeasured, auto.quietFromMs < 0]).toEqual([true, isQuiet]);
 });
