@@ -56,7 +56,7 @@ const MAX_KEYS = 10_000;
  * Most key families whose names have the same first segment. If discovery fails to recognise the ids in some names,
  * each of those keys is a family of its own, and they must not crowd out the others.
  */
-export const FAMILIES_PER_SEGMENT = 300;
+const FAMILIES_PER_SEGMENT = 300;
 /**
  * Number of non-lock key families admitted beyond the other limits if they share a prefix with a possible lock.
  * Discovery needs them to choose a key pattern that matches only the lock.
@@ -72,6 +72,14 @@ const UNIQUE_NAMES = LIBRARIES.filter(({ hasUniqueNames }) => hasUniqueNames).ma
 /** Whether the name alone shows that a lock library has written this key. */
 export function hasLibraryName(name: string): boolean {
   return UNIQUE_NAMES.some((names) => names.isOwn(name));
+}
+
+/** The first segment of a shape, and how many families may share it. Shapes of only one segment count together. */
+export function firstSegmentOf(shape: string): { readonly segment: string; readonly maxFamilies: number } {
+  const [first, separator] = shape.split(SEGMENT_SEPARATOR, 2);
+  return separator
+    ? { segment: `${first}:`, maxFamilies: FAMILIES_PER_SEGMENT }
+    : { segment: '', maxFamilies: MAX_FAMILIES / 2 };
 }
 
 /** A bounded sample of the keys of one database, with the history of those that may be locks. */
@@ -224,9 +232,8 @@ export class SeenKeys {
 
   #hasRoomFor(shape: string, category: KeyCategory, quota: Quota): boolean {
     const group = `${category} ${saysLock(shape)}`;
-    const [first, separator] = shape.split(SEGMENT_SEPARATOR, 2);
-    const ofSegment = separator ? FAMILIES_PER_SEGMENT : MAX_FAMILIES / 2;
-    if (quota.take([group, MAX_FAMILIES], [`${group} ${separator && first}`, ofSegment])) return true;
+    const { segment, maxFamilies } = firstSegmentOf(shape);
+    if (quota.take([group, MAX_FAMILIES], [`${group} ${segment}`, maxFamilies])) return true;
     if (category !== 'data') {
       this.isFull ||= category !== 'brief';
       return false;

@@ -1,9 +1,9 @@
-import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../libraries/key-shape.js';
+import { saysLock, shapeOf } from '../libraries/key-shape.js';
 import type { SampledNode } from '../redis/deployment.js';
 import { isLastingRefusal } from '../redis/errors.js';
 import {
   DATA_KEYS_PER_FAMILY,
-  FAMILIES_PER_SEGMENT,
+  firstSegmentOf,
   hasLibraryName,
   KEYS_PER_FAMILY,
   MAX_FAMILIES,
@@ -80,10 +80,11 @@ export class ValueChoice {
   /** Names whose ids are not recognised have a shape each, so the number of shapes is limited too. */
   #addShape(shape: string, name: string): Set<string> | undefined {
     const kind = saysLock(shape) || hasLibraryName(name) ? 'lock' : 'other';
-    const [first, separator] = shape.split(SEGMENT_SEPARATOR, 2);
-    const group = `${kind} ${this.#seen.lockPrefixOf(shape) ?? (separator ? first : '')}`;
+    const { segment, maxFamilies } = firstSegmentOf(shape);
+    const group = `${kind} ${this.#seen.lockPrefixOf(shape) ?? segment}`;
     const [ofKind = 0, ofGroup = 0] = [kind, group].map((one) => this.#shapesByGroup.get(one));
-    if (ofKind >= MAX_FAMILIES || ofGroup >= FAMILIES_PER_SEGMENT) return undefined;
+    // One more than the sample keeps, so that it can report that it is full.
+    if (ofKind > MAX_FAMILIES || ofGroup > maxFamilies) return undefined;
     this.#shapesByGroup.set(kind, ofKind + 1).set(group, ofGroup + 1);
     const chosen = new Set<string>();
     this.#chosen.set(shape, chosen);

@@ -50,7 +50,7 @@ async function loop(prepare: (redis: Redis) => Promise<unknown> = async () => {}
     );
   const families = () => last?.databases[0]?.[1] ?? [];
   const isTracking = async () => /tracking_clients:[1-9]/.test(await redis.info('clients'));
-  return { redis, skipUntil, families, isTracking, selected };
+  return { redis, skipUntil, families, isTracking, selected, gaps: () => last?.gaps ?? [] };
 }
 
 it('tracks all keys only in bursts, and goes on finding locks', async () => {
@@ -115,8 +115,16 @@ describe('the keys that nobody has used for a day', () => {
     };
   }
 
+  it('are reported as a gap if too many shapes look like locks', async () => {
+    const { skipUntil, gaps } = await loop((redis) =>
+      redis.mset(OLD.articles.flatMap((name) => [name, seededHex(16)])),
+    );
+    await skipUntil('the gap', () => gaps().includes('too_many_shapes'));
+    expect(gaps()).toEqual(['too_many_shapes']);
+  });
+
   const hasNoTouch = (redis: Redis) => redis.call('CLIENT', 'NO-TOUCH', 'OFF').then(Boolean, () => false);
-  const FEW = { pages: 3, tokens: 101, articles: 300 };
+  const FEW = { pages: 3, tokens: 101, articles: 301 };
 
   it('stay unused, apart from a few of each shape where Redis lacks CLIENT NO-TOUCH', async () => {
     const running = await loop(fill);
