@@ -49,8 +49,9 @@ async function loop(prepare: (redis: Redis) => Promise<unknown> = async () => {}
       { what },
     );
   const families = () => last?.databases[0]?.[1] ?? [];
+  const isScanned = () => last?.gaps.includes('cut') === false;
   const isTracking = async () => /tracking_clients:[1-9]/.test(await redis.info('clients'));
-  return { redis, skipUntil, families, isTracking, selected, gaps: () => last?.gaps ?? [] };
+  return { redis, skipUntil, families, isTracking, selected, isScanned, gaps: () => last?.gaps };
 }
 
 it('tracks all keys only in bursts, and goes on finding locks', async () => {
@@ -94,9 +95,16 @@ describe('the keys that nobody has used for a day', () => {
   }
 
   /** Searches through several full scans, and returns how many keys of each kind now look used. */
-  async function usedBy({ redis, skipUntil, families, isTracking }: Awaited<ReturnType<typeof loop>>) {
+  async function usedBy({
+    redis,
+    skipUntil,
+    families,
+    isTracking,
+    isScanned,
+  }: Awaited<ReturnType<typeof loop>>) {
     const knows = (shape: string) => families().some((family) => family.shape === shape);
-    await skipUntil('the old lock', () => knows('article:import-lock'));
+    await skipUntil('a full scan', isScanned);
+    expect(knows('article:import-lock')).toBe(true);
     await skipUntil('a rest', async () => !(await isTracking()));
     await redis.set('article:nightly', seededHex(16));
     await skipUntil('a new key among too many shapes', () => knows('article:nightly'));
@@ -116,10 +124,10 @@ describe('the keys that nobody has used for a day', () => {
   }
 
   it('are reported as a gap if too many shapes look like locks', async () => {
-    const { skipUntil, gaps } = await loop((redis) =>
+    const { skipUntil, gaps, isScanned } = await loop((redis) =>
       redis.mset(OLD.articles.flatMap((name) => [name, seededHex(16)])),
     );
-    await skipUntil('the gap', () => gaps().includes('too_many_shapes'));
+    await skipUntil('a full scan', isScanned);
     expect(gaps()).toEqual(['too_many_shapes']);
   });
 
