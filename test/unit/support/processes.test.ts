@@ -60,7 +60,8 @@ describe('spawnChild', () => {
   it('ends with its parent, even when that is killed', async () => {
     const parent = await spawnNode(dyingParent);
     const { pid } = await parent.next('child');
-    expect(commandOf(Number(pid))).toContain('sleep 304');
+    // A process has no command line while it replaces its program.
+    await expect.poll(() => commandOf(Number(pid))).toContain('sleep 304');
     await parent.process.kill('SIGKILL');
     await waitFor(() => commandOf(Number(pid)) === '', { what: 'the orphan to be gone' });
   });

@@ -20,9 +20,11 @@ beforeEach(async () => {
 });
 afterEach(() => proxy.stop());
 
-async function readyClient(options: ClientOptions = {}): Promise<Redis> {
+/** The time limit begins once the client is ready, because connecting may take longer on a busy machine. */
+async function readyClient({ commandTimeout, ...options }: ClientOptions = {}): Promise<Redis> {
   const client = server.client({ port: proxy.port, ...options });
   await client.ping();
+  if (commandTimeout !== undefined) client.options.commandTimeout = commandTimeout;
   return client;
 }
 
