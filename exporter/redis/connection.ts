@@ -8,7 +8,7 @@ import {
   type ConnectionSettings,
   connectionOptions,
 } from './connection-options.js';
-import { commandOf, redisReasonOf } from './errors.js';
+import { commandOf, isReply, redisReasonOf } from './errors.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { onSentinelError } from './sentinel.js';
 
@@ -206,7 +206,6 @@ export class SampleRedis {
 
   async #logIn(login: string[]): Promise<void> {
     const [reply] = await this.batch([['AUTH', ...login]]);
-    if (isReply(reply)) this.settings.onNewLogin?.(reply instanceof Error ? 'refused' : 'accepted');
     if (reply instanceof Error) throw reply;
   }
 
@@ -265,10 +264,4 @@ export class ReconnectPauses {
   reset(): void {
     this.#tries = 0;
   }
-}
-
-/** Whether a server that accepts this client sent the answer. Error replies count too. */
-function isReply(answer: unknown): boolean {
-  if (!(answer instanceof Error)) return true;
-  return answer.name === 'ReplyError' && redisReasonOf(answer) !== 'max_clients';
 }

@@ -53,6 +53,12 @@ export function redisReasonOf(error: unknown): RedisReason {
   return isLogin && !isTransient(reason) ? 'no_auth' : reason;
 }
 
+/** Whether a server that accepts this client sent the answer. Error replies count too. */
+export function isReply(answer: unknown): boolean {
+  if (!(answer instanceof Error)) return true;
+  return answer.name === 'ReplyError' && redisReasonOf(answer) !== 'max_clients';
+}
+
 /** Name of the command that Redis has answered with this error, in lower case. */
 export function commandOf(error: Error): string | undefined {
   return (error as { command?: { name?: string } }).command?.name?.toLowerCase();

@@ -1,10 +1,11 @@
 import { createSecureContext } from 'node:tls';
-import type { Redis } from 'ioredis';
+import { Redis } from 'ioredis';
 import type { Timer } from '../../contract/clock.js';
 import type { Settings } from '../config/settings.js';
 import type { ReadFile } from '../model/read-file.js';
 import { askingFor, type RedisTls } from './certificate.js';
-import type { ConnectionSettings, IgnoredLogin } from './connection-options.js';
+import { type ConnectionSettings, connectionOptions, type IgnoredLogin } from './connection-options.js';
+import { isReply } from './errors.js';
 
 /** Login and TLS settings, shared by all servers of a deployment. */
 type RedisLogin = Pick<
@@ -82,7 +83,7 @@ function namesOf(serverNames: readonly string[]): RedisTls {
 }
 
 const CHECK_MS = 1000;
-/** The file may change before the server knows the new password. A refused AUTH leaves the old login in place. */
+/** The file may change before the server knows the new password. */
 const RETRY_MS = 5000;
 
 /**
@@ -91,9 +92,10 @@ const RETRY_MS = 5000;
  * @param auth sends AUTH with these arguments; rejects if that fails
  */
 export function renewLogin(
-  { clock, user, readPassword, isPasswordInFile }: ConnectionSettings,
+  settings: ConnectionSettings,
   auth: (login: string[]) => Promise<unknown>,
 ): () => void {
+  const { clock, user, readPassword, isPasswordInFile, onNewLogin } = settings;
   if (!isPasswordInFile) return () => {};
   let accepted = readPassword();
   let timer: Timer | undefined;
@@ -103,9 +105,14 @@ export function renewLogin(
     // A file that is being written is empty for a moment.
     if (password && password !== accepted) {
       try {
-        await auth(user === undefined ? [password] : [user, password]);
+        const login = user === undefined ? [password] : [user, password];
+        await probeLogin(settings, login);
+        if (timer === undefined) return;
+        await auth(login);
         accepted = password;
-      } catch {
+        onNewLogin?.('accepted');
+      } catch (error) {
+        if (timer !== undefined && isReply(error)) onNewLogin?.('refused');
         pauseMs = RETRY_MS;
       }
     }
@@ -116,6 +123,22 @@ export function renewLogin(
     timer?.cancel();
     timer = undefined;
   };
+}
+
+/**
+ * Tries a login on a new connection, and rejects if it fails. Redis 8 does not answer a refused AUTH while other
+ * replies are pending, so on a connection in use every later command would get the reply of the next one.
+ */
+async function probeLogin(settings: ConnectionSettings, login: string[]): Promise<void> {
+  const noHandshake = { db: 0, readOnly: false, user: undefined, readPassword: () => undefined };
+  const options = connectionOptions({ ...settings, ...noHandshake }, () => null);
+  const probe = new Redis({ ...options, lazyConnect: true }).on('error', () => {});
+  try {
+    await probe.connect();
+    await probe.call('auth', ...login);
+  } finally {
+    probe.disconnect();
+  }
 }
 
 const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [

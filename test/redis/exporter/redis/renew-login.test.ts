@@ -1,11 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../../contract/clock.js';
+import { SampleRedis } from '../../../../exporter/redis/connection.js';
 import { QUEUED_STEPS } from '../../../../exporter/sources/trace/lease.js';
 import { startExporterProcess } from '../../../support/exporter-process.js';
 import { startRedis } from '../../../support/redis-server.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
-import { waitFor } from '../../../support/wait-for.js';
+import { PATIENCE_MS, waitFor } from '../../../support/wait-for.js';
 import { callsOf } from '../sources/trace/start-monitor.js';
 
 it.each([
@@ -42,8 +44,8 @@ it.each([
       /cmdstat_auth:calls=(\d+).*failed_calls=(\d+)/.exec(await admin.info('commandstats')) ?? [];
     return Number(calls) - Number(failed);
   };
-  // The trace tries its login on the sampling connection first.
-  await waitFor(async () => (await logins()) > before.length, { what: 'a login on each connection' });
+  // Each login is tried on a new connection first, and the trace also tries its login on the sampling connection.
+  await waitFor(async () => (await logins()) > 2 * before.length, { what: 'a login on each connection' });
   await exporter.process.stdout.next(/accepted the new password/);
 
   await admin.set('lock:order:1', '6f1c1e0a9b7d4c3e8a2f', 'PX', 60_000, 'NX');
@@ -56,6 +58,34 @@ it.each([
   expect(before).toHaveLength(3);
   expect(await connections()).toEqual(before);
   expect(exporter.process.stdout.text()).not.toMatch(/token-\d/);
+});
+
+it('a refused password is never sent on a connection in use, where Redis may not answer it', async () => {
+  const server = await startRedis({ acl: ['exporter on >token-1 ~* &* +@all'] });
+  onTestFinished(() => server.stop());
+  let password = 'token-1';
+  const results: string[] = [];
+  const redis = new SampleRedis({
+    address: { kind: 'tcp', host: server.host, port: server.port },
+    db: 0,
+    user: 'exporter',
+    readPassword: () => password,
+    isPasswordInFile: true,
+    readTls: () => undefined,
+    commandTimeoutMs: PATIENCE_MS,
+    clock: systemClock(),
+    random: () => 0,
+    onNewLogin: (result) => results.push(result),
+  });
+  onTestFinished(() => redis.close());
+  await redis.untilReady(PATIENCE_MS);
+  const [id] = await redis.batch([['CLIENT', 'ID']]);
+
+  password = 'token-2';
+  expect(await waitFor(() => results[0], { what: 'the answer to the login' })).toBe('refused');
+  const refusals = String(await server.client().acl('LOG'));
+  expect(refusals).toContain('client-info,id=');
+  expect(refusals).not.toContain(`client-info,id=${id} `);
 });
 
 it('a leased stream goes on while both passwords are valid, and returns if one replaces the other at once', async () => {
