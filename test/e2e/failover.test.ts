@@ -1,137 +1,31 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { lockId, ownerDigest } from '../../contract/lock-id.js';
 import { Info } from '../../exporter/redis/info.js';
 import { findingFacts } from '../../exporter/text/finding.js';
-import { startExporterProcess } from '../support/exporter-process.js';
+import {
+  type Client,
+  connect,
+  KEY,
+  LEASE_MS,
+  PAGES,
+  redisson,
+  TAKE_AS_REDISSON,
+  untilPinged,
+  watch,
+  withSentinel,
+} from '../support/failover.js';
 import { seededUuid } from '../support/ids.js';
 import { startCluster } from '../support/redis-cluster.js';
-import { inSync, startSentinel } from '../support/redis-sentinel.js';
+import { inSync } from '../support/redis-sentinel.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 
-const KEY = 'lock:stock:9';
-const LEASE_MS = 600_000;
-/** Outlasts a failover. */
-const SHORT_LEASE_MS = 12_000;
-const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
-const TAKE_AS_REDISSON = `
-  if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
-    return redis.call('pttl', KEYS[1])
-  end
-  redis.call('hincrby', KEYS[1], ARGV[1], 1)
-  redis.call('pexpire', KEYS[1], ARGV[2])`;
 const UNLOCK_AS_REDISSON = `
   if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end
   redis.call('hincrby', KEYS[1], ARGV[1], -1)
   return redis.call('del', KEYS[1])`;
-const PAGES = { pages: true, text: 'RedisLockFailover' };
-
-type Client = Pick<Redis, 'set' | 'eval' | 'del'>;
-
-const connect = (server: RedisServer) => server.client().on('error', () => {});
-
-/** The watch pings ten times between two checks of the server. */
-async function untilPinged(redis: Redis, times: number): Promise<void> {
-  const pings = async () => new Info(await redis.info('commandstats')).calls('ping');
-  const enough = (await pings()) + times;
-  await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
-}
-
-/** An exporter that has seen three healthy holds of `stock`. */
-async function watch(url: string, redis: Client, ...flags: string[]) {
-  const exporter = await startExporterProcess([
-    '--redis-url',
-    url,
-    '--reveal-keys',
-    '--first-increment-hold',
-    '0s',
-    ...flags,
-  ]);
-  onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
-  const get = async (path: string) =>
-    JSON.parse(await (await fetch(`${exporter.localUrl}/api/v1/${path}`)).text());
-  const total = async (name: string, labels = {}) =>
-    (await exporter.value(`redis_lock_${name}_total`, labels)) ?? 0;
-  /** Waits until the exporter has counted one more of these after the action. */
-  const counted = async (name: string, action: () => Promise<unknown>) => {
-    const before = await total(name);
-    await action();
-    await waitFor(async () => (await total(name)) > before, { what: name });
-  };
-  /** Waits until the watch has read a grant. The trace writes timelines too, and only they show a deposed master. */
-  const granted = (key: string, token: string) => {
-    const path = flags.includes('--trace') ? 'locks' : `timeline?lock=${lockId('default', key)}`;
-    return waitFor(async () => JSON.stringify(await get(path)).includes(ownerDigest(token)), {
-      what: 'the grant',
-    });
-  };
-  const take = async (client: Client, key = KEY, leaseMs = LEASE_MS) => {
-    const token = seededUuid();
-    await client.set(key, token, 'PX', leaseMs, 'NX');
-    await granted(key, token);
-    return (on = client) => on.eval(UNLOCK, 1, key, token);
-  };
-  const findings = async () =>
-    Promise.all((await get('findings')).findings.map(({ id }: { id: string }) => get(`findings/${id}`)));
-  const found = (kind: string) =>
-    waitFor(async () => (await findings()).find((one: { kind: string }) => one.kind === kind), {
-      what: kind,
-    });
-  await exporter.process.stdout.next(/every change of a lock is seen/);
-  const beganMs = performance.now();
-  for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:stock:3'])
-    await counted('observed_released', await take(redis, key));
-  const healthyMs = performance.now() - beganMs;
-  /** Waits until the exporter has seen the open holds outlast the healthy ones. */
-  const outlastHealthy = async (server: Redis) => {
-    await sleep(healthyMs);
-    await untilPinged(server, 3);
-  };
-  return { exporter, get, total, counted, granted, take, findings, found, outlastHealthy };
-}
-
-async function withSentinel(...flags: string[]) {
-  const setup = await startSentinel();
-  onTestFinished(() => setup.stop());
-  await setup.setDownAfter(3000);
-  const [old, next] = setup.servers.map(connect) as [Redis, Redis];
-  const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
-  const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
-  const stopReplication = async () => {
-    await old.acl('SETUSER', 'default', '-psync', '-sync');
-    await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
-  };
-  const replicated = () => waitFor(async () => (await old.wait(1, 100)) === 1, { what: 'the replica' });
-  /** The replica takes over, and the old master goes on until `demote`. */
-  const depose = async () => {
-    await setup.postponeDemotion();
-    await setup.failover('command');
-    await watched.exporter.process.stdout.next(/old master still grants locks/);
-  };
-  const demote = async () => {
-    const { host, port } = await setup.master();
-    await old
-      .multi()
-      .replicaof(host, port)
-      .call('CLIENT', 'KILL', 'TYPE', 'normal')
-      .call('CLIENT', 'KILL', 'TYPE', 'pubsub')
-      .exec();
-    await watched.exporter.process.stdout.next(/old master is watched no more/);
-  };
-  return { setup, old, next, stopReplication, replicated, depose, demote, ...watched };
-}
-
-/** Holds of one Redisson process. Each proves that the process lives. */
-function redisson({ granted }: Awaited<ReturnType<typeof watch>>, owner = `${seededUuid()}:1`) {
-  return async (client: Client, key: string, leaseMs = LEASE_MS) => {
-    await client.eval(TAKE_AS_REDISSON, 1, key, owner, leaseMs);
-    await granted(key, owner);
-  };
-}
 
 describe('a master that dies', () => {
   it('loses the lock that its replica never got, and not the one that it got', async () => {
@@ -240,43 +134,9 @@ describe('a master that dies', () => {
     });
     expect(await total('lost')).toBe(1);
   });
-
-  it('leaves a released lock to expire, which is no overrun although its process lives', async () => {
-    const watched = await withSentinel();
-    const { setup, old, next, stopReplication, replicated, counted, total, found, findings } = watched;
-    const take = redisson(watched);
-    await take(old, KEY, SHORT_LEASE_MS);
-    await replicated();
-    await stopReplication();
-    await counted('observed_released', () => old.del(KEY));
-    await setup.failover('kill');
-    await found('expired');
-    await take(next, 'lock:stock:later');
-    expect(await findings()).toMatchObject([
-      { key: KEY, cause: 'failover', failover: 'expired', paging: { pages: false } },
-    ]);
-    expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
-  });
 });
 
 describe('a deposed master', () => {
-  it('explains a lock that is left on the new master before the demotion, although its process lives', async () => {
-    const watched = await withSentinel();
-    const { next, depose, total, found, findings } = watched;
-    const take = redisson(watched);
-    await depose();
-    await untilPinged(next, 40);
-    await take(next, KEY, SHORT_LEASE_MS);
-    await found('expired');
-    await take(next, 'lock:stock:later');
-    expect(await findings()).toMatchObject([{ key: KEY, cause: 'failover', paging: { pages: false } }]);
-    expect([
-      await total('overruns'),
-      await total('observed_expired'),
-      await total('observed_unknown_ends'),
-    ]).toEqual([0, 0, 1]);
-  });
-
   it('may have kept a lock whose caller gave up, if its library waits for a replica', async () => {
     const watched = await withSentinel();
     const { old, depose, demote, total, findings } = watched;
@@ -359,21 +219,6 @@ describe('a deposed master', () => {
       expect([await total('lost', { detected_by: 'failover' }), await total('lost')]).toEqual([1, 1]);
     },
   );
-
-  it('loses a lock whose lease ends there before the demotion', async () => {
-    const { old, next, depose, take, total, found, findings } = await withSentinel();
-    await depose();
-    await take(old, 'lock:stock:twice', SHORT_LEASE_MS);
-    await take(old, KEY, SHORT_LEASE_MS);
-    await take(next, 'lock:stock:twice');
-    await found('lost');
-    await waitFor(async () => (await findings()).length === 2, { what: 'both findings' });
-    expect((await findings()).sort((a, b) => a.key.localeCompare(b.key))).toMatchObject([
-      { kind: 'lost', key: KEY, failover: 'old_master', paging: PAGES },
-      { kind: 'lost', key: 'lock:stock:twice', failover: 'granted_twice', paging: PAGES },
-    ]);
-    expect(await total('lost')).toBe(2);
-  });
 
   it('has likely lost a lock that it granted too late to be read', async () => {
     const { old, depose, total, found, findings } = await withSentinel();
@@ -546,22 +391,4 @@ it('a first replica interrupts nothing', async () => {
   await counted('observed_released', release);
   expect([before, await total('observed_unknown_ends')]).toEqual([expect.any(String), 0]);
   expect(await listener()).toBe(before);
-});
-
-it.each([
-  ['that the stream outlives', '1.5'],
-  ['that ends the stream', '4'],
-])('a lock that is granted at the end of a stall %s is no overrun', async (_, seconds) => {
-  const server = await startRedis({ args: ['--enable-debug-command', 'yes'] });
-  onTestFinished(() => server.stop());
-  const redis = connect(server);
-  const watched = await watch(server.url, redis);
-  const { total, found, findings } = watched;
-  const take = redisson(watched);
-  await redis.call('DEBUG', 'SLEEP', seconds);
-  await take(redis, KEY, SHORT_LEASE_MS);
-  await found('expired');
-  await take(redis, 'lock:stock:later');
-  expect(await findings()).toMatchObject([{ key: KEY, cause: 'stall', paging: { pages: false } }]);
-  expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
 });
