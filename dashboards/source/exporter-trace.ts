@@ -8,7 +8,7 @@ const OFF = 'The trace is off';
 
 /** State of the watch, and state and cost of the trace. */
 export function tracing(): Section {
-  const graph = { noData: OFF, width: 8 } as const;
+  const graph = { noData: OFF, width: 12 } as const;
   const state = (...more: string[]) => maxBy(['store', 'mode', 'reason'], family('tracing', ...more));
   const each = (name: string) => sumBy(['store', 'instance'], rate(family(name)));
   return {
@@ -47,9 +47,18 @@ export function tracing(): Section {
       }),
       timeseries({
         ...graph,
+        title: 'CPU time added to Redis',
+        description:
+          'Good: on average at most 5 % of a core for each master, which is the budget of --trace auto. It is an estimate, and the masters of a cluster add up.',
+        unit: 'percentunit',
+        softMax: 0.05,
+        queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_cpu_seconds_total') }],
+      }),
+      timeseries({
+        ...graph,
         title: 'Time with MONITOR open',
         description:
-          'Good: on average below --trace-share (10 %) in the mode after-expiry, and 100 % in the mode always. The masters of a cluster add up.',
+          'Good: 100 % in the mode always. In the mode after-expiry, it rises only when locks expire.',
         unit: 'percentunit',
         softMax: 0.1,
         queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_open_seconds_total') }],
@@ -58,7 +67,7 @@ export function tracing(): Section {
         ...graph,
         title: 'Stream of MONITOR',
         description:
-          'Good: well below --trace-budget (1 MB a second), which only the windows of --trace auto may exceed. The cost for Redis grows with these bytes.',
+          'Good: below 5 MB a second with --trace auto, apart from windows, and otherwise below --trace-budget (1 MB a second). The cost for Redis grows with these bytes.',
         unit: 'Bps',
         queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_bytes_total') }],
       }),
@@ -66,7 +75,7 @@ export function tracing(): Section {
         ...graph,
         title: 'Expiries that were not followed',
         description:
-          'Good: no bars. The trace did not wait long enough for the holder, so a loss may have been missed. time_share: raise --trace-share.',
+          'Good: no bars. The trace did not wait long enough for the holder, so a loss may have been missed. The runbook of RedisLockNotTraced explains each reason.',
         unit: 'locale',
         bars: true,
         shades: 'expired',

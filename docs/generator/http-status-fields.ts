@@ -28,7 +28,7 @@ export const STORE_FIELDS: Fields<StatusAnswer['stores'][number]> = {
   watchesAll: ['true or false', 'Every change of every selected lock is seen now.'],
   trace: [
     'object',
-    '`setting` is the value of `--trace`. `mode` and `reason` say what the trace does now, as in `redis_lock_tracing`.',
+    '`setting` is the value of `--trace`. `mode` and `reason` say what the trace does now, as in `redis_lock_tracing`. `cost` estimates an open stream on the busiest master, as a mean of the last minute: the `share` of a core that it adds to Redis, and its `bytesPerS`. It is absent until it is known.',
   ],
   producers: ['number', 'As above.'],
   ledger: ['object', 'As above.'],

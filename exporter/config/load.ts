@@ -85,14 +85,22 @@ export function loadWithFlags(
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
+    isTraceShareSet: 'traceShare' in given,
     isDatabaseNamed: file.stores.length > 0 || namesDatabase(given.redisUrl?.texts[0] ?? ''),
     stores: [],
   };
   const stores = file.stores.map((entry) => {
     const policies = splitPolicies(new Map([...file.policies, ...entry.policies]));
     const isTraceBudgetSet = top.isTraceBudgetSet || 'traceBudgetBytesPerS' in entry.given;
+    const isTraceShareSet = top.isTraceShareSet || 'traceShare' in entry.given;
     const teams = new Map([...file.teams, ...entry.teams]);
-    const own = { ...readOptions(entry.given, diagnostics), ...policies, teams, isTraceBudgetSet };
+    const own = {
+      ...readOptions(entry.given, diagnostics),
+      ...policies,
+      teams,
+      isTraceBudgetSet,
+      isTraceShareSet,
+    };
     return {
       entry,
       settings: completeStore(top, own, entry, problems),

@@ -455,7 +455,7 @@ export const TRACE_OPTIONS = {
       default: 'off',
       description:
         'Read the commands of your applications with MONITOR, which sends every value to the exporter and costs Redis CPU time: see docs/trace.md. ' +
-        'auto: always on a quiet Redis, after-expiry on a busy one, and off near its limit. ' +
+        'auto: always where that adds at most 5% of a core, after-expiry within the same budget elsewhere, and off near Redis’s limits. ' +
         'after-expiry: only from the end of a lease until its holder shows up, to find lost locks and late releases. ' +
         'always: all the time, to count failed calls and waits too.',
     },
@@ -470,7 +470,7 @@ export const TRACE_OPTIONS = {
     default: '1MB',
     description:
       'The most bytes a second that MONITOR may send from one server. Beyond it the stream is closed, and tried again later. ' +
-      'auto traces all the time below half of it, and its windows keep to it only if you set it.',
+      'auto keeps to it only if you set it, and then traces all the time only below half of it.',
   }),
   traceWindowMs: option('--trace-window', duration(1000, 3_600_000), {
     default: '150s',
@@ -480,7 +480,7 @@ export const TRACE_OPTIONS = {
   traceShare: option('--trace-share', percentage(0.1, 100), {
     default: '10%',
     description:
-      'The largest share of the time for which windows keep MONITOR open on a server. Unused time is saved for an hour, and half of it is kept for the first 30 s after each expiry.',
+      'The largest share of the time for which windows keep MONITOR open on a server. Unused time is saved for an hour, and half of it is kept for the first 30 s after each expiry. auto keeps to it only if you set it.',
   }),
 };
 

@@ -2,7 +2,7 @@ import { STORES_KEY } from './file.js';
 import type { Config, Origins } from './load.js';
 import { OPTION_ROWS } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, writeResources } from './policy.js';
-import { changedOptions, type Settings } from './settings.js';
+import { changedOptions, isUnsetLimit, type Settings } from './settings.js';
 
 /**
  * Formats the effective settings as YAML, with their origins as comments. Secrets are masked, also inside URLs. Unset
@@ -42,8 +42,8 @@ function optionLine(
     type.form === 'switch' ? type.write(one) : JSON.stringify(type.write(one)),
   );
   const text = count === 'many' ? `[${texts.join(', ')}]` : texts[0];
-  // Read back from a file, the default budget would count as set.
-  const isComment = flag === null || (option === 'traceBudgetBytesPerS' && !settings.isTraceBudgetSet);
+  // Read back from a file, a default limit would count as set.
+  const isComment = flag === null || isUnsetLimit(settings, option);
   return `${isComment ? '# ' : ''}${name}: ${text} # ${origins[option]}`;
 }
 

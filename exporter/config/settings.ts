@@ -8,8 +8,9 @@ import { Secret } from './values.js';
  * fractions.
  */
 export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[N]> } & {
-  /** Whether the user gave `--trace-budget`, which then binds the windows of `--trace auto` too. */
+  /** Whether the user gave `--trace-budget` and `--trace-share`, which then bind `--trace auto` too. */
   readonly isTraceBudgetSet: boolean;
+  readonly isTraceShareSet: boolean;
   /** False if the address names no database, so that `--discover` may add stores for others. */
   readonly isDatabaseNamed: boolean;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
@@ -49,10 +50,16 @@ export function changedOptions(before: Settings, after: Settings): OptionName[] 
   return OPTION_ROWS.map(([option]) => option).filter(
     (option) =>
       comparable(before[option]) !== comparable(after[option]) ||
-      (option === 'traceBudgetBytesPerS' && before.isTraceBudgetSet !== after.isTraceBudgetSet),
+      isUnsetLimit(before, option) !== isUnsetLimit(after, option),
   );
 }
 
 function comparable(value: unknown): string {
   return JSON.stringify(value, (_, part) => (part instanceof Secret ? part.reveal() : part));
+}
+
+/** Whether the option is a limit of the trace that has only its default, which `--trace auto` ignores. */
+export function isUnsetLimit(settings: Settings, option: string): boolean {
+  if (option === 'traceShare') return !settings.isTraceShareSet;
+  return option === 'traceBudgetBytesPerS' && !settings.isTraceBudgetSet;
 }

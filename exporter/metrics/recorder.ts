@@ -147,6 +147,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       trace.trace_open_seconds_total.series().inc(openMs / MS_PER_SECOND);
       trace.trace_bytes_total.series().inc(bytes);
     },
+    countTraceCpu: (ms: number) => trace.trace_cpu_seconds_total.series().inc(ms / MS_PER_SECOND),
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
     /** Counts a lock that Redis has certainly dropped. */

@@ -22,7 +22,9 @@ export const OBSTACLES = {
   not_watched: 'the log says why Redis does not report changes of their keys',
   no_evidence: 'the library shows no late holder, so count losses in the application',
   needs_trace: ADD_TRACE,
-  unfollowed: 'raise --trace-share, or see the log for why the trace had gaps',
+  unfollowed: 'see the log for why the trace had gaps',
+  budget_spent:
+    'expiries have used up the budget of the trace, so give kind: cron to keys that are meant to expire',
   replica: 'give the exporter the address of the master',
   starting: 'see the log for why Redis does not answer',
   refused: `give the Redis user +info +client|list, or ${ADD_TRACE}`,

@@ -46,6 +46,12 @@ export class Info {
     return value === undefined ? undefined : Number(value);
   }
 
+  /** The first two parts of a version, such as 7.2. Section `server`. */
+  version(name: string): number | undefined {
+    const value = this.#find(`${name}:(\\d+\\.\\d+)`);
+    return value === undefined ? undefined : Number(value);
+  }
+
   /** Calls of a command since the start. Section `commandstats`. @param command in lower case */
   calls(command: string): number {
     return Number(this.#find(`cmdstat_${command}:calls=(\\d+)`) ?? 0);
@@ -76,6 +82,8 @@ interface ServerInfo {
   /** Run id; `null` if INFO is not allowed. */
   readonly id: string | null;
   readonly isCluster: boolean;
+  /** The whole reply, whose changing fields are outdated. */
+  readonly section?: Info | undefined;
 }
 
 /** Reads the info of the server behind a connection. Never rejects. */
@@ -89,7 +97,7 @@ export function serverInfoReader(redis: Pick<SampleRedis, 'batch' | 'connections
     if (known?.connection === connection) return known.info;
     const [reply] = await redis.batch([['INFO', 'server']]);
     const server = Info.of(reply);
-    const info = { id: server?.runId ?? null, isCluster: server?.isCluster ?? false };
+    const info = { id: server?.runId ?? null, isCluster: server?.isCluster ?? false, section: server };
     if (server !== undefined || isLastingRefusal(reply)) known = { connection, info };
     return info;
   };

@@ -33,6 +33,7 @@ export function statusOfStores(chosen: readonly Store[], producers: ReadonlyMap<
 }
 
 function statusOf({ settings, sampling, ledger }: Store, producers: ReadonlyMap<string, number>) {
+  const cost = sampling?.tracing.cost();
   return {
     store: settings.store,
     sampler: { mode: sampledBy(settings), ...sampling?.sampler.state() },
@@ -40,6 +41,7 @@ function statusOf({ settings, sampling, ledger }: Store, producers: ReadonlyMap<
     trace: {
       setting: settings.trace,
       ...(sampling?.tracing.state() ?? ({ mode: 'off', reason: 'ok' } as const)),
+      ...(cost && { cost }),
     },
     producers: producers.get(settings.store) ?? 0,
     ledger: ledger.size(),

@@ -28,6 +28,7 @@ import type { ReportPort } from '../sources/client/ingest.js';
 import { type FreedHold, Ledger } from '../sources/client/ledger.js';
 import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
+import type { UnfollowedReason } from '../sources/trace/events.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
 import { usualHoldMs } from './hold-limits.js';
@@ -346,6 +347,7 @@ export class Store implements ReportPort {
       isListed: this.settings.policies.has(resource) || isDiscovered,
       isFound: isDiscovered && this.settings.commonPolicy.page,
       isUnconfirmed: this.discovery.isUnconfirmed(resource),
+      isGuessedToExpire: !this.settings.policies.has(resource) && this.#isGuessedToExpire(resource),
     };
   }
 
@@ -458,17 +460,12 @@ export class Store implements ReportPort {
           this.#reach.modeIs(state.mode);
         },
         countStream: metrics.countTraceStream,
-        countUnfollowed: (reason, resource) => {
-          this.#reach.unfollowed(resource);
-          // `time_share` means that MONITOR had used up its time budget. Do not count that for keys not known to be
-          // locks: they may be meant to expire, and would keep the alert on this counter firing forever.
-          if (reason !== 'time_share' || this.policyOf(resource).kind !== 'unknown')
-            metrics.countUnfollowed(reason);
+        countCpu: metrics.countTraceCpu,
+        countUnfollowed: (reason, resource) => this.#countUnfollowed(reason, resource),
+        claimWindow: (resource) => {
+          if (!this.#isGuessedToExpire(resource)) return 'lock';
+          return this.coverage.of(resource).claimRareWindow(clock.monoMs()) ? 'guess' : 'none';
         },
-        claimWindow: (resource) =>
-          this.coverage
-            .of(resource)
-            .claimWindow(clock.monoMs(), this.discovery.isKindInQuestion(resource, false)),
         countEvicted: () => metrics.count('exporter_ledger_evicted_total', 1, 'trace'),
         needsNoWindow: (resource) => this.#expiresByDesign(resource),
       },
@@ -532,6 +529,20 @@ export class Store implements ReportPort {
 
   #expiresByDesign(resource: string): boolean {
     return this.policyOf(resource).kind === 'cron';
+  }
+
+  #isGuessedToExpire(resource: string): boolean {
+    const mayBeData = this.discovery.isKindInQuestion(resource, false);
+    return this.coverage.all.get(resource)?.mostlyExpires({ mayBeData }) ?? false;
+  }
+
+  /** Keys that may be meant to expire get few windows. They are not counted, because the alert would fire forever. */
+  #countUnfollowed(reason: UnfollowedReason, resource: string): void {
+    if (reason === 'short_wait') return;
+    this.#reach.unfollowed(resource);
+    const { policy, isGuessedToExpire } = this.policyFacts(resource);
+    if (!isGuessedToExpire && (reason !== 'time_share' || policy.kind !== 'unknown'))
+      this.#context.metrics.countUnfollowed(reason);
   }
 
   #detect(event: ClientEvent, batch: BatchFacts): readonly (Finding | Loss)[] {

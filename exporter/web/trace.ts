@@ -1,17 +1,19 @@
 import { groupBy } from '../model/basics.js';
+import { MAX_CPU } from '../sources/trace/auto-mode.js';
+import { coreText, sizeText } from '../sources/trace/stopped.js';
 import type { StoreStatus } from '../store/status.js';
 import { type Html, html } from './html.js';
 
 const NAMED_STORES = 5;
 
-/** Says what the trace does now, with one line for the stores in each state. Empty with `--trace off`. */
+/** Says what the trace does and costs now, with one line for the stores in each state. Empty with `--trace off`. */
 export function traceNotes(stores: readonly StoreStatus[]): Html[] {
   const traced = stores.filter(({ trace }) => trace.setting !== 'off');
   return [...groupBy(traced, ({ trace }) => stateText(trace))].map(([text, some]) => {
     const names = some.slice(0, NAMED_STORES).map(({ store }) => store);
     const more = some.length > NAMED_STORES ? ` and ${some.length - NAMED_STORES} more` : '';
     const isProblem = some.some(({ trace }) => trace.reason !== 'ok' && trace.reason !== 'starting');
-    return html`<p class="note${isProblem && ' warn'}">${stores.length > 1 && `${names.join(', ')}${more}: `}${text}</p>`;
+    return html`<p class="note${isProblem && ' warn'}">${stores.length > 1 && `${names.join(', ')}${more}: `}${text}${costText(some)}</p>`;
   });
 }
 
@@ -23,6 +25,16 @@ function stateText({ setting, mode, reason }: StoreStatus['trace']): string {
   }
   if (mode === 'always') return 'The trace runs all the time.';
   return setting === 'auto'
-    ? 'Redis is busy, so the trace opens only when a lock expires. It runs all the time again after some quiet minutes.'
+    ? `Redis is busy, so the trace opens only when a lock expires. It may add ${coreText(MAX_CPU.mean)} as a mean.`
     : 'The trace opens only when a lock expires.';
+}
+
+/** @param stores all in the same state */
+function costText(stores: readonly StoreStatus[]): string {
+  const [most] = stores.flatMap(({ trace }) => trace.cost ?? []).sort((a, b) => b.share - a.share);
+  const mode = stores[0]?.trace.mode;
+  if (most === undefined || mode === 'off') return '';
+  const subject = mode === 'always' ? 'It' : 'While it is open, it';
+  const about = stores.length > 1 ? 'up to' : 'about';
+  return ` ${subject} costs Redis ${about} ${coreText(most.share)}, and reads ${sizeText(most.bytesPerS)} a second.`;
 }

@@ -1,7 +1,7 @@
 import type { TracedEvent } from '../../exporter/model/traced-events.js';
 import type { TracePort, TraceState } from '../../exporter/sources/trace/events.js';
 
-/** A store's side of tracing that keeps all it receives. Expiries of the resource `cron` are by design. */
+/** A store's side of tracing that keeps all it receives. Expiries of the resource `cron` are by design, and those of `throttle` seem so. */
 export function recordTrace() {
   const seen = {
     events: [] as TracedEvent[],
@@ -9,6 +9,7 @@ export function recordTrace() {
     unfollowed: [] as string[],
     openMs: 0,
     bytes: 0,
+    cpuMs: 0,
     evicted: 0,
   };
   const port: TracePort = {
@@ -18,11 +19,14 @@ export function recordTrace() {
       seen.openMs += openMs;
       seen.bytes += bytes;
     },
+    countCpu: (ms) => {
+      seen.cpuMs += ms;
+    },
     countUnfollowed: (reason) => void seen.unfollowed.push(reason),
     countEvicted: () => {
       seen.evicted += 1;
     },
-    claimWindow: () => true,
+    claimWindow: (resource) => (resource === 'throttle' ? 'guess' : 'lock'),
     needsNoWindow: (resource) => resource === 'cron',
   };
   return { port, seen };

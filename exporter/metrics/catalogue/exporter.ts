@@ -235,7 +235,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" on a quiet server and "after-expiry" on a busy one. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU) or "connection". Absent with --trace off.',
+    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU or slower answers) or "connection". Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',
@@ -248,6 +248,12 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'bytes',
     help: 'Bytes that MONITOR sent. Its cost for Redis grows with them.',
+  },
+  trace_cpu_seconds_total: {
+    type: 'counter',
+    ...TRACED,
+    unit: 'seconds',
+    help: 'CPU time that MONITOR has added to Redis, on all masters together. It is estimated from the traffic, and corrected by the rise of used_cpu. Its rate is a share of a core.',
   },
   trace_unfollowed_expiries_total: {
     type: 'counter',

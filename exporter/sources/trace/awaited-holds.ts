@@ -1,8 +1,8 @@
 import type { Clock } from '../../../contract/clock.js';
 import { type ExpiredEvent, isSameExpiry, type ObservedEvent } from '../../model/events.js';
-import type { KnownHold, Lapse, TracedHold, TraceEvent, UnfollowedReason } from './events.js';
+import { FIRST_WAIT_MS, type WindowNeed } from './budget.js';
+import type { KnownHold, Lapse, TracedHold, TraceEvent, UnfollowedReason, WindowClaim } from './events.js';
 import type { KeyHolders } from './seeding.js';
-import { FIRST_WAIT_MS, type WindowNeed } from './time-share.js';
 
 const MAX_HOLDS = 10_000;
 const MAX_WITHHELD_EACH = 8;
@@ -14,6 +14,7 @@ const RELEASE_WAIT_MS = 5000;
 /** {@link AwaitedHolds} explains the states. Times are monotonic. */
 interface Awaited {
   readonly hold: KnownHold;
+  readonly claim: WindowClaim;
   readonly sinceMs: number;
   certainty: 'expected' | 'suspected' | 'confirmed' | 'expired';
   progress: 'unread' | 'following' | 'lapsed' | 'ended' | 'given_up';
@@ -36,7 +37,7 @@ interface Awaited {
   cutShort: TraceEvent | undefined;
   /** A holder that a reading found in its place. */
   next: TracedHold | undefined;
-  /** The hold needs a window until then, unless it is only suspected or is done. */
+  /** The hold needs a window until then, unless it is only suspected, has no claim or is done. */
   openUntilMs: number;
   keepUntilMs: number;
 }
@@ -95,8 +96,9 @@ export class AwaitedHolds {
     let need: WindowNeed | undefined;
     for (const awaited of this.#all) {
       if (!isWaiting(awaited, nowMs)) continue;
-      if (nowMs < awaited.sinceMs + FIRST_WAIT_MS) return 'first';
-      need = 'longer';
+      if (awaited.claim === 'guess') need ??= 'guess';
+      else if (nowMs < awaited.sinceMs + FIRST_WAIT_MS) return 'first';
+      else need = 'longer';
     }
     return need;
   }
@@ -112,8 +114,8 @@ export class AwaitedHolds {
   }
 
   /** A lease is about to end. */
-  expect(hold: KnownHold): void {
-    if (this.#ofExpiry(hold.key, hold.owner, hold.expiresUs) === undefined) this.#add(hold);
+  expect(hold: KnownHold, claim: WindowClaim): void {
+    if (this.#ofExpiry(hold.key, hold.owner, hold.expiresUs) === undefined) this.#add(hold, claim);
   }
 
   /** The watch has reported an expiry. Returns false if the hold is not in the table. */
@@ -128,9 +130,9 @@ export class AwaitedHolds {
   }
 
   /** Only a deposed master has the hold. It is awaited like an expired one, until {@link takeStranded}. */
-  stranded(hold: KnownHold): void {
+  stranded(hold: KnownHold, claim: WindowClaim): void {
     if (this.#ofOwner(hold.key, hold.owner).some(({ isStranded }) => isStranded)) return;
-    const awaited = this.#add(hold);
+    const awaited = this.#add(hold, claim);
     if (awaited === undefined) return;
     this.#confirm(awaited);
     Object.assign(awaited, { certainty: 'expired', isStranded: true });
@@ -216,10 +218,11 @@ export class AwaitedHolds {
   lapsed(
     event: TraceEvent & { readonly kind: 'lapsed' },
     certainty: 'suspected' | 'confirmed',
+    claim: WindowClaim,
     stream: StreamFacts,
   ): boolean {
     if (this.#all.size >= MAX_HOLDS / 2 && !this.#evictOverdue()) return false;
-    const awaited = this.#add({ ...event.hold, token: undefined, expiresUs: event.lapse.atUs });
+    const awaited = this.#add({ ...event.hold, token: undefined, expiresUs: event.lapse.atUs }, claim);
     if (awaited === undefined) return false;
     Object.assign(awaited, { certainty: 'suspected', lapse: event.lapse });
     if (certainty === 'confirmed') this.#confirm(awaited);
@@ -273,11 +276,11 @@ export class AwaitedHolds {
     for (const awaited of this.#all) this.#drop(awaited);
   }
 
-  #add(hold: KnownHold): Awaited | undefined {
+  #add(hold: KnownHold, claim: WindowClaim): Awaited | undefined {
     if (this.#all.size >= MAX_HOLDS && !this.#evictOverdue()) return void this.#options.onEvicted();
     const sinceMs = this.#options.clock.monoMs();
     return this.#keep({
-      ...{ hold, sinceMs, certainty: 'expected', progress: 'unread', unreadSinceMs: sinceMs },
+      ...{ hold, claim, sinceMs, certainty: 'expected', progress: 'unread', unreadSinceMs: sinceMs },
       ...{ lapse: undefined, gap: undefined, cutShort: undefined, next: undefined },
       ...{ withheld: [], sent: new Set(), openUntilMs: sinceMs + LAG_MS, keepUntilMs: sinceMs + LAG_MS },
     });
@@ -304,7 +307,7 @@ export class AwaitedHolds {
     awaited.certainty = 'confirmed';
     if (!isDone(awaited)) {
       awaited.openUntilMs = awaited.sinceMs + windowMs + LAG_MS;
-      awaited.keepUntilMs = awaited.sinceMs + waitForTokenMs + LAG_MS;
+      awaited.keepUntilMs = awaited.sinceMs + (awaited.claim === 'none' ? windowMs : waitForTokenMs) + LAG_MS;
     }
     for (const event of awaited.withheld.splice(0)) this.#pass(awaited, event);
   }
@@ -387,7 +390,8 @@ export class AwaitedHolds {
 }
 
 function isWaiting(awaited: Awaited, nowMs: number): boolean {
-  return nowMs < awaited.openUntilMs && !isDone(awaited) && awaited.certainty !== 'suspected';
+  const { openUntilMs, certainty, claim } = awaited;
+  return nowMs < openUntilMs && !isDone(awaited) && certainty !== 'suspected' && claim !== 'none';
 }
 
 function isConfirmed({ certainty }: Awaited): boolean {

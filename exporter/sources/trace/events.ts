@@ -263,14 +263,34 @@ export type TraceStop =
   | 'over_budget'
   | 'connection';
 
-/** Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master. */
-export type UnfollowedReason = TraceStop | 'time_share' | 'moved' | 'starting';
+/**
+ * Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master.
+ * `short_wait`: it has had the 30 s that `auto` promises on a costly server.
+ */
+export type UnfollowedReason = TraceStop | 'time_share' | 'short_wait' | 'moved' | 'starting';
 
 /** The mode that is in effect on all masters of a store. `reason` says why it is below what `--trace` allows. */
 export interface TraceState {
   readonly mode: TraceMode;
   readonly reason: 'ok' | 'starting' | TraceStop;
 }
+
+/** The load that an open stream causes on one server, or would cause, as a mean of the last minute. */
+export interface TraceCost {
+  /** The share of a core that it adds to Redis. */
+  readonly share: number;
+  readonly bytesPerS: number;
+}
+
+/**
+ * How long the budgets let the trace wait for the holder of a lock that expires now, the shortest first. `no_cpu`,
+ * `no_time`: the CPU budget or `--trace-share` is spent. `first`: 30 s. `whole`: all of `--trace-window`.
+ */
+export const WINDOW_REACHES = ['no_cpu', 'no_time', 'first', 'whole'] as const;
+export type WindowReach = (typeof WINDOW_REACHES)[number];
+
+/** The right of one expiry to a window. `guess`: its key is probably meant to expire, so it gets only spare budget. */
+export type WindowClaim = 'lock' | 'guess' | 'none';
 
 /** Receives the results of tracing one store. */
 export interface TracePort {
@@ -279,18 +299,24 @@ export interface TracePort {
   traceChanged(state: TraceState): void;
   /** Adds to the time for which MONITOR was open on any master, and to the bytes that it sent. */
   countStream(openMs: number, bytes: number): void;
+  /** Adds to the CPU time that the streams have cost Redis. */
+  countCpu(ms: number): void;
   /** An expiry got no window, or its window was closed early. */
   countUnfollowed(reason: UnfollowedReason, resource: string): void;
   countEvicted(): void;
   /** Whether an expiry of this resource is by design, or its holds are reported by our client. */
   needsNoWindow(resource: string): boolean;
-  /** Asks for a window for one expiry. A resource that is never released gets one only now and then. */
-  claimWindow(resource: string): boolean;
+  /** Asks for a window for one expiry. A resource that is seldom released gets one only now and then. */
+  claimWindow(resource: string): WindowClaim;
 }
 
 /** Traces one store, on each of its masters. */
 export interface Tracing {
   state(): TraceState;
+  /** Of the master on which a stream costs most. Undefined while that is not known. */
+  cost(): TraceCost | undefined;
+  /** Of the master with the least budget. */
+  reach(): WindowReach;
   /** Takes each event of the watch and the sweep whose hold no client reports. Emits nothing while it runs. */
   observed(event: ObservedEvent): TraceAnswer;
   /** Looks for the holder of a lock whose expiry the watch has not seen. */

@@ -3,6 +3,7 @@ import type { SampledNode } from '../../redis/deployment.js';
 import { redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
 import { LEASE_MS } from './lease.js';
+import { streamBytesOf, trafficRateOf } from './server-load.js';
 import {
   connectionFailed,
   failureOf,
@@ -37,10 +38,6 @@ const ASSUMED_FREE_BYTES = 1024 * MB;
 const LIMIT_RISK =
   "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
   'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
-/** A line of MONITOR is about this much longer than the request, because of its time and address. */
-const LINE_OVERHEAD_BYTES = 25;
-/** For a server that shows its commands, but not their size. */
-const ASSUMED_REQUEST_BYTES = 100;
 
 const READ_LOAD: readonly BatchCommand[] = [
   ['INFO', 'stats'],
@@ -99,7 +96,8 @@ export class Guards {
     const replies = await node.redis.batch([...extra, ...READ_LOAD, ...(needsLimit ? READ_LIMITS : [])]);
     const [stats, memory, ...limits] = replies.slice(extra.length);
     // If the server shows no rate at all, only the measured size of the stream limits it.
-    const bytesPerS = streamRateOf(Info.of(stats)) ?? 0;
+    const traffic = trafficRateOf(Info.of(stats));
+    const bytesPerS = traffic ? streamBytesOf(traffic) : 0;
     const result = (stop: Stopped | undefined) => ({ stop, bytesPerS, reply: replies[0] });
     if (isRefusal(memory)) return result(failureOf('INFO', memory));
     const failure = [memory, ...limits].find((one) => one instanceof Error && !isRefusal(one));
@@ -108,22 +106,6 @@ export class Guards {
     const leaseBytes = protection === 'lease' ? (bytesPerS * LEASE_MS) / 1000 : 0;
     return result(judgeMemory(textOf(memory), { leaseBytes, ...(needsLimit && { limits }) }));
   }
-}
-
-/** Estimates what MONITOR would send for this input of Redis. Binary values and scripts make more. */
-export function streamBytesOf(inputBytes: number, commands: number): number {
-  return inputBytes + commands * LINE_OVERHEAD_BYTES;
-}
-
-/** Estimates the bytes a second that MONITOR would send now, from INFO stats. Undefined if that shows no rate. */
-export function streamRateOf(stats: Info | undefined): number | undefined {
-  const [commands, kilobytes] = ['ops_per_sec', 'input_kbps'].map((name) =>
-    stats?.number(`instantaneous_${name}`),
-  );
-  // Azure Cache has its own name for the input.
-  const bytes = kilobytes === undefined ? stats?.number('bytes_received_per_sec') : kilobytes * 1024;
-  if (commands === undefined) return bytes;
-  return streamBytesOf(bytes ?? commands * ASSUMED_REQUEST_BYTES, commands);
 }
 
 interface MemoryNeeds {

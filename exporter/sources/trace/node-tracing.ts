@@ -1,11 +1,11 @@
-import type { Clock } from '../../../contract/clock.js';
 import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../keys/known-key.js';
-import { AutoMode, type readTotals, SAMPLE_EVERY_MS } from './auto-mode.js';
 import { AwaitedHolds } from './awaited-holds.js';
+import type { WindowNeed } from './budget.js';
 import type {
+  TraceCost,
   TracedParties,
   TraceEvent,
   TracePort,
@@ -13,8 +13,10 @@ import type {
   TraceSelection,
   TraceState,
   UnfollowedReason,
+  WindowReach,
 } from './events.js';
 import { LeaseProbe } from './lease-probe.js';
+import { TraceLimits, type TraceLimitsOptions } from './limits.js';
 import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
 import { emitTraced } from './observations.js';
 import { createTracer } from './rules/tracer.js';
@@ -27,28 +29,21 @@ import {
   SeededStream,
 } from './seeding.js';
 import type { Stopped } from './stopped.js';
-import { TimeShare } from './time-share.js';
 import { WithheldEnds } from './withheld-ends.js';
 
-export interface NodeTracingOptions extends HoldSources, Pick<MonitorOptions, 'mustContain'> {
-  readonly mode: StreamMode | 'auto';
-  readonly budgetBytesPerS: number;
-  /** The windows of `auto` keep only to a budget that the user has set. */
-  readonly isBudgetSet: boolean;
+export interface NodeTracingOptions
+  extends HoldSources,
+    TraceLimitsOptions,
+    Pick<MonitorOptions, 'mustContain'> {
   readonly needsServerLimit: boolean;
-  readonly windowMs: number;
-  /** Of all time, for windows. */
-  readonly share: number;
   readonly selection: TraceSelection;
-  readonly server: {
+  readonly server: TraceLimitsOptions['server'] & {
     readonly open: typeof openMonitor;
     readonly check: typeof checkServer;
-    readonly readTotals: typeof readTotals;
   };
   readonly port: Omit<TracePort, 'countStream' | 'emit'>;
   readonly emit: TracePort['emit'];
   readonly countStream: TracePort['countStream'];
-  readonly clock: Clock;
   readonly onInternalError: (error: unknown) => void;
 }
 
@@ -71,13 +66,15 @@ interface Stream {
   readonly unseeded: string[];
   seededMs: number;
   countedBytes: number;
+  /** Why a window was kept open at the last tick. */
+  need?: WindowNeed | undefined;
+  /** Since when a window delays the stream that stays open. */
+  delaysSinceMs?: number | undefined;
 }
 
 const RETRY_MS = { connection: 1000, no_server_limit: 5000, refused: 15_000 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
-/** A holder may come back right after a restart or a failover, so `auto` then measures the server sooner. */
-const URGENT_SAMPLE_MS = 100;
 /** Between its windows, `auto` checks this often that one could open, so that its state is true. */
 const RECHECK_MS = 5000;
 /** A stream that is open anyway can wait this long for a token at no cost to Redis. */
@@ -91,10 +88,10 @@ const MOVE_IN = 'restore-asking';
 /**
  * Decides when MONITOR is open on one server. The state is the first that applies:
  *
- * - `off`: the server is not checked yet, a check or a window has failed, or `auto` finds it short of CPU. It is checked
+ * - `off`: the server is not checked yet, a check or a window has failed, or `auto` finds it overloaded. It is checked
  *   again after a pause.
- * - `always`: one stream stays open. It pauses after an overload, and with `auto` while the server is busy.
- * - `after-expiry`: a window is open while a holder is awaited, within the share of the time.
+ * - `always`: one stream stays open. It pauses after an overload, and with `auto` while it costs too much.
+ * - `after-expiry`: a window is open while a holder is awaited, within the budgets.
  */
 export class NodeTracing {
   readonly node: SampledNode;
@@ -103,12 +100,9 @@ export class NodeTracing {
   readonly #tracer: Tracer;
   readonly #awaited: AwaitedHolds;
   readonly #doubted: WithheldEnds;
-  readonly #share: TimeShare;
-  /** Undefined in the other modes. */
-  readonly #auto: AutoMode | undefined;
+  readonly #limits: TraceLimits;
   readonly #leaseProbe = new LeaseProbe();
   readonly #overloads = { always: 0, 'after-expiry': 0 };
-  readonly #totals = { bytes: 0, windowMs: 0 };
   readonly #closing = new Set<Promise<void>>();
   #stream: Stream | undefined;
   /** A check or an opening that is in flight. */
@@ -119,7 +113,8 @@ export class NodeTracing {
   #endsBy: UnfollowedReason | undefined;
   /** Undefined until a check has passed. */
   #checkedMs: number | undefined;
-  #sampledMs = Number.NEGATIVE_INFINITY;
+  /** Windows were chosen, and no stream has stayed open since. */
+  #hasWindows = false;
   #isCluster = false;
   #connection: number;
   #serverId: string | undefined;
@@ -127,7 +122,7 @@ export class NodeTracing {
   #isClosed = false;
 
   constructor(node: SampledNode, isOwnKey: (key: string) => boolean, options: NodeTracingOptions) {
-    const { mode, clock, port, selection, share, windowMs } = options;
+    const { mode, clock, port, selection, windowMs } = options;
     const onEvicted = () => port.countEvicted();
     const waitForTokenMs = mode === 'after-expiry' ? windowMs : WAIT_FOR_TOKEN_MS;
     this.node = node;
@@ -135,8 +130,7 @@ export class NodeTracing {
     this.#isOwnKey = isOwnKey;
     this.#connection = node.redis.connections();
     this.#countedMs = clock.monoMs();
-    this.#share = new TimeShare(share, windowMs);
-    this.#auto = mode === 'auto' ? new AutoMode(options.budgetBytesPerS) : undefined;
+    this.#limits = new TraceLimits(node, () => this.#stream !== undefined, options);
     this.#awaited = new AwaitedHolds({
       ...{ clock, windowMs, waitForTokenMs, onEvicted },
       emit: (event) => this.#emit(event),
@@ -159,14 +153,21 @@ export class NodeTracing {
 
   get state(): NodeState {
     if (this.#stream?.mode === 'always') return { mode: 'always', reason: 'ok' };
-    const stop = this.#pause ?? this.#auto?.overload;
+    const stop = this.#pause ?? this.#limits.overload;
     const mode = stop || this.#checkedMs === undefined ? 'off' : 'after-expiry';
-    const { reason, message } = stop ?? this.#alwaysPause ?? {};
+    const isAuto = this.#options.mode === 'auto';
+    const { reason, message } = stop ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
     if (reason && message) return { mode, reason, message };
-    const isChosen = this.#auto
-      ? this.#auto.isMeasured && Number.isFinite(this.#auto.quietFromMs)
-      : this.#options.mode === 'after-expiry';
+    const isChosen = this.#limits.isMeasured && this.#hasWindows;
     return isChosen && mode !== 'off' ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
+  }
+
+  get cost(): TraceCost | undefined {
+    return this.#limits.cost;
+  }
+
+  get reach(): WindowReach {
+    return this.#stream?.mode === 'always' ? 'whole' : this.#limits.reach;
   }
 
   /** Redis's clock since which all events are passed on. */
@@ -198,8 +199,9 @@ export class NodeTracing {
     const hold = holdOfKey(key, this.node.db);
     if (hold === undefined) return;
     if (this.tracedSinceUs === undefined) {
-      if (this.#whyNoStream() || !this.#options.port.claimWindow(key.resource)) return;
-      this.#awaited.expect(hold);
+      const claim = this.#whyNoStream() ? 'none' : this.#options.port.claimWindow(key.resource);
+      if (claim === 'none') return;
+      this.#awaited.expect(hold, claim);
     }
     this.#seedOrOpen(hold.key);
   }
@@ -209,8 +211,9 @@ export class NodeTracing {
     const { port } = this.#options;
     if (this.#awaited.expired(expiry)) return;
     const hold = holdOfEnd(expiry, this.node.db);
-    if (hold && port.claimWindow(expiry.resource)) {
-      this.#awaited.expect(hold);
+    const claim = hold ? port.claimWindow(expiry.resource) : 'none';
+    if (hold && claim !== 'none') {
+      this.#awaited.expect(hold, claim);
       this.#awaited.expired(expiry);
       this.#seedOrOpen(hold.key);
     }
@@ -222,8 +225,9 @@ export class NodeTracing {
   /** Only a deposed master has this hold, so for this server it is over. */
   stranded(seen: Observation): void {
     const hold = holdOfStranded(seen, this.node.db);
-    if (hold === undefined || !this.#options.port.claimWindow(hold.resource)) return;
-    this.#awaited.stranded(hold);
+    const claim = hold ? this.#options.port.claimWindow(hold.resource) : 'none';
+    if (hold === undefined || claim === 'none') return;
+    this.#awaited.stranded(hold, claim);
     // Until the next tick the stream may still be that of the old master, where a release succeeds.
     if (this.#connection === this.node.redis.connections()) this.#seedOrOpen(hold.key);
   }
@@ -256,7 +260,7 @@ export class NodeTracing {
     const connection = this.node.redis.connections();
     // The new connection may lead to another server, with other settings.
     if (connection !== this.#connection && this.#connection > 0) {
-      this.#auto?.restart();
+      this.#limits.restart();
       this.#end('connection');
       // Holders come back right after a failover, so the next attempt does not wait.
       this.#pause = {
@@ -266,7 +270,8 @@ export class NodeTracing {
       };
     }
     this.#connection = connection;
-    if (this.#auto) void this.#sampleIfDue(this.#auto).catch(this.#options.onInternalError);
+    void this.#limits.sampleIfDue(() => this.awaitsHolder).catch(this.#options.onInternalError);
+    this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
     if (this.#stream) this.#endIfDue(this.#stream);
     if (this.#stream) this.#seedMore(this.#stream);
     this.#startIfDue();
@@ -275,6 +280,7 @@ export class NodeTracing {
   /** Never rejects. @param reason why the awaited holders are given up */
   async close(reason: UnfollowedReason): Promise<void> {
     this.#isClosed = true;
+    this.#limits.close();
     this.#end(reason);
     this.#awaited.end();
     await this.#attempt;
@@ -286,12 +292,13 @@ export class NodeTracing {
     const stream = { sinceUs: this.#stream?.monitor.sinceUs ?? Infinity, endsBy };
     if (this.#awaited.take(event, stream)) return;
     const mayAwait = event.kind === 'lapsed' && !port.needsNoWindow(event.hold.resource);
+    const claim = mayAwait ? port.claimWindow(event.hold.resource) : 'none';
     if (this.#stream?.mode === 'always') {
       const isAwaited =
-        mayAwait && port.claimWindow(event.hold.resource) && this.#awaited.lapsed(event, 'confirmed', stream);
+        mayAwait && claim !== 'none' && this.#awaited.lapsed(event, 'confirmed', claim, stream);
       if (!isAwaited) this.#emit(event);
     } else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event);
-    else if (mayAwait) this.#awaited.lapsed(event, 'suspected', stream);
+    else if (mayAwait) this.#awaited.lapsed(event, 'suspected', claim, stream);
   }
 
   /** The watch has counted a hold that ended before the stream, so the stream adds to it only what a window would. */
@@ -305,10 +312,10 @@ export class NodeTracing {
   /** Undefined if a stream is open, or could open now for a new expiry. */
   #whyNoStream(): UnfollowedReason | undefined {
     if (this.#stream) return undefined;
-    const stop = this.#pause ?? this.#auto?.overload;
+    const stop = this.#pause ?? this.#limits.overload;
     if (stop) return stop.reason;
-    if (this.#auto?.isMeasured === false) return 'starting';
-    return this.#isAlwaysDue() || this.#share.allowsOpening('first') ? undefined : 'time_share';
+    if (!this.#limits.isMeasured) return 'starting';
+    return this.#isAlwaysDue() ? undefined : this.#limits.whyNotOpen('first');
   }
 
   #seedOrOpen(key: string): void {
@@ -316,48 +323,42 @@ export class NodeTracing {
     else this.#startIfDue();
   }
 
-  /** @param graceMs how long an open window may delay the attempt */
-  #isAlwaysDue(graceMs = 0): boolean {
-    const { mode, clock } = this.#options;
-    if (mode === 'after-expiry' || this.#auto?.isMeasured === false) return false;
-    const fromMs = Math.max(this.#alwaysPause?.untilMs ?? -Infinity, this.#auto?.quietFromMs ?? -Infinity);
-    return clock.monoMs() >= fromMs + graceMs;
+  #isAlwaysDue(): boolean {
+    return (
+      this.#limits.wantsAlways && this.#options.clock.monoMs() >= (this.#alwaysPause?.untilMs ?? -Infinity)
+    );
   }
 
-  async #sampleIfDue(auto: AutoMode): Promise<void> {
-    const { clock, server } = this.#options;
-    const isUrgent = !auto.isMeasured && this.awaitsHolder;
-    if (clock.monoMs() < this.#sampledMs + (isUrgent ? URGENT_SAMPLE_MS : SAMPLE_EVERY_MS)) return;
-    const connection = this.#connection;
-    this.#sampledMs = Infinity;
-    const totals = await server.readTotals(this.node);
-    this.#sampledMs = clock.monoMs();
-    if (totals && connection === this.node.redis.connections())
-      auto.add(totals, { ...this.#totals }, clock.monoMs());
+  #endIfDue(stream: Stream): void {
+    if (this.#limits.overload) this.#end('over_budget');
+    else if (stream.mode === 'after-expiry') this.#endWindowIfDue(stream);
+    else if (!this.#isAlwaysDue()) this.#end('over_budget');
   }
 
-  #endIfDue({ mode }: Stream): void {
-    if (mode === 'always') {
-      if (!this.#isAlwaysDue()) this.#end('over_budget');
-      return;
-    }
-    const { need } = this.#awaited;
-    if (need === undefined) this.#end('time_share', { isCalm: true });
-    else if (this.#share.isSpent(need)) this.#end('time_share');
-    else if (this.#auto?.overload || this.#isAlwaysDue(this.#options.windowMs)) this.#end('over_budget');
+  /** A change of the mode is a gap, so the awaited holders get one more window's time before it. */
+  #endWindowIfDue(stream: Stream): void {
+    const { clock, windowMs } = this.#options;
+    const nowMs = clock.monoMs();
+    stream.need = this.#awaited.need;
+    stream.delaysSinceMs = this.#isAlwaysDue() ? (stream.delaysSinceMs ?? nowMs) : undefined;
+    const shortage = stream.need && this.#limits.whyClose(stream.need);
+    if (stream.need === undefined) this.#end('time_share', { isCalm: true });
+    else if (shortage) this.#end(shortage);
+    else if (nowMs - (stream.delaysSinceMs ?? nowMs) >= windowMs) this.#end('over_budget');
   }
 
   #startIfDue(): void {
-    const { clock, onInternalError } = this.#options;
+    const { mode, clock, onInternalError } = this.#options;
     const nowMs = clock.monoMs();
     if (this.#isClosed || this.#stream || this.#attempt) return;
     if (this.#pause && nowMs < this.#pause.untilMs) return;
     // Even a check may open MONITOR for a moment.
-    if (this.#auto && (!this.#auto.isMeasured || this.#auto.overload)) return;
+    if (!this.#limits.isMeasured || this.#limits.overload) return;
     const { need } = this.#awaited;
     // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
-    const needsWindow = (need && this.#share.allowsOpening(need)) || this.#pause?.reason === 'refused';
-    const isCheckDue = this.#checkedMs === undefined || (this.#auto && nowMs >= this.#checkedMs + RECHECK_MS);
+    const needsWindow = (need && !this.#limits.whyNotOpen(need)) || this.#pause?.reason === 'refused';
+    const isCheckDue =
+      this.#checkedMs === undefined || (mode === 'auto' && nowMs >= this.#checkedMs + RECHECK_MS);
     let attempt: Promise<void>;
     if (this.#isAlwaysDue()) attempt = this.#open('always');
     else if (needsWindow) attempt = this.#open('after-expiry');
@@ -369,8 +370,8 @@ export class NodeTracing {
   }
 
   #serverOptions(mode: StreamMode): ServerOptions {
-    const { clock, budgetBytesPerS, isBudgetSet, needsServerLimit } = this.#options;
-    const mayExceedBudget = mode === 'after-expiry' && !isBudgetSet && this.#auto?.knowsCpu === true;
+    const { clock, budgetBytesPerS, needsServerLimit } = this.#options;
+    const mayExceedBudget = this.#limits.mayExceedBudget(mode);
     const leaseProbe = this.#leaseProbe;
     return { node: this.node, clock, leaseProbe, budgetBytesPerS, needsServerLimit, mayExceedBudget };
   }
@@ -411,6 +412,7 @@ export class NodeTracing {
     this.#checkedMs = openedMs;
     this.#pause = undefined;
     if (mode === 'always') this.#alwaysPause = undefined;
+    this.#hasWindows &&= mode !== 'always';
     seeded.begin(monitor.sinceUs);
     this.#seedMore(stream, urgent);
     void monitor.ended
@@ -471,10 +473,6 @@ export class NodeTracing {
       this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
       return;
     }
-    if (this.#auto && mode === 'always' && reason === 'over_budget') {
-      this.#auto.wasBusy(nowMs);
-      return;
-    }
     // After-expiry backs off less, because its next attempt is only a check.
     const longestMs = mode === 'always' ? BACKOFF_MS.longest : BACKOFF_MS.longest / 10;
     const pause = {
@@ -506,14 +504,11 @@ export class NodeTracing {
     const { clock, countStream } = this.#options;
     const stream = this.#stream;
     const elapsedMs = clock.monoMs() - this.#countedMs;
-    const windowMs = stream?.mode === 'after-expiry' ? elapsedMs : 0;
+    const bytes = stream ? stream.monitor.counts.bytes - stream.countedBytes : 0;
     this.#countedMs += elapsedMs;
-    this.#share.pass(elapsedMs, windowMs);
+    this.#limits.pass(elapsedMs, stream && { mode: stream.mode, need: stream.need, bytes });
     if (stream === undefined) return;
-    const bytes = stream.monitor.counts.bytes - stream.countedBytes;
     countStream(elapsedMs, bytes);
     stream.countedBytes += bytes;
-    this.#totals.bytes += bytes;
-    this.#totals.windowMs += windowMs;
   }
 }

@@ -16,6 +16,11 @@ export function sizeText(bytes: number): string {
   return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / 1e6).toFixed(1))} MB`;
 }
 
+/** A share of CPU time for a message, such as `3.7% of a core`. */
+export function coreText(share: number): string {
+  return `${Number(Math.max(0.1, share * 100).toFixed(share < 0.1 ? 1 : 0))}% of a core`;
+}
+
 export function connectionFailed(cause: string): Stopped {
   return { reason: 'connection', message: `The trace has no connection to Redis: ${cause}.` };
 }

@@ -15,14 +15,23 @@ import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
-import { readTotals } from './auto-mode.js';
 import type { StartDrain } from './drain-worker.js';
 import { EndingLeases } from './ending-leases.js';
-import type { KeyUses, TracedParties, TracePort, TraceState, Tracing } from './events.js';
+import {
+  type KeyUses,
+  type TraceCost,
+  type TracedParties,
+  type TracePort,
+  type TraceState,
+  type Tracing,
+  WINDOW_REACHES,
+  type WindowReach,
+} from './events.js';
 import { checkServer, openMonitor } from './monitor.js';
 import { type NodeState, NodeTracing, type NodeTracingOptions } from './node-tracing.js';
 import { blindSpotOf } from './observations.js';
 import { readHolders } from './seeding.js';
+import { readTotals } from './server-load.js';
 import { logTracing } from './state-log.js';
 import { TokenChecks } from './token-checks.js';
 
@@ -70,6 +79,15 @@ export class StoreTracing implements Tracing {
 
   state(): TraceState {
     return this.#state;
+  }
+
+  cost(): TraceCost | undefined {
+    return [...this.#nodes.values()].flatMap(({ cost }) => cost ?? []).sort((a, b) => b.share - a.share)[0];
+  }
+
+  reach(): WindowReach {
+    const reaches = [...this.#nodes.values()].map(({ reach }) => reach);
+    return WINDOW_REACHES.find((one) => reaches.includes(one)) ?? 'whole';
   }
 
   start(): void {
@@ -228,6 +246,8 @@ export function makeTracing(
     const state = { mode, reason: 'ok' } as const;
     return {
       state: () => state,
+      cost: () => undefined,
+      reach: () => 'whole',
       observed: () => NOT_TRACED,
       awaitHolder: () => {},
       awaitStranded: () => {},
@@ -244,7 +264,7 @@ export function makeTracing(
     isBudgetSet: settings.isTraceBudgetSet,
     needsServerLimit: !settings.traceAcceptRisk,
     windowMs: settings.traceWindowMs,
-    share: settings.traceShare,
+    share: mode !== 'auto' || settings.isTraceShareSet ? settings.traceShare : undefined,
     mustContain: longestParts(context.patterns),
     selection: {
       locksOf,

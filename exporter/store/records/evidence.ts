@@ -8,6 +8,7 @@ import {
   CONNECTION_HINTS,
   type ConnectionWatch,
 } from '../../sources/connections/connection-watch.js';
+import type { WindowReach } from '../../sources/trace/events.js';
 import type { ResourceRecord } from './record.js';
 
 /** Whether the exporter would notice a holder that outlives its lock. `text` gives the condition, or the obstacle. */
@@ -22,6 +23,8 @@ export interface StoreFacts {
   /** `--sample-mode` is `watch`. */
   readonly isWatchAsked: boolean;
   readonly isReplica: boolean;
+  /** Default `whole`. */
+  readonly windowReach?: WindowReach | undefined;
   /** How far back to look when measuring how often Redis's client connections close. */
   readonly periodMs: number;
   /** State of Redis's client connections, from CLIENT LIST. Undefined without `--watch-connections`. */
@@ -42,12 +45,17 @@ const MIN_STABLE_SHARE = 0.9;
  */
 export function tokenEvidence(
   { sources = [], library }: ResourceRecord,
-  { isReplica }: StoreFacts,
+  { isReplica, windowReach }: StoreFacts,
   { hasUnfollowed }: { readonly hasUnfollowed: boolean },
 ): Evidence | undefined {
   if (!sources.includes('trace') || !lateHolderSigns(libraryById(library)).token) return undefined;
   if (isReplica) return no('replica', 'a replica does not get the commands of a late holder; use the master');
-  if (!hasUnfollowed) return yes('when its holder comes back with its token');
+  if (windowReach === 'no_cpu')
+    return no('budget_spent', 'the trace has spent its budget of Redis’s CPU time on other expiries');
+  if (windowReach === 'no_time')
+    return no('budget_spent', 'the trace has spent --trace-share on other expiries; raise it');
+  const within = windowReach === 'first' ? ' within 30 s; the trace has no budget for longer waits now' : '';
+  if (!hasUnfollowed) return yes(`when its holder comes back with its token${within}`);
   const text = 'the trace did not wait for every holder; the log or the ticket says why';
   return { ...no('unfollowed', text), pages: 'at_times' };
 }

@@ -54,6 +54,7 @@ export class PagingReport {
       isTraceAsked: settings.trace !== 'off',
       isWatchAsked: settings.sampleMode === 'watch',
       isReplica: sampling?.watch.isOnReplica === true,
+      windowReach: sampling?.tracing.reach(),
       periodMs: history.periodMs(clock.monoMs()),
       connections: sampling?.connections,
       hasUnfollowed: reach.hasUnfollowed(resource),

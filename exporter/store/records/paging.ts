@@ -15,6 +15,8 @@ export interface PolicyFacts {
   readonly isFound: boolean;
   /** `--discover` found these keys and saw them deleted like released locks, but they may still be other data. */
   readonly isUnconfirmed?: boolean;
+  /** The keys nearly always expire, and the settings do not say whether they should. They get few windows. */
+  readonly isGuessedToExpire?: boolean;
   /**
    * `--discover` classed the resource as `mutex` until one of its keys expired, and as `unknown` since. The alert rules
    * look back half an hour for `kind="mutex"`, so this expiry can still page.
@@ -58,8 +60,10 @@ export function judgePaging(
   const token = tokenEvidence(record, facts, facts);
   if (token?.pages === 'yes') return token;
   const liveness = judgeOverruns(record, facts);
-  if (liveness.pages !== 'no') return liveness;
+  if (liveness.pages === 'yes') return liveness;
+  if (token?.reason === 'unfollowed' && facts.isGuessedToExpire) return no('settings', NEVER_RELEASED);
   if (token) return token;
+  if (liveness.pages !== 'no') return liveness;
   return pagesOnExpiries(record, facts)
     ? { ...liveness, text: `only three expiries in 15 minutes do; ${liveness.text}` }
     : liveness;

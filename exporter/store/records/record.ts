@@ -5,7 +5,7 @@ import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 const MIN_ENDS = 3;
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
-/** If a resource's locks are never released, their expiries start a MONITOR session at most this often. */
+/** If a resource's locks are seldom released, their expiries start a MONITOR session at most this often. */
 const WINDOW_EVERY_MS = 600_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -141,13 +141,17 @@ export class ResourceRecord {
   }
 
   /**
-   * Whether a MONITOR session may start now, to look for the holder of one of this resource's expired locks.
-   * Rate-limited for keys that only ever expire or may not be locks, because they would use up MONITOR's time budget.
+   * Whether the keys are probably meant to expire, because they nearly always do and no holder has come back.
+   * @param mayBeData the keys are not known to be locks, so their deletions are not taken for releases
    */
-  claimWindow(nowMs: number, mayBeData = false): boolean {
+  mostlyExpires({ mayBeData }: { readonly mayBeData: boolean }): boolean {
     const { released, expired, cameBack } = this.ends;
-    const isNeverReleased = (released === 0 || mayBeData) && expired >= MIN_ENDS && !cameBack;
-    if (isNeverReleased && nowMs - this.#windowMs < WINDOW_EVERY_MS) return false;
+    return expired >= MIN_ENDS * (1 + (mayBeData ? 0 : released)) && !cameBack;
+  }
+
+  /** Whether a key that is probably meant to expire may have a MONITOR session now, in case it is a lock after all. */
+  claimRareWindow(nowMs: number): boolean {
+    if (nowMs - this.#windowMs < WINDOW_EVERY_MS) return false;
     this.#windowMs = nowMs;
     return true;
   }

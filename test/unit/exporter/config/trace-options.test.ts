@@ -6,6 +6,8 @@ const load = (file: string) => loadConfig({ argv: ['--config=x.yml'], env: {}, r
 it.each([
   ['trace: off', { trace: 'off' }],
   ['trace: auto', { trace: 'auto', traceBudgetBytesPerS: 1_000_000, isTraceBudgetSet: false }],
+  ['trace: auto', { isTraceShareSet: false }],
+  ['trace-share: 10%', { isTraceShareSet: true }],
   ['trace-budget: 1MB', { isTraceBudgetSet: true }],
   [
     '{ stores: [{ store: a, trace-budget: 1MB }, { store: b, database: 1 }] }',

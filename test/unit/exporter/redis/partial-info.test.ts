@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { dataSetReader } from '../../../../exporter/redis/data-set.js';
 import { continuityOf } from '../../../../exporter/sources/keys/interruption.js';
-import { AutoMode, readTotals } from '../../../../exporter/sources/trace/auto-mode.js';
+import { AutoMode } from '../../../../exporter/sources/trace/auto-mode.js';
+import { readTotals } from '../../../../exporter/sources/trace/server-load.js';
+import { StreamCost } from '../../../../exporter/sources/trace/stream-cost.js';
 
 const WHOLE = ['maxmemory:0', 'maxmemory_policy:volatile-lru', 'evicted_keys:0', 'cmdstat_info:calls=1'];
 
@@ -39,7 +41,7 @@ it.each([
 
 it.each([
   ['bytes_received_per_sec:2000\r\ninstantaneous_ops_per_sec:50', true],
-  ['bytes_received_per_sec:900000\r\ninstantaneous_ops_per_sec:50', false],
+  ['bytes_received_per_sec:2000000\r\ninstantaneous_ops_per_sec:50', false],
   ['instantaneous_ops_per_sec:50', true],
   ['instantaneous_ops_per_sec:20000', false],
   ['', false],
@@ -47,8 +49,11 @@ it.each([
   const redis = {
     batch: async () => [Buffer.from(`total_commands_processed:9\r\n${stats}`), Buffer.from('')],
   };
-  const auto = new AutoMode(1e6);
-  for (let second = 0; second < 6; second += 1)
-    auto.add((await readTotals({ redis } as never)) as never, { bytes: 0, windowMs: 0 }, second * 1000);
-  expect([auto.isMeasured, auto.quietFromMs < 0]).toEqual([true, isQuiet]);
+  const node = { redis, readServerInfo: async () => ({}) };
+  const [auto, cost] = [new AutoMode(), new StreamCost()];
+  for (let atMs = 0; atMs < 6000; atMs += 1000) {
+    cost.add((await readTotals(node as never)) as never, { bytes: 0, openMs: 0, closedMs: 1000 }, atMs);
+    auto.judge(cost, atMs);
+  }
+  expect([auto.isMeasured, auto.isCheap]).toEqual([true, isQuiet]);
 });

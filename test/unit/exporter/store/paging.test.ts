@@ -82,6 +82,20 @@ it.each<[string, Case, string, RegExp]>([
   ['a sidecar', { record: { library: 'dapr' } }, 'no needs_trace', /^add --trace auto$/],
   ['the trace', traced(), 'yes ok', /token/],
   ['the trace of a replica', { ...traced(), isReplica: true }, 'no replica', /master/],
+  ['a spent budget', { ...traced(), windowReach: 'no_cpu' }, 'no budget_spent', /CPU time/],
+  [
+    'a spent share, and churn',
+    { ...traced(), ...connected({ stableShare: () => 0.4 }), windowReach: 'no_time' },
+    'no budget_spent',
+    /--trace-share/,
+  ],
+  ['a budget for first waits', { ...traced(), windowReach: 'first' }, 'yes ok', /within 30 s/],
+  [
+    'a throttle with few windows',
+    { ...traced(), hasUnfollowed: true, isGuessedToExpire: true },
+    'no settings',
+    /kind: mutex/,
+  ],
   ['a trace that gave up', { ...traced(), hasUnfollowed: true }, 'at_times unfollowed', /did not wait/],
   ['a traced plain DEL', traced('shedlock'), 'no needs_trace', /^add --watch-connections$/],
 ])('says whether a lost lock would page, with %s', (_, { record, ...facts }, answer, words) => {
@@ -117,11 +131,12 @@ it('gives keys that only ever expire a window every ten minutes, until a holder 
   const record = new ResourceRecord();
   const claims = (...minutes: number[]) =>
     minutes.map((minute) => {
-      const hasWindow = record.claimWindow(minute * 60_000);
+      const hasWindow =
+        !record.mostlyExpires({ mayBeData: false }) || record.claimRareWindow(minute * 60_000);
       record.ended('expired');
       return hasWindow;
     });
-  expect(claims(0, 1, 2, 3, 11, 12, 13)).toEqual([true, true, true, false, false, true, false]);
+  expect(claims(0, 1, 2, 3, 12, 13, 14)).toEqual([true, true, true, true, false, true, false]);
   record.ends.cameBack = true;
   expect(claims(14, 15)).toEqual([true, true]);
 });

@@ -396,6 +396,10 @@ describe('the page of a lock', () => {
 it.each([
   [{ mode: 'always', reason: 'ok' }, 'The trace runs all the time.'],
   [{ mode: 'after-expiry', reason: 'ok' }, 'Redis is busy, so the trace opens only when a lock expires.'],
+  [
+    { mode: 'always', reason: 'ok', cost: { share: 0.037, bytesPerS: 8e5 } },
+    'It costs Redis about 3.7% of a core, and reads 800 kB a second.',
+  ],
   [{ mode: 'off', reason: 'over_budget' }, 'not running as asked (over_budget). It is off.'],
 ] as const)('the overview says what --trace auto does now: %o', (state, text) => {
   const stores = [{ ...STORE, trace: { setting: 'auto', ...state } } as const];

@@ -1,0 +1,76 @@
+import type { SampledNode } from '../../redis/deployment.js';
+import { Info } from '../../redis/info.js';
+import { isRefusal } from './stopped.js';
+
+/** Commands that a server has run, and the bytes of their requests. */
+export interface Traffic {
+  readonly commands: number;
+  readonly inputBytes: number;
+}
+
+/** Totals of a server since its start. One that INFO does not show is undefined. */
+export interface ServerTotals {
+  readonly traffic: Traffic | undefined;
+  /** The present rate, which serves where the total is missing. */
+  readonly trafficPerS?: Traffic | undefined;
+  readonly cpuMs: number | undefined;
+  /** Rises every second while any exporter has a stream open. */
+  readonly monitorCalls?: number | undefined;
+  /** CPU time that MONITOR takes on this server to print one byte of text. */
+  readonly textUs: number;
+}
+
+/** A line of MONITOR is about this much longer than the request, because of its time and address. */
+const LINE_OVERHEAD_BYTES = 25;
+/** For a server that shows its commands, but not their size. */
+const ASSUMED_REQUEST_BYTES = 100;
+/** Newer servers print text faster. The first row that fits applies. */
+const TEXT_US = [
+  { field: 'valkey_version', from: 9, us: 0.005 },
+  { field: 'redis_version', from: 7.2, us: 0.013 },
+];
+const SLOWEST_TEXT_US = 0.049;
+
+/** Undefined if Redis does not answer. Never rejects. */
+export async function readTotals(
+  node: Pick<SampledNode, 'redis' | 'readServerInfo'>,
+): Promise<ServerTotals | undefined> {
+  const { section } = await node.readServerInfo();
+  const replies = await node.redis.batch(['stats', 'cpu', 'commandstats'].map((name) => ['INFO', name]));
+  if (replies.some((reply) => reply instanceof Error && !isRefusal(reply))) return undefined;
+  const [stats, cpu, calls] = replies.map(Info.of);
+  const [inputBytes, commands] = ['net_input_bytes', 'commands_processed'].map((name) =>
+    stats?.number(`total_${name}`),
+  );
+  // The main thread formats the stream. Other threads have cores of their own.
+  const [system, user] = ['sys', 'user'].map(
+    (part) => cpu?.number(`used_cpu_${part}_main_thread`) ?? cpu?.number(`used_cpu_${part}`),
+  );
+  return {
+    traffic: inputBytes === undefined || commands === undefined ? undefined : { commands, inputBytes },
+    trafficPerS: trafficRateOf(stats),
+    cpuMs: system === undefined || user === undefined ? undefined : (system + user) * 1000,
+    monitorCalls: calls?.calls('monitor'),
+    textUs: TEXT_US.find(({ field, from }) => (section?.version(field) ?? 0) >= from)?.us ?? SLOWEST_TEXT_US,
+  };
+}
+
+/** The traffic of one second, from INFO stats. Undefined if that shows no rate. */
+export function trafficRateOf(stats: Info | undefined): Traffic | undefined {
+  const [commands, kilobytes] = ['ops_per_sec', 'input_kbps'].map((name) =>
+    stats?.number(`instantaneous_${name}`),
+  );
+  // Azure Cache has its own name for the input.
+  const bytes = kilobytes === undefined ? stats?.number('bytes_received_per_sec') : kilobytes * 1024;
+  if (commands === undefined) return bytes === undefined ? undefined : trafficOfBytes(bytes);
+  return { commands, inputBytes: bytes ?? commands * ASSUMED_REQUEST_BYTES };
+}
+
+export function trafficOfBytes(inputBytes: number): Traffic {
+  return { commands: inputBytes / ASSUMED_REQUEST_BYTES, inputBytes };
+}
+
+/** Estimates what MONITOR would send for this traffic. Binary values and scripts make more. */
+export function streamBytesOf({ commands, inputBytes }: Traffic): number {
+  return inputBytes + commands * LINE_OVERHEAD_BYTES;
+}
