@@ -60,7 +60,8 @@ export const CAUSES = {
     fix: 'Find out why Redis restarted. With `appendonly yes` it keeps its locks.',
   },
   eviction: {
-    meaning: 'Redis evicted the lock because its memory was full, and named its key.',
+    meaning:
+      'Redis evicted the lock because its memory was full. Redis named its key, or the key vanished among evictions and the trace showed no release.',
     summary: 'Redis evicted the key',
     explanation: 'Redis evicted the key',
     fix: 'Set `maxmemory-policy noeviction`, or move the locks to a Redis without a cache.',

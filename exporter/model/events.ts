@@ -96,6 +96,16 @@ export interface PossibleExpiry {
   readonly openMs: number;
 }
 
+/** A key was gone within its lease while Redis was evicting keys, so it was released or evicted. */
+export interface PossibleEviction {
+  /** The hold as it counts if it was released. */
+  readonly release: ReleaseEvent;
+  /** Redis's clock when the key was found gone. Undefined for a lock with several holders, whose key may have stayed. */
+  readonly goneUs: number | undefined;
+}
+
+export type ReleaseEvent = ObservedEnd & { readonly kind: 'release'; readonly outcome: 'released' };
+
 /** Something happened between these two monotonic times. */
 export interface TimeSpan {
   readonly fromMs: number;
@@ -156,7 +166,7 @@ export type ObservedEvent =
       readonly outcome: 'renewed';
       readonly leftMs: number | undefined;
     })
-  | (ObservedEnd & { readonly kind: 'release'; readonly outcome: 'released' })
+  | ReleaseEvent
   | ExpiredEvent
   | DroppedEvent
   // A hold is no longer followed. With `hasEnded` it is over or out of sight, and nothing shows how it ended.
@@ -164,6 +174,7 @@ export type ObservedEvent =
       readonly kind: 'unwatched';
       readonly hasEnded: boolean;
       readonly lapse?: PossibleExpiry;
+      readonly early?: PossibleEviction;
     });
 
 /** One thing that happened to a hold, from any source. Every source passes these to `Store`. */

@@ -34,6 +34,8 @@ export type CallEvent = OfLock & {
 export interface AfterEnd extends ObservedEnd {
   /** `removed`: the key was deleted or overwritten within its lease. */
   readonly endedBy: 'expired' | 'removed';
+  /** It was removed by Redis, for lack of memory. Default false. */
+  readonly isEvicted?: boolean;
   /** The same hold, measured up to its end. */
   readonly end: ExpiredEvent;
 }
@@ -85,6 +87,8 @@ export interface TraceAnswer {
   readonly isFollowed: boolean;
   /** The event is an expiry whose holder should be looked for, and is not. Default false. */
   readonly isUnfollowed?: boolean;
+  /** The event is a release or an eviction, and an open stream may show which. Default false. */
+  readonly mayExplain?: boolean;
   /** Events that the trace held back until this one confirmed their hold. Apply them next. */
   readonly confirmed: readonly TracedEvent[];
 }

@@ -68,7 +68,7 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
       isReplica: info.isReplica,
       keys: info.keysByDatabase().get(db) ?? 0,
       evicted: info.number('evicted_keys'),
-      evictionPolicy: evictionPolicyOf(info),
+      evictionPolicy: info.evictionPolicy,
       connection,
     };
     return info.isCluster ? { ...data, migrations: info.calls('migrate') } : data;
@@ -125,12 +125,6 @@ export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Ori
   // Servers before version 7 do not report what they have loaded, and none counts the keys from its AOF.
   const sources = ['loading', 'aof_enabled', 'rdb_last_load_keys_loaded', 'rdb_last_load_keys_expired'];
   return { kind: sources.every((field) => info.number(field) === 0) ? 'empty' : 'other', uptimeMs };
-}
-
-/** Locks have a TTL, so the `volatile-` policies evict them too. With `maxmemory` 0 nothing is evicted; some managed servers do not show it. */
-function evictionPolicyOf(info: Info): string | undefined {
-  const policy = info.id('maxmemory_policy');
-  return policy === 'noeviction' || info.number('maxmemory') === 0 ? undefined : policy;
 }
 
 /** The name does not reveal evictions or mass deletion of single keys. */

@@ -1,4 +1,5 @@
 import { isClusterNode } from '../../contract/cluster-mode.js';
+import { sumBy } from '../model/basics.js';
 import type { SampleRedis } from './connection.js';
 import { isLastingRefusal } from './errors.js';
 
@@ -36,6 +37,15 @@ export class Info {
     return this.#find('(cmdstat_)') !== undefined;
   }
 
+  /**
+   * The `maxmemory-policy`, if it lets the server evict locks. Locks have a TTL, so the `volatile-` policies do too. With
+   * `maxmemory` 0 nothing is evicted; some managed servers do not show it. Section `memory`.
+   */
+  get evictionPolicy(): string | undefined {
+    const policy = this.id('maxmemory_policy');
+    return policy === 'noeviction' || this.number('maxmemory') === 0 ? undefined : policy;
+  }
+
   /** A field whose value is one short word. */
   id(name: string): string | undefined {
     return this.#find(`${name}:([\\w-]{1,40})\\r?$`);
@@ -71,6 +81,12 @@ export class Info {
   keysByDatabase(): ReadonlyMap<number, number> {
     const lines = [...this.#text.matchAll(/^db(\d+):keys=([1-9]\d*)/gm)];
     return new Map(lines.map(([, db, keys]) => [Number(db), Number(keys)]));
+  }
+
+  /** The share of all keys that have an expiry; 0 if the server does not say. Section `keyspace`. */
+  expiringShare(): number {
+    const lines = [...this.#text.matchAll(/^db\d+:keys=(\d+),expires=(\d+)/gm)];
+    return sumBy(lines, ([, , expires]) => Number(expires)) / sumBy(lines, ([, keys]) => Number(keys)) || 0;
   }
 
   #find(line: string): string | undefined {

@@ -3,7 +3,13 @@ import { entryOfObserved } from '../findings/timeline.js';
 import { libraryById } from '../libraries/all.js';
 import { lateHolderSigns } from '../libraries/late-holder.js';
 import { US_PER_MS } from '../model/basics.js';
-import type { DroppedEvent, ExpiredEvent, ObservedEnd, ObservedEvent } from '../model/events.js';
+import type {
+  DroppedEvent,
+  ExpiredEvent,
+  ObservedEnd,
+  ObservedEvent,
+  ReleaseEvent,
+} from '../model/events.js';
 import type { CallEvent, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
 import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
@@ -37,7 +43,15 @@ export class ObservedHolds {
   constructor(context: ObservedHoldsContext) {
     this.#context = context;
     this.unreleased = new UnreleasedHolds(context);
-    this.#unknownEnds = new UnknownEnds({ ...context, count: context.metrics.countUnknownEnd });
+    this.#unknownEnds = new UnknownEnds({
+      ...context,
+      count: context.metrics.countUnknownEnd,
+      onReleased: (release, { isTraced }) => {
+        context.metrics.recordObserved(release);
+        this.#learn(release);
+        if (!isTraced) this.#count(release);
+      },
+    });
   }
 
   /**
@@ -53,7 +67,9 @@ export class ObservedHolds {
   read(event: ObservedEvent, trace: TraceAnswer): void {
     const { clock, metrics, coverage, reach, hotKeys } = this.#context;
     const record = coverage.of(event.resource);
-    const isTraced = reach.covers(event, trace.tracedSinceUs);
+    // An unknown end has the time of the last reading, which may be from before the stream that shows the release.
+    const change = (event.kind === 'unwatched' && event.early?.release) || event;
+    const isTraced = reach.covers(change, trace.tracedSinceUs);
     this.unreleased.changeRead(event);
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
@@ -61,10 +77,11 @@ export class ObservedHolds {
     // is not created early, because a `lost_total` of 0 would claim that late holders are seen.
     if (event.kind === 'acquire' && event.hasReplicas && record.sources?.includes('trace'))
       metrics.countDropped(event.resource, 'failover', 0);
-    if (event.kind === 'release') record.ended('released', lengthOf(event), event.owner);
-    if (event.kind === 'release' && event.holdMs !== undefined) record.measured(event.holdMs);
-    if (event.kind === 'unwatched' && event.hasEnded)
-      this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs());
+    if (event.kind === 'release') this.#learn(event);
+    if (event.kind === 'unwatched' && event.hasEnded) {
+      const early = trace.mayExplain ? event.early : undefined;
+      this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs(), early);
+    }
     if (event.kind === 'unwatched' && event.lapse) {
       const isOverdue = event.lapse.openMs > record.ends.longestMs;
       this.unreleased.mayHaveExpired(this.#lockOf(event.key), event.lapse.expiry, { ...trace, isOverdue });
@@ -87,8 +104,12 @@ export class ObservedHolds {
     const { findings, reach } = this.#context;
     const { resource } = event;
     if (event.streamMode === 'always') reach.reached(event.serverId, event.serverUs);
-    if (event.kind === 'release' || event.kind === 'ended') this.#unknownEnds.traced(event);
+    const isWindow = event.streamMode !== 'always';
+    // A window does not count an eviction, which therefore stays an unknown end of the watch.
+    if (event.kind === 'release' || (event.kind === 'ended' && !(isWindow && event.isEvicted)))
+      this.#unknownEnds.traced(event);
     if ('end' in event) this.#afterEnd(event);
+    else if (isWindow && event.kind === 'release') return;
     else if ('attempts' in event) {
       if (reach.knowsCalls(resource)) this.#countCall(event);
     } else if (event.kind === 'blind_spot') {
@@ -100,6 +121,12 @@ export class ObservedHolds {
       findings.holderSeen(event);
       if (!reach.isMisread(resource)) this.#count(event);
     } else if (event.kind !== 'unwatched' && !reach.isMisread(resource)) this.#count(event);
+  }
+
+  #learn(release: ReleaseEvent): void {
+    const record = this.#context.coverage.of(release.resource);
+    record.ended('released', lengthOf(release), release.owner);
+    if (release.holdMs !== undefined) record.measured(release.holdMs);
   }
 
   #countCall(call: CallEvent): void {

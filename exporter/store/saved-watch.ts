@@ -11,6 +11,7 @@ import { COUNT_NAMES } from '../model/counts.js';
 import { RECENT_MS } from '../model/figures.js';
 import { type SavedHold, savedHoldSchema, saveHold } from '../sources/keys/saved-hold.js';
 import type { RedisSources } from '../sources/redis-sources.js';
+import { type LargeValues, savedLargeValueSchema } from '../sources/trace/large-values.js';
 import type { CountHistory } from './figures.js';
 import type { Coverage } from './records/coverage.js';
 
@@ -35,6 +36,7 @@ const savedWatchSchema = z.object({
   resources: z.array(resourceSchema),
   holds: z.array(savedHoldSchema),
   omittedHolds: count,
+  largeValue: savedLargeValueSchema.optional(),
 });
 type SavedWatch = z.infer<typeof savedWatchSchema>;
 
@@ -45,6 +47,7 @@ interface Store {
   readonly history: CountHistory;
   readonly discovery: StoreDiscovery;
   readonly findings: Findings;
+  readonly largeValues: LargeValues;
 }
 
 interface SavingContext {
@@ -80,6 +83,7 @@ export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
     resources,
     holds: oldest.flatMap((hold) => saveHold(hold, clock) ?? []),
     omittedHolds: open.length - oldest.length,
+    largeValue: store.largeValues.saved,
   };
 }
 
@@ -99,6 +103,7 @@ export function restoreWatch(
     const record = Object.assign(coverage.of(resource), facts, { earlierCounts: counts });
     Object.assign(record.ends, ends);
   }
+  store.largeValues.saved ??= saved.largeValue;
   if (saved.finds) discovery.restore(saved.finds);
   for (const { name, example } of discovery.view()?.resources ?? []) {
     const record = coverage.of(name);

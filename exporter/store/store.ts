@@ -29,6 +29,7 @@ import { type FreedHold, Ledger } from '../sources/client/ledger.js';
 import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import type { UnfollowedReason } from '../sources/trace/events.js';
+import { LargeValues } from '../sources/trace/large-values.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
 import { usualHoldMs } from './hold-limits.js';
@@ -77,6 +78,7 @@ export class Store implements ReportPort {
   readonly coverage: Coverage;
   readonly history: CountHistory;
   readonly leaseUse: LeaseUseLog;
+  readonly largeValues: LargeValues;
   readonly stateFile: StateFile | undefined;
   readonly discovery: StoreDiscovery;
   /** Readers of Redis: periodic SCAN, change notifications and MONITOR. Undefined with `--sample-mode off`. */
@@ -108,6 +110,7 @@ export class Store implements ReportPort {
     this.coverage = coverage;
     this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
+    this.largeValues = new LargeValues(clock);
     this.#nameResource = createResourceNamer(settings);
     this.#hotKeys = new HotKeys(clock.monoMs(), DEFAULT_HOT_KEYS, {
       longestHeld: () =>
@@ -454,6 +457,7 @@ export class Store implements ReportPort {
       usesLibrary: (id) => [...this.coverage.all.values()].some(({ library }) => library === id),
       countDropped: (table) => metrics.count('exporter_ledger_evicted_total', 1, table),
       trace: {
+        largeValues: this.largeValues,
         emit: (event) => this.applyObserved(event),
         traceChanged: (state) => {
           metrics.publishTracing(state);

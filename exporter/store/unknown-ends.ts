@@ -1,4 +1,4 @@
-import type { Observation } from '../model/events.js';
+import type { Observation, PossibleEviction, ReleaseEvent } from '../model/events.js';
 
 /**
  * How long to wait for MONITOR to show the end of a hold, after a change notification has shown it. If reading MONITOR
@@ -11,6 +11,8 @@ const MAX_ENDS_EACH = 8;
 
 export interface UnknownEndsContext {
   readonly count: (resource: string) => void;
+  /** Counts a hold that may have been evicted, because MONITOR has shown its release. */
+  readonly onReleased: (release: ReleaseEvent, how: { readonly isTraced: boolean }) => void;
   /** Redis server time since which MONITOR has shown every command for the key. Undefined if it does not now. */
   readonly tracedSinceUs: (key: string) => number | undefined;
 }
@@ -18,9 +20,11 @@ export interface UnknownEndsContext {
 interface Waiting extends Pick<Observation, 'resource' | 'key' | 'owner' | 'serverUs'> {
   readonly tracedSinceUs: number | undefined;
   readonly dueMs: number;
+  /** Set if the hold was either released or evicted. */
+  readonly release: ReleaseEvent | undefined;
 }
 
-type TracedEnd = Pick<Observation, 'owner' | 'serverUs'>;
+type TracedEnd = Pick<Observation, 'owner' | 'serverUs'> & { readonly isRelease: boolean };
 
 /**
  * Counts the holds for which change notifications cannot show whether they were released or expired. A hold is not
@@ -40,45 +44,64 @@ export class UnknownEnds {
   /**
    * Counts a hold whose outcome is unknown. If MONITOR covers the hold, first waits for it to show the outcome.
    * @param tracedSinceUs start of the MONITOR stream that covers this hold; undefined if there is none
+   * @param early set if any stream, also a window, may show that the hold was released and not evicted
    */
   add(
     { resource, key, owner, serverUs }: Observation,
     tracedSinceUs: number | undefined,
     nowMs: number,
+    early?: PossibleEviction,
   ): void {
-    const end = { resource, key, owner, serverUs, tracedSinceUs, dueMs: nowMs + TRACE_LAG_MS };
-    if (this.#isSeen(end)) return;
-    if (tracedSinceUs === undefined || this.#waiting.length >= MAX_WAITING) this.#context.count(resource);
-    else this.#waiting.push(end);
+    const dueMs = nowMs + TRACE_LAG_MS;
+    const end = { resource, key, owner, serverUs, tracedSinceUs, dueMs, release: early?.release };
+    if (this.#settle(end)) return;
+    const mayBeShown = tracedSinceUs !== undefined || early !== undefined;
+    if (mayBeShown && this.#waiting.length < MAX_WAITING) this.#waiting.push(end);
+    else this.#context.count(resource);
   }
 
   /** Records that MONITOR showed the end of a hold. */
-  traced({ key, owner, serverUs }: Observation): void {
+  traced({ key, owner, serverUs, outcome }: Observation & { readonly outcome?: string }): void {
     const { now } = this.#ended;
     const ends = now.get(key) ?? [];
     if (ends.length === 0 && now.size < MAX_ENDED_KEYS) now.set(key, ends);
-    if (ends.push({ owner, serverUs }) > MAX_ENDS_EACH) ends.shift();
+    if (ends.push({ owner, serverUs, isRelease: outcome === 'released' }) > MAX_ENDS_EACH) ends.shift();
   }
 
   /** Counts the waiting holds whose outcome MONITOR has not shown within `TRACE_LAG_MS`. Call it every second. */
   tick(nowMs: number): void {
     const { now, before, untilMs } = this.#ended;
-    const waiting = this.#waiting;
+    const waiting = this.#waiting.filter((end) => !this.#settle(end));
     this.#waiting = waiting.filter(({ dueMs }) => dueMs > nowMs);
     for (const end of waiting) {
       const { resource, key, tracedSinceUs, dueMs } = end;
       if (dueMs > nowMs) break;
       const isUnbroken =
-        (now.has(key) || before.has(key)) && this.#context.tracedSinceUs(key) === tracedSinceUs;
-      if (!isUnbroken && !this.#isSeen(end)) this.#context.count(resource);
+        tracedSinceUs !== undefined &&
+        (now.has(key) || before.has(key)) &&
+        this.#context.tracedSinceUs(key) === tracedSinceUs;
+      if (!isUnbroken) this.#context.count(resource);
+      // A hot key has more ends than are kept.
+      else if (end.release && this.#endsOf(key).every(({ isRelease }) => isRelease))
+        this.#context.onReleased(end.release, { isTraced: true });
     }
     if (nowMs >= untilMs) this.#ended = { now: new Map(), before: now, untilMs: nowMs + 3 * TRACE_LAG_MS };
   }
 
-  /** Whether MONITOR showed this owner's hold of the key end at or after `serverUs`, when the key was last read. */
-  #isSeen({ key, owner, serverUs }: Waiting): boolean {
+  /** Whether MONITOR showed this hold end since its key was last read. Reports a release that was in doubt. */
+  #settle({ key, owner, serverUs, release, tracedSinceUs }: Waiting): boolean {
+    const shown = this.#endsOf(key).find((end) =>
+      owner === undefined
+        ? end.isRelease && end.serverUs >= (release?.notBeforeUs ?? Infinity)
+        : end.owner === owner && end.serverUs >= serverUs,
+    );
+    if (release && shown?.isRelease)
+      this.#context.onReleased(release, { isTraced: tracedSinceUs !== undefined });
+    return shown !== undefined;
+  }
+
+  #endsOf(key: string): TracedEnd[] {
     const { now, before } = this.#ended;
-    const ends = [...(now.get(key) ?? []), ...(before.get(key) ?? [])];
-    return owner !== undefined && ends.some((end) => end.owner === owner && end.serverUs >= serverUs);
+    return [...(before.get(key) ?? []), ...(now.get(key) ?? [])];
   }
 }

@@ -325,6 +325,7 @@ export class UnreleasedHolds {
     const hold = this.#holdOf(lock, event.end, isStranded ? 'dropped' : undefined);
     if (isStranded && hold.end !== 'dropped')
       Object.assign(hold, { end: 'dropped', cause: 'failover', failover: 'old_master', length: 'withheld' });
+    if (event.isEvicted) hold.cause ??= 'eviction';
     switch (event.kind) {
       case 'ended':
         hold.trace ??= { holder: 'awaited' };

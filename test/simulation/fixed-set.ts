@@ -1,4 +1,4 @@
-import { HOUR, MINUTE } from './clock.js';
+import { HOUR, MINUTE, SECOND } from './clock.js';
 import { PAIR_WORLDS, scenario } from './pair-worlds.js';
 import type { Scenario, World } from './scenario.js';
 
@@ -27,7 +27,7 @@ const KILLED_THEN_LATE = [
   scenario(['mutex', 'token', 'per-process', 'late'], ...minutes(14, 18)),
 ];
 const CACHE = { redis: 'full-cache', hasNeighbour: true } as const;
-const PAGES = { redis: 'many-bytes', hasNeighbour: true } as const;
+const PAGES = { redis: 'many-bytes', cache: { pagesPerS: 7 }, hasNeighbour: true } as const;
 
 /** Faults that were seen on a real Redis. Each has a control, which differs in one point and was healthy there. */
 const SEEN_ON_REDIS: readonly World[] = [
@@ -65,3 +65,21 @@ const HOURS_LATER = world('hours-later', 150, [
 
 /** The worlds that CI plays. */
 export const FIXED_SET: readonly World[] = [...PAIR_WORLDS, ...SEEN_ON_REDIS, HOURS_LATER];
+
+/** Six hours with twelve killed and twelve late holders in each, beside a throttle. */
+const KILLED_FOR_HOURS = [
+  scenario(['mutex', 'token', 'per-holder', 'killed'], ...minutes(2, 352, 5)),
+  { ...scenario(['mutex', 'token', 'pool', 'late'], ...minutes(5, 355, 10)), lateMs: 30 * SECOND },
+  { ...scenario(['try-lock', 'redisson', 'pool', 'late'], ...minutes(10, 350, 10)), lateMs: 30 * SECOND },
+  scenario(['throttle', 'token', 'per-process', 'none']),
+];
+
+/** Too long for CI, so only `--world` plays them. An open stream costs 20 % of a core in each. */
+export const LONG_WORLDS: readonly World[] = [
+  world('costly-commands', 360, KILLED_FOR_HOURS, {
+    redis: 'many-commands',
+    cache: { commandsPerS: 23_500 },
+    hasNeighbour: true,
+  }),
+  world('costly-bytes', 360, KILLED_FOR_HOURS, { ...PAGES, cache: { pagesPerS: 40 } }),
+];

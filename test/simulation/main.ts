@@ -1,6 +1,6 @@
 import { timeText } from './clock.js';
 import { drawWorld } from './drawn-world.js';
-import { FIXED_SET } from './fixed-set.js';
+import { FIXED_SET, LONG_WORLDS } from './fixed-set.js';
 import { HELP, type Options, readOptions } from './options.js';
 import { simulateAll } from './players.js';
 import type { World } from './scenario.js';
@@ -45,9 +45,11 @@ export async function main(args: readonly string[], install: () => void): Promis
 
 function worldsOf({ world, draw }: Options): readonly World[] {
   if (draw) return [drawWorld(draw)];
-  const chosen = FIXED_SET.filter(({ name }) => world === undefined || name === world);
+  if (world === undefined) return FIXED_SET;
+  const all = [...FIXED_SET, ...LONG_WORLDS];
+  const chosen = all.filter(({ name }) => name === world);
   if (chosen.length === 0)
-    throw new Error(`--world must be one of ${FIXED_SET.map(({ name }) => name).join(', ')}`);
+    throw new Error(`--world must be one of ${all.map(({ name }) => name).join(', ')}`);
   return chosen;
 }
 

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { Draw } from './drawn-world.js';
-import { FIXED_SET } from './fixed-set.js';
+import { FIXED_SET, LONG_WORLDS } from './fixed-set.js';
 import { conflictOf, LISTS, RESOURCES } from './scenario.js';
 
 export const HELP = `Plays the real exporter and the shipped rules against a model of Redis, and prints the score.
@@ -22,7 +22,9 @@ ${Object.entries(LISTS)
   .join('\n')}
 
 The worlds of the fixed set:
-${FIXED_SET.map(({ name }) => `  ${name}\n`).join('')}`;
+${FIXED_SET.map(({ name }) => `  ${name}\n`).join('')}
+Longer worlds, which only --world plays:
+${LONG_WORLDS.map(({ name }) => `  ${name}\n`).join('')}`;
 
 export interface Options {
   readonly world: string | undefined;

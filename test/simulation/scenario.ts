@@ -22,6 +22,8 @@ export interface Scenario {
   readonly incident: EntryOf<'incident'>;
   /** The incident strikes the first hold after each of these times. */
   readonly timesMs: readonly number[];
+  /** `late`: the longest time by which a holder is late. Default a minute. */
+  readonly lateMs?: number;
   /** `try-lock`: how often a refused user tries in all. Default 1. */
   readonly clicks?: number;
   /** `throttle`: every so many requests fail, and release the lock. Default 100. */
@@ -35,7 +37,11 @@ export interface World {
   readonly lengthMs: number;
   readonly redis: EntryOf<'redis'>;
   /** Differences from that kind of Redis. */
-  readonly cache?: { readonly maxmemory?: number; readonly pagesPerS?: number };
+  readonly cache?: {
+    readonly maxmemory?: number;
+    readonly pagesPerS?: number;
+    readonly commandsPerS?: number;
+  };
   /** Another service opens a connection for each of its five requests a second. */
   readonly hasNeighbour?: boolean;
   readonly scenarios: readonly Scenario[];

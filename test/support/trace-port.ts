@@ -1,5 +1,7 @@
+import { systemClock } from '../../contract/clock.js';
 import type { TracedEvent } from '../../exporter/model/traced-events.js';
 import type { TracePort, TraceState } from '../../exporter/sources/trace/events.js';
+import { LargeValues } from '../../exporter/sources/trace/large-values.js';
 
 /** A store's side of tracing that keeps all it receives. Expiries of the resource `cron` are by design, and those of `throttle` seem so. */
 export function recordTrace() {
@@ -13,6 +15,7 @@ export function recordTrace() {
     evicted: 0,
   };
   const port: TracePort = {
+    largeValues: new LargeValues(systemClock()),
     emit: (event) => void seen.events.push(event),
     traceChanged: (state) => void seen.states.push(state),
     countStream: (openMs, bytes) => {

@@ -13,6 +13,7 @@ const LAPSES: Readonly<Record<Lapse['by'], string>> = {
   replaced: 'overwritten by another grant',
   deleted: 'deleted by another client',
   vanished: 'the key was gone before its lease ended',
+  evicted: 'evicted by Redis',
 };
 
 const HIDDEN: Readonly<Record<BlindSpot, string>> = {

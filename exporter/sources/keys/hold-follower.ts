@@ -122,12 +122,8 @@ export class HoldFollower {
 
   /** Reports a release or expiry seen through a change notification. */
   ended(key: KnownKey, how: HoldEnd, time: ChangeTime): void {
-    const isMeasurable = how === 'expired' ? !mayBeRelease(key) : !isLate(time);
-    const end = (isMeasurable && measuredEnd(key, how, time)) || unmeasuredEnd(key, 'watch', time.serverUs);
-    // The hold ended no later than this read of the key, which may already show the next holder's grant.
-    const serverUs = Math.min(end.serverUs, time.serverUs);
     const disturbance = how === 'expired' ? disturbedBy(key, time.disturbances) : undefined;
-    this.#emitEnd(key, how, { ...end, serverUs, ...originOf(time) }, disturbance);
+    this.#emitEnd(key, how, watchedEnd(key, how, time), disturbance);
     key.hold = undefined;
     if (this.#lastOwners.size >= MAX_LAST_OWNERS) this.#lastOwners.clear();
     if (key.owner !== null) this.#lastOwners.set(key.name, key.owner);
@@ -168,6 +164,15 @@ export class HoldFollower {
   vanished(key: KnownKey): void {
     if (key.hold?.state !== 'released')
       this.#emit({ kind: 'unwatched', hasEnded: true, ...observe(key, key.hold ? 'watch' : 'sweep') });
+    key.hold = undefined;
+  }
+
+  /** Reports that a lock was released, unless Redis has evicted it. */
+  mayBeEvicted(key: KnownKey, time: ChangeTime): void {
+    const release = { kind: 'release', outcome: 'released', ...watchedEnd(key, 'released', time) } as const;
+    const early = { release, goneUs: time.isShared ? undefined : time.serverUs };
+    if (key.hold?.state !== 'released')
+      this.#emit({ kind: 'unwatched', hasEnded: true, early, ...observe(key, key.hold ? 'watch' : 'sweep') });
     key.hold = undefined;
   }
 
@@ -220,6 +225,13 @@ export class HoldFollower {
         ...end,
       });
   }
+}
+
+function watchedEnd(key: KnownKey, how: HoldEnd, time: ChangeTime): ObservedEnd {
+  const isMeasurable = how === 'expired' ? !mayBeRelease(key) : !isLate(time);
+  const end = (isMeasurable && measuredEnd(key, how, time)) || unmeasuredEnd(key, 'watch', time.serverUs);
+  // The hold ended no later than this read of the key, which may already show the next holder's grant.
+  return { ...end, serverUs: Math.min(end.serverUs, time.serverUs), ...originOf(time) };
 }
 
 /**

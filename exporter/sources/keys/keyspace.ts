@@ -184,8 +184,8 @@ export class KeyspaceView {
   missed(part: KeyspacePart, name: string, time: ChangeTime): void {
     const key = this.#unreadKey(part, name, time);
     if (key === undefined) return;
-    if (part.isEvicting || !wasBrief(time, this.#hooks.shortestLeaseMs?.(key.resource)))
-      this.#follower.vanished(key);
+    if (!wasBrief(time, this.#hooks.shortestLeaseMs?.(key.resource))) this.#follower.vanished(key);
+    else if (part.isEvicting) this.#follower.mayBeEvicted(key, time);
     else this.#follower.ended(key, 'released', time);
   }
 
@@ -464,7 +464,8 @@ export class KeyspaceView {
         interrupted.interruption.heardMs,
         disturbedBy(key, time.disturbances),
       );
-    else if (how === undefined || (how === 'released' && part.isEvicting)) this.#follower.vanished(key);
+    else if (how === undefined) this.#follower.vanished(key);
+    else if (how === 'released' && part.isEvicting) this.#follower.mayBeEvicted(key, time);
     else this.#follower.ended(key, how, time);
     this.#remove(name);
   }

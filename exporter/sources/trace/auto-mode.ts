@@ -1,3 +1,4 @@
+import type { TraceCost } from './events.js';
 import { coreText, overBudget, type Stopped } from './stopped.js';
 import { MEAN_MS, RECENT_INTERVALS, type StreamCost } from './stream-cost.js';
 
@@ -18,6 +19,8 @@ export class AutoMode {
   isMeasured = false;
   /** Whether the stream may stay open. */
   isCheap = false;
+  /** Whether it costs at most twice as much as that allows, and keeps to `--trace-budget`. */
+  isNearlyCheap = false;
   /** Why no window may be open; undefined if one may. */
   overload: Stopped | undefined;
   readonly #userBytesPerS: number;
@@ -40,6 +43,7 @@ export class AutoMode {
     this.overload = nowMs - this.#overloadMs < OVERLOAD_MS ? (overload ?? this.overload) : undefined;
     if (this.isCheap && !isCheap) this.#costlyMs = nowMs;
     this.isCheap = isCheap;
+    this.isNearlyCheap = useOf(cost.mean()) <= 2 && cost.recent().bytesPerS <= this.#userBytesPerS;
   }
 
   #fits(cost: StreamCost, nowMs: number): boolean {
@@ -49,12 +53,14 @@ export class AutoMode {
     const recent = cost.recent();
     // An open stream may use a whole minute's budget, even in the first seconds. A closed one must also fit right now.
     const costs = this.isCheap ? [cost.mean(MEAN_MS)] : [recent, cost.isYoung ? recent : cost.mean()];
-    const use = Math.max(
-      ...costs.flatMap(({ share, bytesPerS }) => [share / MAX_CPU.mean, bytesPerS / MAX_LASTING_BYTES_PER_S]),
-      recent.bytesPerS / this.#userBytesPerS,
-    );
+    const use = Math.max(...costs.map(useOf), recent.bytesPerS / this.#userBytesPerS);
     return use <= (awayMs < MARGIN.ms ? MARGIN.share : 1);
   }
+}
+
+/** The cost against the limits of a stream that stays open; at most 1 if it fits. */
+function useOf({ share, bytesPerS }: TraceCost): number {
+  return Math.max(share / MAX_CPU.mean, bytesPerS / MAX_LASTING_BYTES_PER_S);
 }
 
 function overloadOf({ share, total }: ReturnType<StreamCost['recent']>): Stopped | undefined {

@@ -29,6 +29,8 @@ interface Awaited {
   gap: UnfollowedReason | undefined;
   /** It is not known to have expired under a holder, so its gap is not counted. */
   isOptional?: boolean;
+  /** Redis has evicted it, or may have. A later stream takes that for an expiry. */
+  isEvicted?: boolean;
   /** It ended in a failover, so the short time until the new master is traced is no gap. */
   awaitsNewMaster?: boolean;
   /** A deposed master still has it, and may get its release. The store waits for no event, and gets only a token. */
@@ -103,6 +105,12 @@ export class AwaitedHolds {
     return need;
   }
 
+  /** Whether a window is needed for the holder of an evicted lock. */
+  get awaitsEvicted(): boolean {
+    const nowMs = this.#options.clock.monoMs();
+    return [...this.#all].some((awaited) => awaited.isEvicted && isWaiting(awaited, nowMs));
+  }
+
   /** The keys that a new stream must read: at once for holders that are awaited, and in time for older expiries. */
   unreadKeys(): { readonly urgent: string[]; readonly later: string[] } {
     const nowMs = this.#options.clock.monoMs();
@@ -136,6 +144,14 @@ export class AwaitedHolds {
     if (awaited === undefined) return;
     this.#confirm(awaited);
     Object.assign(awaited, { certainty: 'expired', isStranded: true });
+  }
+
+  /** Redis may have evicted the hold at its `expiresUs`, and no stream has shown whether it was released. */
+  evicted(hold: KnownHold, claim: WindowClaim): void {
+    const awaited = this.#add(hold, claim);
+    if (awaited === undefined) return;
+    this.#confirm(awaited);
+    Object.assign(awaited, { certainty: 'expired', isEvicted: true, isOptional: true });
   }
 
   /** Removes a stranded hold that has ended, and returns it. */
@@ -313,8 +329,10 @@ export class AwaitedHolds {
   }
 
   #advance(awaited: Awaited, event: TraceEvent, { sinceUs }: StreamFacts): void {
+    awaited.isEvicted ||= awaited.lapse?.by === 'evicted';
     // A watch that lags cannot confirm anything, but the stream alone is enough for a grant that it has seen for sure.
-    if (event.kind === 'lapsed' && isGrantSure(event.hold, sinceUs)) this.#confirm(awaited);
+    if (event.kind === 'lapsed' && (awaited.isEvicted || isGrantSure(event.hold, sinceUs)))
+      this.#confirm(awaited);
     awaited.progress = 'lapsed';
     const isLast = event.kind === 'late_release' || event.kind === 'unfollowed';
     if (isLast || (event.kind === 'silent' && !hasExpired(awaited))) this.#finish(awaited);
@@ -322,7 +340,8 @@ export class AwaitedHolds {
     else if (isDone(awaited) || awaited.withheld.length < MAX_WITHHELD_EACH) awaited.withheld.push(event);
   }
 
-  #pass(awaited: Awaited, event: TraceEvent): void {
+  #pass(awaited: Awaited, shown: TraceEvent): void {
+    const event = awaited.isEvicted ? asEviction(shown) : shown;
     const { clock, emit, onUnfollowed } = this.#options;
     const { sent, gap, hold, isStranded } = awaited;
     if (event.kind === 'silent') awaited.openUntilMs = Number.NEGATIVE_INFINITY;
@@ -407,9 +426,13 @@ function isReported(awaited: Awaited): boolean {
   return awaited.certainty === 'expired' || (awaited.lapse !== undefined && isConfirmed(awaited));
 }
 
-/** Only an expiry is certain enough to be carried into another stream. */
+/** Only an expiry or an eviction is certain enough to be carried into another stream. */
 function hasExpired(awaited: Awaited): boolean {
-  return isReported(awaited) && (awaited.lapse?.by ?? 'expired') === 'expired';
+  return isReported(awaited) && (awaited.isEvicted || (awaited.lapse?.by ?? 'expired') === 'expired');
+}
+
+function asEviction(event: TraceEvent): TraceEvent {
+  return 'lapse' in event && event.lapse ? { ...event, lapse: { ...event.lapse, by: 'evicted' } } : event;
 }
 
 /** Early in a stream, an attempt that was refused for an unseen holder looks like a grant. */

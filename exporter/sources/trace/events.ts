@@ -1,6 +1,7 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
 import type { TraceAnswer, TracedEvent } from '../../model/traced-events.js';
+import type { LargeValues } from './large-values.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
 export interface Command {
@@ -55,8 +56,11 @@ export interface TracedHold extends TracedKey {
 
 /** The end of a hold that was no release. */
 export interface Lapse {
-  /** `replaced`: overwritten by a grant. `deleted`: by another client. `vanished`: gone early, for an unseen reason. */
-  readonly by: 'expired' | 'replaced' | 'deleted' | 'vanished';
+  /**
+   * `replaced`: overwritten by a grant. `deleted`: by another client. `vanished`: gone early, for an unseen reason.
+   * `evicted`: the same, while Redis was evicting keys.
+   */
+  readonly by: 'expired' | 'replaced' | 'deleted' | 'vanished' | 'evicted';
   readonly atUs: number;
 }
 
@@ -235,6 +239,11 @@ export interface Tracer {
   seed(hold: KnownHold): void;
   /** Adds a hold that is known to have expired, also if the stream has shown its key since. */
   seedExpired(hold: KnownHold): void;
+  /**
+   * The key of a hold was gone at its `expiresUs`, while Redis was evicting keys. Call it when the stream has reached
+   * that time. If the stream has shown no end of the hold, it was evicted.
+   */
+  vanished(hold: KnownHold): void;
   /** Removes a lock whose commands now go to another server, without an event. */
   forget(lock: Pick<TracedKey, 'db' | 'key'>): void;
   /** Removes a seeded hold, without an event. */
@@ -294,7 +303,8 @@ export type WindowClaim = 'lock' | 'guess' | 'none';
 
 /** Receives the results of tracing one store. */
 export interface TracePort {
-  /** A window gives only blind spots, and the events of watched holds from their end on. */
+  readonly largeValues: LargeValues;
+  /** A window gives only blind spots, the events of watched holds from their end on, and releases where Redis evicts. */
   emit(event: TracedEvent): void;
   traceChanged(state: TraceState): void;
   /** Adds to the time for which MONITOR was open on any master, and to the bytes that it sent. */

@@ -69,6 +69,20 @@ export class TraceLimits {
     return this.#auto ? this.isMeasured && this.#auto.mode.isCheap : this.#options.mode === 'always';
   }
 
+  /**
+   * Whether a lasting stream that has become a little too costly may stay for the holders that it awaits. A window for
+   * them would cost the same, and begin with a gap.
+   */
+  mayLinger(need: WindowNeed | undefined): boolean {
+    const auto = this.#auto;
+    return (
+      need !== undefined &&
+      need !== 'guess' &&
+      auto?.mode.isNearlyCheap === true &&
+      !auto.cpu.isSpent('longer')
+    );
+  }
+
   /** Why no stream may be open; undefined if one may. */
   get overload(): Stopped | undefined {
     return this.#auto?.mode.overload ?? this.#auto?.answers.stop;

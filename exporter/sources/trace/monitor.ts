@@ -10,7 +10,7 @@ import type { MonitorSocket } from './monitor-socket.js';
 import { CommandReader, type CommandReaderOptions } from './parser.js';
 import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
 
-export interface ServerOptions extends ConnectOptions {
+export interface ServerOptions extends ConnectOptions, Pick<GuardOptions, 'largeValues' | 'isLastWindow'> {
   /** The one of this node. */
   readonly leaseProbe: LeaseProbe;
   /** Whether a server that does not end the stream by itself must disconnect a reader that stalls. */
@@ -30,6 +30,8 @@ export interface MonitorOptions
 export interface Monitor {
   /** Redis's clock. Every command since then is delivered, and maybe a few earlier ones. */
   readonly sinceUs: number;
+  /** Whether the policy of the server lets it evict locks. Default false. */
+  readonly mayEvict?: boolean;
   /** Resolves after the last callback; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
   readonly counts: { readonly bytes: number; readonly lines: number };
@@ -41,10 +43,13 @@ export interface Monitor {
 interface Terms extends GuardOptions {
   /** Undefined if the server does not end the stream by itself. */
   readonly lease: Lease | undefined;
+  readonly mayEvict?: boolean;
 }
 
 const READY_TIMEOUT_MS = 2000;
 const CHECK_EVERY_MS = { leased: 500, other: 200 };
+/** A large request counts for this many checks, because it raises Redis's rate of traffic for as long. */
+const LARGEST_CHECKS = 5;
 /** The commands of each check appear in the stream, so it is dead after checks for this long without a byte. */
 const MAX_SILENT_MS = 5000;
 
@@ -68,27 +73,32 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor | St
 }
 
 async function termsOf(options: ServerOptions): Promise<Terms | Stopped> {
-  const { node, leaseProbe, needsServerLimit, mayExceedBudget } = options;
+  const { node, leaseProbe, needsServerLimit, mayExceedBudget, largeValues, isLastWindow } = options;
+  const server = { node, largeValues, isLastWindow };
   if (node.redis.connections() === 0) await node.redis.untilReady(READY_TIMEOUT_MS);
   const budgetBytesPerS = mayExceedBudget ? Infinity : options.budgetBytesPerS;
   const leasing =
     leaseProbe.known(options) ??
     // The probe opens MONITOR too, so the server must be able to bear that.
-    (await new Guards({ node, budgetBytesPerS, protection: 'none' }).beforeStart()) ??
+    (await new Guards({ ...server, budgetBytesPerS, protection: 'lease' }).beforeStart()) ??
     (await leaseProbe.run(options));
   if ('reason' in leasing) return leasing;
   const { lease } = leasing;
   const terms: Terms = lease
-    ? { node, lease, budgetBytesPerS, protection: 'lease' }
+    ? { ...server, lease, budgetBytesPerS, protection: 'lease' }
     : {
-        node,
+        ...server,
         lease,
         budgetBytesPerS: options.budgetBytesPerS,
         protection: needsServerLimit ? 'server_limit' : 'none',
       };
-  const stop = await new Guards(terms).beforeStart();
-  if (stop === undefined) readyWorker();
-  if (stop?.reason !== 'no_server_limit' || leasing.lease) return stop ?? terms;
+  const guards = new Guards(terms);
+  const stop = await guards.beforeStart();
+  if (stop === undefined) {
+    readyWorker();
+    return { ...terms, mayEvict: guards.evictionPolicy !== undefined };
+  }
+  if (stop.reason !== 'no_server_limit' || leasing.lease) return stop;
   leaseProbe.forgetIfOld(options);
   return { ...stop, message: `${leasing.whyNot} ${stop.message}` };
 }
@@ -125,11 +135,14 @@ async function start(
 class OpenMonitor implements Monitor {
   readonly sinceUs: number;
   readonly ended: Promise<Stopped | undefined>;
+  readonly mayEvict: boolean;
   readonly counts = { bytes: 0, lines: 0 };
   readonly #socket: MonitorSocket;
   readonly #options: MonitorOptions;
   readonly #reader: CommandReader;
   readonly #timers = new Set<Timer>();
+  /** The largest request before each of the latest checks. */
+  #largest: number[] = [];
   #untilUs = 0;
   #silentChecks = 0;
   #isEnded = false;
@@ -143,6 +156,7 @@ class OpenMonitor implements Monitor {
   ) {
     const { lease } = terms;
     this.sinceUs = started.sinceUs;
+    this.mayEvict = terms.mayEvict ?? false;
     this.#socket = socket;
     this.#options = options;
     const seams =
@@ -158,25 +172,22 @@ class OpenMonitor implements Monitor {
     );
     const { redis } = options.node;
     const stopRenewing = renewLogin(redis.settings, async (login) => {
-      // The reply would vanish in the stream, so the node's connection shows whether Redis accepts the login.
-      const [reply] = await redis.batch([['AUTH', ...login]]);
-      if (reply instanceof Error) throw reply;
       if (lease) socket.renewWith(stepOf(lease, login));
       else socket.send(['AUTH', ...login]);
     });
+    const guards = new Guards(terms);
+    const check = () => guards.whileOpen(started.clientId, this.#largestBytes());
     this.ended = streaming.then(async () => {
       const stop = await socket.ended;
       stopRenewing();
       this.#isEnded = true;
       for (const timer of this.#timers) timer.cancel();
-      return stop;
+      // A value that is too large for the room may hit a limit of the reader before the next check sees it.
+      const cause = stop?.reason === 'over_budget' ? await check() : undefined;
+      return cause?.isLargeValue ? cause : stop;
     });
-    const guards = new Guards(terms);
     const everyMs = lease ? CHECK_EVERY_MS.leased : CHECK_EVERY_MS.other;
-    this.#repeat(
-      everyMs,
-      async () => (await guards.whileOpen(started.clientId)) ?? this.#checkSilence(everyMs),
-    );
+    this.#repeat(everyMs, async () => (await check()) ?? this.#checkSilence(everyMs));
     // Apart from the guards, which must not wait for a Sentinel that hangs.
     if (sentinels !== undefined) this.#repeat(CHECK_EVERY_MS.other, () => this.#checkMaster(sentinels));
   }
@@ -203,6 +214,11 @@ class OpenMonitor implements Monitor {
       const message = `The trace stopped at an internal error (${kindOf(error)}). Please report this.`;
       this.#socket.close({ reason: 'connection', message });
     }
+  }
+
+  #largestBytes(): number {
+    this.#largest = [...this.#largest, this.#reader.takeLargestBytes()].slice(-LARGEST_CHECKS);
+    return Math.max(...this.#largest);
   }
 
   #repeat(everyMs: number, check: () => Promise<Stopped | undefined>): void {

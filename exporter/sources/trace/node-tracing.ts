@@ -15,6 +15,7 @@ import type {
   UnfollowedReason,
   WindowReach,
 } from './events.js';
+import { LastWindow } from './last-window.js';
 import { LeaseProbe } from './lease-probe.js';
 import { TraceLimits, type TraceLimitsOptions } from './limits.js';
 import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
@@ -62,7 +63,7 @@ interface Stream {
   readonly monitor: Monitor;
   readonly seeded: SeededStream;
   readonly openedMs: number;
-  /** Keys from before the stream that `always` has yet to read; the next to expire comes last. */
+  /** Keys from before the stream that it has yet to read; the next to expire comes last. */
   readonly unseeded: string[];
   seededMs: number;
   countedBytes: number;
@@ -72,7 +73,7 @@ interface Stream {
   delaysSinceMs?: number | undefined;
 }
 
-const RETRY_MS = { connection: 1000, no_server_limit: 5000, refused: 15_000 };
+const RETRY_MS = { connection: 1000, low_memory: 1000, no_server_limit: 5000, refused: 15_000 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
 /** Between its windows, `auto` checks this often that one could open, so that its state is true. */
@@ -101,6 +102,7 @@ export class NodeTracing {
   readonly #awaited: AwaitedHolds;
   readonly #doubted: WithheldEnds;
   readonly #limits: TraceLimits;
+  readonly #lastWindow: LastWindow;
   readonly #leaseProbe = new LeaseProbe();
   readonly #overloads = { always: 0, 'after-expiry': 0 };
   readonly #closing = new Set<Promise<void>>();
@@ -130,7 +132,8 @@ export class NodeTracing {
     this.#isOwnKey = isOwnKey;
     this.#connection = node.redis.connections();
     this.#countedMs = clock.monoMs();
-    this.#limits = new TraceLimits(node, () => this.#stream !== undefined, options);
+    this.#limits = new TraceLimits(node, () => this.isOpen, options);
+    this.#lastWindow = new LastWindow(clock, windowMs);
     this.#awaited = new AwaitedHolds({
       ...{ clock, windowMs, waitForTokenMs, onEvicted },
       emit: (event) => this.#emit(event),
@@ -156,10 +159,15 @@ export class NodeTracing {
     const stop = this.#pause ?? this.#limits.overload;
     const mode = stop || this.#checkedMs === undefined ? 'off' : 'after-expiry';
     const isAuto = this.#options.mode === 'auto';
-    const { reason, message } = stop ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
+    const { reason, message } =
+      stop ?? this.#lastWindow.stop ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
     if (reason && message) return { mode, reason, message };
     const isChosen = this.#limits.isMeasured && this.#hasWindows;
     return isChosen && mode !== 'off' ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
+  }
+
+  get isOpen(): boolean {
+    return this.#stream !== undefined;
   }
 
   get cost(): TraceCost | undefined {
@@ -222,6 +230,20 @@ export class NodeTracing {
       port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
   }
 
+  /** A key was gone within its lease at `goneUs`, while Redis was evicting keys. The stream shows whether it was released. */
+  mayBeEvicted(end: ObservedEvent, goneUs: number): void {
+    const hold = holdOfEnd({ ...end, serverUs: goneUs }, this.node.db);
+    if (hold === undefined || !this.isOn(end.serverId)) return;
+    // The holder of a key that Redis has named is awaited already.
+    if (end.kind !== 'dropped') this.#lastWindow.vanished(hold);
+    if (goneUs < (this.#stream?.monitor.sinceUs ?? Infinity)) return;
+    if (this.#lastWindow.stop) this.#lastWindow.explained(hold);
+    this.#stream?.seeded.after(goneUs, () => {
+      this.#lastWindow.explained(hold);
+      this.#tracer.vanished(hold);
+    });
+  }
+
   /** Only a deposed master has this hold, so for this server it is over. */
   stranded(seen: Observation): void {
     const hold = holdOfStranded(seen, this.node.db);
@@ -272,6 +294,7 @@ export class NodeTracing {
     this.#connection = connection;
     void this.#limits.sampleIfDue(() => this.awaitsHolder).catch(this.#options.onInternalError);
     this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
+    if (this.#lastWindow.stop) this.#tendLastWindow(this.#lastWindow.stop);
     if (this.#stream) this.#endIfDue(this.#stream);
     if (this.#stream) this.#seedMore(this.#stream);
     this.#startIfDue();
@@ -298,6 +321,7 @@ export class NodeTracing {
         mayAwait && claim !== 'none' && this.#awaited.lapsed(event, 'confirmed', claim, stream);
       if (!isAwaited) this.#emit(event);
     } else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event);
+    else if (event.kind === 'released' && this.#stream?.monitor.mayEvict) this.#emit(event);
     else if (mayAwait) this.#awaited.lapsed(event, 'suspected', claim, stream);
   }
 
@@ -323,7 +347,17 @@ export class NodeTracing {
     else this.#startIfDue();
   }
 
+  #tendLastWindow(stop: Stopped): void {
+    for (const hold of this.#lastWindow.takeHolds()) {
+      this.#awaited.evicted(hold, this.#options.port.claimWindow(hold.resource));
+      this.#stream?.seeded.seed([hold.key]);
+    }
+    if (this.#lastWindow.isOver({ awaitsHolder: this.#awaited.awaitsEvicted }))
+      this.#fail(stop, 'after-expiry');
+  }
+
   #isAlwaysDue(): boolean {
+    if (this.#lastWindow.stop) return false;
     return (
       this.#limits.wantsAlways && this.#options.clock.monoMs() >= (this.#alwaysPause?.untilMs ?? -Infinity)
     );
@@ -332,7 +366,7 @@ export class NodeTracing {
   #endIfDue(stream: Stream): void {
     if (this.#limits.overload) this.#end('over_budget');
     else if (stream.mode === 'after-expiry') this.#endWindowIfDue(stream);
-    else if (!this.#isAlwaysDue()) this.#end('over_budget');
+    else if (!this.#isAlwaysDue() && !this.#limits.mayLinger(this.#awaited.need)) this.#end('over_budget');
   }
 
   /** A change of the mode is a gap, so the awaited holders get one more window's time before it. */
@@ -354,6 +388,7 @@ export class NodeTracing {
     if (this.#pause && nowMs < this.#pause.untilMs) return;
     // Even a check may open MONITOR for a moment.
     if (!this.#limits.isMeasured || this.#limits.overload) return;
+    if (this.#lastWindow.stop && !this.#awaited.awaitsEvicted) return;
     const { need } = this.#awaited;
     // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
     const needsWindow = (need && !this.#limits.whyNotOpen(need)) || this.#pause?.reason === 'refused';
@@ -370,10 +405,14 @@ export class NodeTracing {
   }
 
   #serverOptions(mode: StreamMode): ServerOptions {
-    const { clock, budgetBytesPerS, needsServerLimit } = this.#options;
-    const mayExceedBudget = this.#limits.mayExceedBudget(mode);
-    const leaseProbe = this.#leaseProbe;
-    return { node: this.node, clock, leaseProbe, budgetBytesPerS, needsServerLimit, mayExceedBudget };
+    const { clock, budgetBytesPerS, needsServerLimit, port } = this.#options;
+    return {
+      ...{ node: this.node, clock, budgetBytesPerS, needsServerLimit },
+      leaseProbe: this.#leaseProbe,
+      mayExceedBudget: this.#limits.mayExceedBudget(mode),
+      largeValues: port.largeValues,
+      isLastWindow: this.#lastWindow.stop !== undefined,
+    };
   }
 
   async #check(): Promise<void> {
@@ -389,8 +428,9 @@ export class NodeTracing {
     const { server, clock, mustContain, selection, onInternalError } = this.#options;
     const seeded = this.#seededStream(mode);
     const { id, isCluster } = await this.node.readServerInfo();
+    const terms = this.#serverOptions(mode);
     const monitor = await server.open({
-      ...this.#serverOptions(mode),
+      ...terms,
       // A window is for a busy server, and has no time for other keys.
       mustContain: mode === 'always' && selection.uses ? undefined : mustContain,
       onCommand: (command) => {
@@ -400,13 +440,17 @@ export class NodeTracing {
       onProgress: (untilUs) => seeded.progress(untilUs),
     });
     if ('reason' in monitor) return this.#fail(monitor, mode);
-    if (this.#isClosed) return monitor.close();
+    // The last window may have ended while it was being opened.
+    if (this.#isClosed || (terms.isLastWindow && !this.#lastWindow.stop)) return monitor.close();
     this.#count();
     const { urgent, later } = this.#awaited.unreadKeys();
-    const unseeded = mode === 'always' ? [...later, ...this.#knownKeys()] : [];
+    // To notice an eviction, a window too must know the locks that are held.
+    const held = mode === 'always' || monitor.mayEvict ? this.#knownKeys() : [];
+    const unseeded = mode === 'always' ? [...later, ...held] : held;
     const openedMs = clock.monoMs();
     const stream = { mode, monitor, seeded, unseeded, openedMs, seededMs: -Infinity, countedBytes: 0 };
     this.#stream = stream;
+    this.#lastWindow.streamOpened();
     this.#serverId = id ?? undefined;
     this.#isCluster = isCluster;
     this.#checkedMs = openedMs;
@@ -468,11 +512,11 @@ export class NodeTracing {
     if (this.#isClosed) return;
     const { reason } = stop;
     const nowMs = this.#options.clock.monoMs();
+    const wasLasting = this.#stream?.mode === 'always';
     this.#end(reason);
-    if (reason !== 'over_budget' && reason !== 'low_memory') {
-      this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
-      return;
-    }
+    if (reason === 'low_memory' && this.#lastWindow.beginsAfter(stop)) return;
+    if (reason !== 'over_budget') this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
+    if (reason !== 'over_budget' && !(reason === 'low_memory' && wasLasting)) return;
     // After-expiry backs off less, because its next attempt is only a check.
     const longestMs = mode === 'always' ? BACKOFF_MS.longest : BACKOFF_MS.longest / 10;
     const pause = {
@@ -495,6 +539,7 @@ export class NodeTracing {
     this.#stream = undefined;
     this.#awaited.interrupt(reason);
     if (stream === undefined) return;
+    this.#lastWindow.streamClosed();
     if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
     const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
     this.#closing.add(closing);

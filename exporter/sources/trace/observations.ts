@@ -157,6 +157,7 @@ function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOr
   const peakUse = hold.peakUse && Math.min(1, hold.peakUse);
   return {
     endedBy: lapse.by === 'expired' ? 'expired' : 'removed',
+    ...(lapse.by === 'evicted' && { isEvicted: true }),
     end: { kind: 'expired', mayBeRelease: false, ...measure(hold, lapse.atUs, origin), peakUse },
     ...measure(hold, atUs, origin),
   } as const;

@@ -14,7 +14,10 @@ const AFTER_BACKSLASH = -1;
  * arguments after it are kept, because `SET key VALUE NX` and `EVAL SCRIPT 1 key` have their meaning at the end.
  */
 export class LineSplitter {
+  /** Bytes of the longest line before MONITOR escaped them, of those that came in parts or were shortened. */
+  largestBytes = 0;
   readonly #onLine: (line: string) => void;
+  #lineBytes = 0;
   /** The line that is not complete yet. Allocated on first use. */
   #kept: Buffer | undefined;
   #length = 0;
@@ -45,6 +48,7 @@ export class LineSplitter {
   takeRest(): string {
     const rest = this.#kept?.toString('latin1', 0, this.#length) ?? '';
     this.#length = 0;
+    this.#lineBytes = 0;
     this.#argumentAt = undefined;
     this.#escapeLeft = 0;
     this.#isFull = false;
@@ -58,6 +62,8 @@ export class LineSplitter {
       const byte = chunk[at] as number;
       if (this.#keeps(byte)) kept[this.#length++] = byte;
     }
+    this.#lineBytes += to - from;
+    this.largestBytes = Math.max(this.largestBytes, this.#lineBytes);
   }
 
   /** Advances by one byte. An escape sequence is kept or dropped as a whole. */
@@ -69,6 +75,7 @@ export class LineSplitter {
     }
     if (this.#escapeLeft !== 0) {
       this.#escapeLeft = this.#escapeLeft === AFTER_BACKSLASH ? (byte === X ? 2 : 0) : this.#escapeLeft - 1;
+      this.#lineBytes -= 1;
       return this.#keepsEscape;
     }
     if (byte === QUOTE) {
@@ -218,6 +225,13 @@ export class CommandReader {
   get deliveredUntilUs(): number | undefined {
     const held = this.#order === 'after' ? this.#inner[0] : (this.#call ?? this.#inner[0]);
     return held?.atUs ?? this.lastUs;
+  }
+
+  /** The size of the largest request since the last call. It may be 0 for small ones. */
+  takeLargestBytes(): number {
+    const bytes = this.#splitter.largestBytes;
+    this.#splitter.largestBytes = 0;
+    return bytes;
   }
 
   push(chunk: Buffer): void {

@@ -46,6 +46,7 @@ export class SeededStream {
   readonly #unread = new Set<string>();
   /** Readings that the stream has not reached yet, oldest first. */
   #ahead: KeyHolders[] = [];
+  readonly #due: { readonly atUs: number; readonly act: () => void }[] = [];
   /** Undefined unless a reading is in flight. */
   #waiting: ClientCommand[] | undefined;
   #untilUs = 0;
@@ -64,6 +65,11 @@ export class SeededStream {
   seed(keys: readonly string[]): void {
     for (const key of keys) this.#unread.add(key);
     if (!this.#isReading) void this.#readAll().catch(this.#options.onInternalError);
+  }
+
+  /** Calls back once every command up to this time of Redis's clock was applied; never if the stream ends before. */
+  after(atUs: number, act: () => void): void {
+    if (this.#due.length < MAX_WAITING) this.#due.push({ atUs, act });
   }
 
   apply(command: ClientCommand): void {
@@ -126,6 +132,7 @@ export class SeededStream {
       onReached(next.key, next);
       for (const hold of next.holds) tracer.seed(hold);
     }
+    while ((this.#due[0]?.atUs ?? Infinity) < nowUs) this.#due.shift()?.act();
   }
 }
 
@@ -185,7 +192,7 @@ export function holdOfKey(known: KnownKey, db: number): KnownHold | undefined {
 export function holdOfEnd(end: ObservedEvent, db: number): KnownHold | undefined {
   const { key, resource, library, owner, ownerInfo, leaseMs, serverUs: expiresUs } = end;
   if (owner === undefined) return undefined;
-  const isMeasured = end.kind === 'expired' && end.holdMs !== undefined;
+  const isMeasured = 'holdMs' in end && end.holdMs !== undefined;
   const [grantedUs, renewals] = isMeasured ? [end.sinceUs, end.renewals ?? 0] : [undefined, 0];
   return {
     db,

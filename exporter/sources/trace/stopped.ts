@@ -6,6 +6,8 @@ export interface Stopped {
   readonly reason: TraceStop;
   /** One line with the cause and the fix. It has no secret, and nothing from the stream. */
   readonly message: string;
+  /** With `low_memory`: one value is too large for the room. Default false. */
+  readonly isLargeValue?: boolean;
 }
 
 export const MB = 1024 * 1024;

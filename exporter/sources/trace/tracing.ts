@@ -123,10 +123,17 @@ export class StoreTracing implements Tracing {
       !isFollowed &&
       !event.mayBeRelease &&
       !this.#options.port.needsNoWindow(event.resource);
-    if (tracedSinceUs === undefined && !isFollowed && !isUnfollowed && this.#confirmed.length === 0)
+    const mayExplain = event.kind === 'unwatched' && event.early !== undefined && node?.isOpen === true;
+    if (
+      tracedSinceUs === undefined &&
+      !isFollowed &&
+      !isUnfollowed &&
+      !mayExplain &&
+      this.#confirmed.length === 0
+    )
       return NOT_TRACED;
     const confirmed = this.#confirmed.length === 0 ? NOT_TRACED.confirmed : this.#confirmed.splice(0);
-    return { tracedSinceUs, isFollowed, isUnfollowed, confirmed };
+    return { tracedSinceUs, isFollowed, isUnfollowed, mayExplain, confirmed };
   }
 
   tracedSinceUs(key: string): number | undefined {
@@ -168,6 +175,9 @@ export class StoreTracing implements Tracing {
       if (node) node.expired(event);
       else port.countUnfollowed('starting', event.resource);
     } else if (kind !== 'acquire') node?.observed(event);
+    if (kind === 'unwatched' && event.early?.goneUs)
+      node?.mayBeEvicted(event.early.release, event.early.goneUs);
+    if (kind === 'dropped' && event.cause === 'eviction') node?.mayBeEvicted(event, event.serverUs);
   }
 
   #leaseEnds(key: KnownKey): void {
@@ -221,7 +231,8 @@ export class StoreTracing implements Tracing {
 /** The end of a hold that its holder's token may yet prove to be a loss, although the watch saw no expiry. */
 function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
   if (event.kind === 'unwatched') return event.lapse?.expiry;
-  return event.kind === 'dropped' && event.failover && !event.rival ? asExpiry(event) : undefined;
+  if (event.kind !== 'dropped' || event.rival) return undefined;
+  return event.failover || event.cause === 'eviction' ? asExpiry(event) : undefined;
 }
 
 type SharedOption = 'deployment' | 'view' | 'recognizer' | 'watches' | 'port' | 'clock' | 'onInternalError';

@@ -25,7 +25,8 @@ export const INCIDENTS: Readonly<Record<EntryOf<'incident'>, Incident>> = {
   // The work ends 2 to 60 seconds after the lease. A watchdog fails only if the whole process stands still.
   late: {
     strike: ({ app, process, chance }, hold) => {
-      const forMs = hold.leaseEndMs - process.monoMs() + chance.spread(2 * SECOND, MINUTE);
+      const forMs =
+        hold.leaseEndMs - process.monoMs() + chance.spread(2 * SECOND, app.scenario.lateMs ?? MINUTE);
       if (app.recipe.watchdogLeaseMs) process.pause(forMs);
       return process.sleep(forMs);
     },

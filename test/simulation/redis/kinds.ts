@@ -1,4 +1,5 @@
 import type { EntryOf, World } from '../scenario.js';
+import { monitorCostUs } from './meter.js';
 import type { ModelRedis } from './server.js';
 
 const MB = 2 ** 20;
@@ -21,7 +22,7 @@ interface RedisKind {
 const REDIS_KINDS: Readonly<Record<EntryOf<'redis'>, RedisKind>> = {
   quiet: {},
   'many-commands': { commandsPerS: 10_000 },
-  'many-bytes': { pagesPerS: 7, pageBytes: 100_000 },
+  'many-bytes': { pagesPerS: 15, pageBytes: 100_000 },
   'full-cache': { pagesPerS: 5, pageBytes: 20_000, cachedPages: 5400, maxmemory: 100 * MB },
   'no-monitor': { refuses: ['monitor'] },
 };
@@ -35,7 +36,7 @@ export function dueTraceOf(world: World): 'always' | 'around expiries' | 'never'
   const { commandsPerS = 0, pagesPerS = 0, pageBytes = 0, refuses } = kindOf(world);
   if (refuses?.includes('monitor')) return 'never';
   const bytesPerS = commandsPerS * SMALL_COMMAND.lineBytes + pagesPerS * pageBytes;
-  return bytesPerS < 500_000 ? 'always' : 'around expiries';
+  return monitorCostUs('command', commandsPerS, bytesPerS) / 1e6 <= 0.05 ? 'always' : 'around expiries';
 }
 
 /** Configures the server, and starts the traffic that has nothing to do with locks. */

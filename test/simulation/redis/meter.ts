@@ -9,6 +9,10 @@ const RATE = { sampleMs: 100, samples: 16 };
 
 export type Work = 'command' | 'inScript';
 
+export function monitorCostUs(work: Work, lines: number, bytes: number): number {
+  return lines * MONITOR_COST_US[work] + bytes * MONITOR_COST_US.byte;
+}
+
 /** The counters and the clock of a server. Its work takes time, so its clock can be ahead of the simulation's. */
 export class Meter {
   commands = 0;
@@ -56,7 +60,7 @@ export class Meter {
   }
 
   printed(work: Work, lines: number, bytes: number): void {
-    const costUs = lines * MONITOR_COST_US[work] + bytes * MONITOR_COST_US.byte;
+    const costUs = monitorCostUs(work, lines, bytes);
     this.cpuUs += costUs;
     this.monitorCpuUs += costUs;
   }

@@ -34,7 +34,8 @@ export function dueForLoss(
     )
   )
     return { apart: 'the exporter was not running' };
-  if (end?.how === 'evicted') return { apart: 'Redis does not name the keys that it evicts' };
+  if (end?.how === 'evicted' && trace !== 'always')
+    return { apart: 'an eviction looks like a release, unless the trace runs all the time' };
   if (end?.how === 'deleted' && trace !== 'always')
     return { apart: 'a DEL by somebody else looks like a release, unless the trace runs all the time' };
   if (done?.how === 'killed' && hold.back === undefined)

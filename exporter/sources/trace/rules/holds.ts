@@ -208,6 +208,13 @@ export class InferredHolds {
     if (lock.lapsed.length > MAX_LAPSED_EACH) this.#evict(lock, lock.lapsed[0], atUs);
   }
 
+  /** The watch has read the hold, so its grant is no guess any more. */
+  evictedByRedis(lock: Lock, hold: InferredHold, atUs: number): void {
+    hold.basis = 'written';
+    this.lapse(lock, hold, 'evicted', atUs);
+    this.#reportLapse(lock, hold);
+  }
+
   /** The holder of a lapsed hold has sent a command. */
   comeBack(
     lock: Lock,
@@ -319,7 +326,8 @@ export class InferredHolds {
     this.#reportLapse(lock, hold);
     this.#end(lock, hold, { kind: 'silent', atUs, hold: describe(lock, hold), lapse });
     const mayHaveToken = hold.isRandom || hold.token === undefined;
-    if (waitForTokenMs <= waitForHolderMs || lapse.by !== 'expired' || !mayHaveToken) return;
+    const isCertain = lapse.by === 'expired' || lapse.by === 'evicted';
+    if (waitForTokenMs <= waitForHolderMs || !isCertain || !mayHaveToken) return;
     hold.isSilent = true;
     lock.lapsed = [hold, ...lock.lapsed];
     this.#silent.set(hold, lock);

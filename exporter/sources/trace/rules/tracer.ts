@@ -96,6 +96,15 @@ class StreamTracer implements Tracer {
     this.#weigh(lock);
   }
 
+  vanished({ db, key, owner, expiresUs: goneUs = 0 }: KnownHold): void {
+    const lock = this.#table.get(`${db} ${key}`);
+    const hold = lock?.live.find((one) => one.owner === owner && (one.grantedUs ?? 0) < goneUs);
+    // A seed without its token may have been released before the stream.
+    if (lock === undefined || hold?.token === undefined) return;
+    this.#holds.evictedByRedis(lock, hold, goneUs);
+    this.#table.wake(lock, this.#nowUs);
+  }
+
   forget({ db, key }: Pick<TracedKey, 'db' | 'key'>): void {
     const lock = this.#table.get(`${db} ${key}`);
     if (lock === undefined) return;

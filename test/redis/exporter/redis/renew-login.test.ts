@@ -44,8 +44,8 @@ it.each([
       /cmdstat_auth:calls=(\d+).*failed_calls=(\d+)/.exec(await admin.info('commandstats')) ?? [];
     return Number(calls) - Number(failed);
   };
-  // Each login is tried on a new connection first, and the trace also tries its login on the sampling connection.
-  await waitFor(async () => (await logins()) > 2 * before.length, { what: 'a login on each connection' });
+  // Each login is tried on a new connection first.
+  await waitFor(async () => (await logins()) >= 2 * before.length, { what: 'a login on each connection' });
   await exporter.process.stdout.next(/accepted the new password/);
 
   await admin.set('lock:order:1', '6f1c1e0a9b7d4c3e8a2f', 'PX', 60_000, 'NX');

@@ -15,6 +15,7 @@ it.each([
     const counted: string[] = [];
     const ends = new UnknownEnds({
       count: (resource) => counted.push(resource),
+      onReleased: () => expect.fail('no release was in doubt'),
       tracedSinceUs: () => undefined,
     });
     ends.add(hold('a', 1000), 1, 0);

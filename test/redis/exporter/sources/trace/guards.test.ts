@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { Info } from '../../../../../exporter/redis/info.js';
 import { judgeMemory } from '../../../../../exporter/sources/trace/guards.js';
 import { checkServer, openMonitor } from '../../../../../exporter/sources/trace/monitor.js';
 import { MAX_BACKLOG_BYTES } from '../../../../../exporter/sources/trace/monitor-socket.js';
+import { roomOf } from '../../../../../exporter/sources/trace/room.js';
 import { MB } from '../../../../../exporter/sources/trace/stopped.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { PATIENCE_MS, waitFor } from '../../../../support/wait-for.js';
@@ -10,6 +12,7 @@ import { startReader } from './reader-process.js';
 import { monitorOptions, NO_BUDGET, NO_LEASE, startMonitor, testNode, testServer } from './start-monitor.js';
 
 const SMALL_SERVER = { args: ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_LEASE] };
+const roomIn = (info: string) => roomOf(new Info(info)) ?? expect.fail('no memory is shown');
 
 describe('the limit on a server that does not end the stream by itself', () => {
   it('is required, and the command in the message sets one that is accepted', async () => {
@@ -50,7 +53,7 @@ describe('the limit on a server that does not end the stream by itself', () => {
   ])('with 50 of %d MB used, "%s" and maxmemory-clients %s: %s', (maxMb, buffers, clients, reason) => {
     const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
     expect(
-      judgeMemory(info, {
+      judgeMemory(roomIn(info), {
         limits: [
           ['', buffers],
           ['', clients],
@@ -65,21 +68,42 @@ describe('the limit on a server that does not end the stream by itself', () => {
     [0, 665],
   ])('advises most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
     const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
-    const judge = (bytes: number) => judgeMemory(info, { limits: [['', `normal ${bytes} 0 0`]] });
+    const judge = (bytes: number) => judgeMemory(roomIn(info), { limits: [['', `normal ${bytes} 0 0`]] });
     expect(judge(0)?.message).toContain(`"normal ${limitMb}mb 0 0"`);
     expect(judge(limitMb * MB)).toBeUndefined();
   });
 });
 
 it.each([
-  [0, 7, 'low_memory'],
-  [0, 9, undefined],
+  [0, 0.5, 'low_memory'],
+  [0, 2, undefined],
   [10, 39, 'low_memory'],
   [10, 41, undefined],
 ])('with %d MB of traffic in a lease and %d MB free: %s', (leaseMb, freeMb, reason) => {
   const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
-  expect(judgeMemory(info, { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
+  expect(judgeMemory(roomIn(info), { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
 });
+
+it.each([
+  ['allkeys-lru', 1, 0, 10],
+  ['volatile-lru', 1, 90, 10],
+  ['volatile-lru', 1, 40, 0],
+  ['allkeys-lru', 0, 90, 0],
+  ['allkeys-lfu', 1, 90, 0],
+  ['allkeys-random', 1, 90, 0],
+  ['volatile-ttl', 1, 90, 0],
+  ['noeviction', 1, 90, 0],
+])(
+  'a full cache with %s, %d evictions and %d of 100 keys with an expiry has %d MB of room',
+  (policy, evicted, expires, roomMb) => {
+    const memory = `used_memory:${100 * MB}\nmaxmemory:${100 * MB}\nmaxmemory_policy:${policy}`;
+    const room = roomIn(`${memory}\nevicted_keys:${evicted}\ndb0:keys=100,expires=${expires}`);
+    expect(room.bytes).toBe(roomMb * MB);
+    expect(judgeMemory(room, { leaseBytes: 0, requestBytes: 2 * MB }) === undefined).toBe(roomMb > 0);
+    expect(judgeMemory(room, { leaseBytes: 0, requestBytes: 3 * MB })).toMatchObject({ isLargeValue: true });
+    expect(judgeMemory(room, {})?.reason, 'without a lease').toBe('low_memory');
+  },
+);
 
 it('does not start where the traffic of a lease would not fit into the free memory', async () => {
   const server = await testServer({ args: ['--maxmemory', '16mb'] });
@@ -121,7 +145,7 @@ it('ends when the stream exceeds the budget', async () => {
 it('ends when memory runs low', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port));
-  await server.client().config('SET', 'maxmemory', '6mb');
+  await server.client().config('SET', 'maxmemory', '1mb');
   expect(await monitor.ended).toMatchObject({ reason: 'low_memory' });
 });
 

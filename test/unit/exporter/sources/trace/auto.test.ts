@@ -59,6 +59,22 @@ describe('the mode', () => {
     expect(seen.states).toEqual([STARTING, ALWAYS, WINDOWS, ALWAYS]);
   });
 
+  it.each([
+    [1.6e6, ALWAYS],
+    [2.4e6, WINDOWS],
+  ])(
+    'at %d bytes a second is %o while a holder is awaited, and then has windows',
+    async (bytesPerS, state) => {
+      const { tracing, redis, pass, expire } = await auto();
+      redis.bytesPerS = bytesPerS;
+      await expire('job:1');
+      await pass(2 * MINUTE);
+      expect(tracing.state()).toEqual(state);
+      await pass(MINUTE);
+      expect([tracing.state(), redis.stream]).toEqual([WINDOWS, undefined]);
+    },
+  );
+
   it('follows the measured cost where that is above the prediction, and tries again after an hour', async () => {
     const { seen, redis, pass } = await auto({ bytesPerS: 800_000, msPerMb: 110, cpuShare: 0.1 });
     await pass(30 * MINUTE);
