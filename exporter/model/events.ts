@@ -72,6 +72,8 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly shortenedToMs?: number;
   /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
   readonly isUnseen?: boolean;
+  /** It stands for an eviction that Redis has named. Default false. */
+  readonly isEvicted?: boolean;
   /** Its grant may not have reached the caller, or its release Redis. Only the watch knows that. */
   readonly disturbedBy?: Disturbance | undefined;
 }
@@ -143,6 +145,7 @@ export function asExpiry(drop: DroppedEvent): ExpiredEvent {
     kind: 'expired',
     mayBeRelease: false,
     isUnseen: true,
+    ...(drop.cause === 'eviction' && { isEvicted: true }),
     ...(drop.failover && { disturbedBy: 'failover' }),
   };
 }

@@ -127,11 +127,12 @@ export class AwaitedHolds {
   }
 
   /** The watch has reported an expiry. Returns false if the hold is not in the table. */
-  expired({ key, owner, serverUs, isUnseen = false, disturbedBy }: ExpiredEvent): boolean {
+  expired({ key, owner, serverUs, isUnseen = false, isEvicted = false, disturbedBy }: ExpiredEvent): boolean {
     const awaited = this.#ofExpiry(key, owner, serverUs);
     if (awaited === undefined) return false;
     this.#confirm(awaited);
     awaited.certainty = 'expired';
+    awaited.isEvicted ||= isEvicted;
     awaited.isOptional = isUnseen || disturbedBy !== undefined;
     awaited.awaitsNewMaster = isUnseen && disturbedBy === 'failover' && awaited.progress === 'unread';
     return true;
@@ -148,6 +149,8 @@ export class AwaitedHolds {
 
   /** Redis may have evicted the hold at its `expiresUs`, and no stream has shown whether it was released. */
   evicted(hold: KnownHold, claim: WindowClaim): void {
+    // Redis may have named the key.
+    if (this.#ofOwner(hold.key, hold.owner).some((one) => one.isEvicted && !isDone(one))) return;
     const awaited = this.#add(hold, claim);
     if (awaited === undefined) return;
     this.#confirm(awaited);

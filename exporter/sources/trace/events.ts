@@ -244,6 +244,8 @@ export interface Tracer {
    * that time. If the stream has shown no end of the hold, it was evicted.
    */
   vanished(hold: KnownHold): void;
+  /** The holds that have not ended, without their tokens. */
+  liveHolds(): KnownHold[];
   /** Removes a lock whose commands now go to another server, without an event. */
   forget(lock: Pick<TracedKey, 'db' | 'key'>): void;
   /** Removes a seeded hold, without an event. */

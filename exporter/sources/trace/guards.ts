@@ -1,3 +1,4 @@
+import type { Clock } from '../../../contract/clock.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
 import type { BatchCommand } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
@@ -5,7 +6,7 @@ import { redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
 import type { LargeValues } from './large-values.js';
 import { LEASE_MS } from './lease.js';
-import { type Room, roomOf } from './room.js';
+import { isTooLarge, judgeMemory, type Room, roomOf } from './room.js';
 import { streamBytesOf, trafficRateOf } from './server-load.js';
 import {
   connectionFailed,
@@ -20,6 +21,7 @@ import {
 
 export interface GuardOptions {
   readonly node: SampledNode;
+  readonly clock: Clock;
   /** Most bytes of the stream in any second. */
   readonly budgetBytesPerS: number;
   /** The protection of Redis from a reader that freezes: the lease of the stream, a limit on the server, or nothing. */
@@ -30,24 +32,16 @@ export interface GuardOptions {
   readonly isLastWindow?: boolean | undefined;
 }
 
-/** Most bytes that may wait in Redis for the reader, besides one large value. */
+/** Most bytes that may wait in Redis for the reader. With a lease, one check may find more, as after a large value. */
 const MAX_OUTPUT_BYTES = 4 * MB;
-/** With a lease the room is at least for the exporter's own scans. Without one it must also outlast two checks. */
-const MIN_ROOM_BYTES = { leased: MB, other: 2 * MAX_OUTPUT_BYTES };
+/** After a longer time without a reading, the input says nothing about one value. */
+export const MAX_UNREAD_MS = 15_000;
 /** Redis shows its rates as means of this time. */
 const RATE_S = 1.6;
-/** MONITOR prints a binary byte as four. */
-const MAX_EXPANSION = 4;
-/** A limit must leave a margin, because Redis allocates more for a buffer than it counts. */
-const MAX_LIMIT_SHARE = 0.8;
-/** As large as it can be, because it also binds the applications. The rest up to `MAX_LIMIT_SHARE` lets the data grow. */
-const ADVISED_LIMIT_SHARE = 0.7;
-/** For a server that shows neither `maxmemory` nor the memory of its host. */
-const ASSUMED_FREE_BYTES = 1024 * MB;
-/** Goes with the advice to set a limit. */
-const LIMIT_RISK =
-  "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
-  'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
+/** MONITOR makes compressed data about this many times as large. */
+const USUAL_EXPANSION = 3;
+/** A large request counts for this many checks, because it raises Redis's rate of traffic for as long. */
+const RECENT_CHECKS = 5;
 
 const NO_MEMORY_INFO: Stopped = {
   reason: 'refused',
@@ -67,105 +61,149 @@ const READ_LIMITS: readonly BatchCommand[] = [
 
 /** What one check has read. */
 interface Reading {
-  readonly info: Info;
+  readonly atMs: number;
+  readonly serverId: string | null;
   readonly room: Room;
   /** The size that the stream would have. */
   readonly bytesPerS: number;
-  /** The largest request of the last seconds. */
-  readonly requestBytes: number;
-  /** The reply to one more command, which has shared the round trip. */
-  readonly reply: unknown;
+  /** The largest request that Redis has noticed in the last seconds. It misses many. */
+  readonly noticedBytes: number;
+  /** Total of all requests; undefined if INFO does not show it. */
+  readonly inputBytes: number | undefined;
+  /** Output that waits in Redis for the trace; undefined without CLIENT LIST. */
+  readonly ownOutputBytes: number | undefined;
+  readonly largestOutputBytes: number;
+  /** The replies to `READ_LIMITS`. */
+  readonly limits: readonly unknown[];
 }
 
-/** Checks that a server can bear a trace, over the node's own connection. No method rejects. */
+/** Checks that a server can bear one stream, over the node's own connection. No method rejects. */
 export class Guards {
-  /** At the last check; undefined if Redis evicts nothing. */
-  evictionPolicy: string | undefined;
   readonly #options: GuardOptions;
+  /** The latest readings, and the largest request that the stream has shown before each of the latest checks. */
+  #readings: Reading[] = [];
+  #shown: number[] = [];
   #canListClients = true;
-  #needsKeyspace = true;
+  #wasBehind = false;
+  /** A check has stopped the stream for lack of memory, and would have seen a large value. */
+  #hasStopped = false;
 
   constructor(options: GuardOptions) {
     this.#options = options;
   }
 
+  /** At the last check; undefined if Redis evicts nothing. */
+  get evictionPolicy(): string | undefined {
+    return this.#readings.at(-1)?.room.evictionPolicy;
+  }
+
   async beforeStart(): Promise<Stopped | undefined> {
-    const reading = await this.#check(0);
+    const reading = await this.#read();
     if ('reason' in reading) return reading;
     const { budgetBytesPerS, isLastWindow } = this.#options;
-    const bytesPerS = isLastWindow ? steadyRateOf(reading) : reading.bytesPerS;
-    if (bytesPerS <= budgetBytesPerS) return undefined;
+    const { bytesPerS } = reading;
+    const stop = this.#judge(reading, 0);
+    if (stop || isLastWindow || bytesPerS <= budgetBytesPerS) return stop;
     return tooMuchTraffic(`its traffic of about ${sizeText(bytesPerS)} a second is above`, budgetBytesPerS);
   }
 
   /**
    * Without CLIENT ID or CLIENT LIST, the largest output buffer of any client stands for the reader's. That may stop a
    * trace needlessly, but never misses a buffer that grows.
-   * @param shownBytes the largest request that the stream has shown in the last seconds
+   * @param takeLargest returns the largest request that the stream has shown since the last call
    */
-  async whileOpen(clientId: string | undefined, shownBytes: number): Promise<Stopped | undefined> {
-    const byId = clientId !== undefined && this.#canListClients;
-    const reading = await this.#check(shownBytes, byId ? [['CLIENT', 'LIST', 'ID', clientId]] : []);
+  async whileOpen(clientId: string | undefined, takeLargest: () => number): Promise<Stopped | undefined> {
+    const reading = await this.#read(this.#canListClients ? clientId : undefined);
     if ('reason' in reading) return reading;
-    const { info, room, requestBytes, reply } = reading;
-    if (byId && isRefusal(reply)) this.#canListClients = false;
-    const waitingBytes = byId
-      ? Number(/ omem=(\d+)/.exec(textOf(reply))?.[1] ?? 0)
-      : (info.number('client_recent_max_output_buffer') ?? 0);
-    if (waitingBytes <= Math.min(room.bytes, MAX_OUTPUT_BYTES + MAX_EXPANSION * requestBytes))
-      return undefined;
-    const reader = byId
-      ? 'the trace'
-      : 'a client (+client|id +client|list would show whether it is the trace)';
+    const { ownOutputBytes, largestOutputBytes } = reading;
+    // The rest of a large value may still wait in Redis.
+    const stop = this.#judge(reading, takeLargest() + (ownOutputBytes ?? 0) / USUAL_EXPANSION);
+    this.#hasStopped = stop !== undefined;
+    const waitingBytes = ownOutputBytes ?? largestOutputBytes;
+    const mayCatchUp = this.#options.protection === 'lease' && !this.#wasBehind;
+    this.#wasBehind = waitingBytes > MAX_OUTPUT_BYTES;
+    if (stop || !this.#wasBehind || mayCatchUp) return stop;
+    const reader =
+      ownOutputBytes === undefined
+        ? 'a client (+client|id +client|list would show whether it is the trace)'
+        : 'the trace';
     return overBudget(
       `${sizeText(waitingBytes)} of output wait in Redis for ${reader}. Trace at a quieter time, or closer to Redis`,
     );
   }
 
-  async #check(shownBytes: number, extra: readonly BatchCommand[] = []): Promise<Reading | Stopped> {
-    const { node, protection, largeValues, isLastWindow } = this.#options;
-    const load: readonly BatchCommand[] = this.#needsKeyspace
-      ? [...READ_LOAD, ['INFO', 'keyspace']]
-      : READ_LOAD;
+  /**
+   * Finds out whether a value that is too large for the room has ended the stream. It can hit a limit of the reader, or
+   * stall Redis, before any check sees it. All input above the earlier rate then stands for it.
+   * @param shownBytes the largest request that the stream has shown since the last check
+   */
+  async afterEnd(shownBytes: number): Promise<Stopped | undefined> {
+    const now = await this.#read();
+    if ('reason' in now) return now;
+    const earlier = this.#readings.slice(0, -1);
+    const before = earlier.at(-2) ?? earlier.at(-1);
+    if (before?.serverId !== now.serverId || now.atMs - before.atMs > MAX_UNREAD_MS) return undefined;
+    const usualBytes = (before.bytesPerS * (now.atMs - before.atMs)) / MS_PER_SECOND;
+    const extraBytes = (now.inputBytes ?? 0) - (before.inputBytes ?? 0) - usualBytes;
+    const stop = this.#judge(now, Math.max(shownBytes, this.#hasStopped ? 0 : extraBytes));
+    return stop?.isLargeValue ? stop : undefined;
+  }
+
+  async #read(clientId?: string): Promise<Reading | Stopped> {
+    const { node, clock, protection } = this.#options;
+    const { id: serverId } = await node.readServerInfo();
+    const needsKeyspace = this.#readings.length === 0 || this.evictionPolicy === 'volatile-lru';
+    const list: BatchCommand[] = clientId === undefined ? [] : [['CLIENT', 'LIST', 'ID', clientId]];
+    const load: readonly BatchCommand[] = needsKeyspace ? [...READ_LOAD, ['INFO', 'keyspace']] : READ_LOAD;
     const replies = await node.redis.batch([
-      ...extra,
+      ...list,
       ...load,
       ...(protection === 'server_limit' ? READ_LIMITS : []),
     ]);
-    const limits = replies.slice(extra.length + load.length);
-    const sections = replies.slice(extra.length, extra.length + load.length);
-    const [, memory] = sections;
+    const [client] = replies.splice(0, list.length);
+    const limits = replies.splice(load.length);
+    const [, memory] = replies;
+    if (isRefusal(client)) this.#canListClients = false;
     if (isRefusal(memory)) return failureOf('INFO', memory);
     const failure = [memory, ...limits].find((one) => one instanceof Error && !isRefusal(one));
     if (failure !== undefined)
       return connectionFailed(`a check failed (${node.redis.explain(redisReasonOf(failure))})`);
-    const info = new Info(sections.map(textOf).join('\n'));
-    const room = roomOf(info);
-    if (room === undefined) return NO_MEMORY_INFO;
-    this.evictionPolicy = room.evictionPolicy;
-    this.#needsKeyspace = room.evictionPolicy === 'volatile-lru';
-    const traffic = trafficRateOf(info);
-    // If the server shows no rate at all, only the measured size of the stream limits it.
-    const bytesPerS = traffic ? streamBytesOf(traffic) : 0;
-    const recentBytes = Math.max(shownBytes, info.number('client_recent_max_input_buffer') ?? 0);
-    this.#remember(room, recentBytes, bytesPerS);
-    const knownBytes = Math.max(recentBytes, largeValues?.expectedBytes ?? 0);
-    const reading = {
-      info,
-      room,
-      bytesPerS,
-      requestBytes: isLastWindow ? knownBytes : recentBytes,
-      reply: replies[0],
-    };
-    const stop = judgeMemory(room, {
-      requestBytes: isLastWindow ? shownBytes : knownBytes,
-      ...(protection === 'lease' && { leaseBytes: (steadyRateOf(reading) * LEASE_MS) / MS_PER_SECOND }),
-      ...(protection === 'server_limit' && { limits }),
+    const ownOutputBytes =
+      clientId === undefined ? undefined : Number(/ omem=(\d+)/.exec(textOf(client))?.[1] ?? 0);
+    const reading = readingOf(new Info(replies.map(textOf).join('\n')), {
+      atMs: clock.monoMs(),
+      serverId,
+      ownOutputBytes,
+      limits,
     });
-    return stop ?? reading;
+    if (reading) this.#readings = [...this.#readings, reading].slice(-RECENT_CHECKS);
+    return reading ?? NO_MEMORY_INFO;
   }
 
-  /** Redis does not show the request of a connection that closes at once, so a burst of that size counts as a repeat. */
+  #judge(reading: Reading, shownBytes: number): Stopped | undefined {
+    const { bytesPerS, noticedBytes, limits } = reading;
+    // Redis may have evicted keys for a value, which leaves more room than the value had.
+    const { room } = this.#readings.reduce(
+      (least, one) => (one.room.bytes < least.room.bytes ? one : least),
+      reading,
+    );
+    const { protection, largeValues, isLastWindow } = this.#options;
+    this.#shown = [...this.#shown, shownBytes].slice(-RECENT_CHECKS);
+    const recentBytes = Math.max(noticedBytes, ...this.#shown);
+    this.#remember(room, recentBytes, bytesPerS);
+    const knownBytes = Math.max(recentBytes, largeValues?.expectedBytes ?? 0);
+    // The largest request is judged by itself. The one before a last window may be known only in part.
+    const followsValue = isLastWindow && this.#readings.length < RECENT_CHECKS;
+    const apartBytes = followsValue ? Infinity : recentBytes;
+    const steadyBytesPerS = Math.max(0, bytesPerS - apartBytes / RATE_S);
+    return judgeMemory(room, {
+      requestBytes: isLastWindow ? shownBytes : knownBytes,
+      ...(protection === 'lease' && { leaseBytes: (steadyBytesPerS * LEASE_MS) / MS_PER_SECOND }),
+      ...(protection === 'server_limit' && { limits }),
+    });
+  }
+
+  /** Without a stream, a large value often shows only as a burst of traffic. A burst of its size counts as a repeat. */
   #remember(room: Room, requestBytes: number, bytesPerS: number): void {
     const { largeValues } = this.#options;
     const bytes = Math.max(requestBytes, Math.min(largeValues?.expectedBytes ?? 0, bytesPerS * RATE_S));
@@ -173,69 +211,22 @@ export class Guards {
   }
 }
 
-/** The rate of the stream without its largest request, which is judged by itself. */
-function steadyRateOf({ bytesPerS, requestBytes }: Reading): number {
-  return Math.max(0, bytesPerS - requestBytes / RATE_S);
-}
-
-/** A server without any room is short of memory, whatever its values are. */
-function isTooLarge(requestBytes: number, room: Room): boolean {
-  return MAX_EXPANSION * requestBytes > Math.max(room.bytes, MIN_ROOM_BYTES.leased);
-}
-
-interface MemoryNeeds {
-  /** The traffic of one lease, which Redis buffers for a frozen reader. Absent without a lease. */
-  readonly leaseBytes?: number;
-  /** The largest request that is expected. Default 0. */
-  readonly requestBytes?: number;
-  /** The replies to `READ_LIMITS`; absent if no limit is needed. */
-  readonly limits?: readonly unknown[];
-}
-
-export function judgeMemory(
-  room: Room,
-  { leaseBytes, requestBytes = 0, limits }: MemoryNeeds,
-): Stopped | undefined {
-  // Only a lease bounds what a full cache would evict.
-  const [hasBytes, neededBytes] =
-    leaseBytes === undefined
-      ? [room.freeBytes, MIN_ROOM_BYTES.other]
-      : [room.bytes, Math.max(MIN_ROOM_BYTES.leased, MAX_EXPANSION * leaseBytes)];
-  const has = `Redis has ${sizeText(hasBytes)} of memory to spare`;
-  if (isTooLarge(requestBytes, room)) {
-    const message = `${has}, and got a value of ${sizeText(requestBytes)}, which MONITOR can make four times as large. The trace stays off while such values recur, so that its buffer cannot evict keys. Raise maxmemory, or store smaller values.`;
-    return { reason: 'low_memory', message, isLargeValue: true };
-  }
-  if (hasBytes >= neededBytes) return limits && judgeLimits(limits, room.maxBytes, room.freeBytes);
-  const mayUseLru = leaseBytes !== undefined && room.evictionPolicy?.endsWith('-lru') === false;
-  const fix = mayUseLru ? 'use the policy allkeys-lru, which evicts old data before locks' : 'remove data';
-  const message = `${has}, and the trace needs ${sizeText(neededBytes)} so that its buffer cannot evict keys. Raise maxmemory, or ${fix}.`;
-  return { reason: 'low_memory', message };
-}
-
-/** Only a hard limit counts, because a buffer grows freely during the seconds of a soft one. */
-function judgeLimits(replies: readonly unknown[], maxBytes: number, freeBytes: number): Stopped | undefined {
-  const [buffers, clients = ''] = replies.map((reply) => (Array.isArray(reply) ? textOf(reply[1]) : ''));
-  const bufferBytes = Number(/\bnormal (\d+)/.exec(buffers ?? '')?.[1]);
-  const clientsBytes = clients.endsWith('%')
-    ? (Number.parseFloat(clients) / 100) * maxBytes
-    : Number(clients);
-  const limitBytes = Math.min(...[bufferBytes, clientsBytes].filter((bytes) => bytes > 0));
-  const hasLimit = Number.isFinite(limitBytes);
-  if (hasLimit && limitBytes <= freeBytes * MAX_LIMIT_SHARE) return undefined;
-  let cause = 'Redis has no limit on the output buffer of a client';
-  if (hasLimit)
-    cause = `Redis's limit on client buffers (${sizeText(limitBytes)}) is too large for its free memory (${sizeText(freeBytes)})`;
-  else if (Number.isNaN(bufferBytes))
-    cause = 'CONFIG GET (+config|get) is refused or does not show a limit on the output buffer of a client';
-  const roomBytes = Number.isFinite(freeBytes) ? freeBytes : ASSUMED_FREE_BYTES;
-  const advisedLimitMb = Math.floor((roomBytes * ADVISED_LIMIT_SHARE) / MB);
-  const fits = maxBytes > 0 ? 'the free memory' : 'the host (in a container, set maxmemory first)';
-  const message =
-    `${cause}, so a frozen exporter could make Redis evict locks. ` +
-    `Set a limit that fits ${fits}: CONFIG SET client-output-buffer-limit "normal ${advisedLimitMb}mb 0 0". ${LIMIT_RISK} ` +
-    'Or trace without this check, with --trace-accept-risk.';
-  return { reason: 'no_server_limit', message };
+function readingOf(
+  info: Info,
+  rest: Pick<Reading, 'atMs' | 'serverId' | 'ownOutputBytes' | 'limits'>,
+): Reading | undefined {
+  const room = roomOf(info, rest.ownOutputBytes);
+  const traffic = trafficRateOf(info);
+  if (room === undefined) return undefined;
+  return {
+    ...rest,
+    room,
+    // If the server shows no rate at all, only the measured size of the stream limits it.
+    bytesPerS: traffic ? streamBytesOf(traffic) : 0,
+    noticedBytes: info.number('client_recent_max_input_buffer') ?? 0,
+    inputBytes: info.number('total_net_input_bytes'),
+    largestOutputBytes: info.number('client_recent_max_output_buffer') ?? 0,
+  };
 }
 
 function textOf(reply: unknown): string {

@@ -35,6 +35,8 @@ export interface Monitor {
   /** Resolves after the last callback; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
   readonly counts: { readonly bytes: number; readonly lines: number };
+  /** See {@link Guards.afterEnd}. */
+  findLargeValue(): Promise<Stopped | undefined>;
   /** Safe to repeat. Commands that were read before may be delivered until it resolves. */
   close(): Promise<void>;
 }
@@ -43,13 +45,11 @@ export interface Monitor {
 interface Terms extends GuardOptions {
   /** Undefined if the server does not end the stream by itself. */
   readonly lease: Lease | undefined;
-  readonly mayEvict?: boolean;
+  readonly guards: Guards;
 }
 
 const READY_TIMEOUT_MS = 2000;
 const CHECK_EVERY_MS = { leased: 500, other: 200 };
-/** A large request counts for this many checks, because it raises Redis's rate of traffic for as long. */
-const LARGEST_CHECKS = 5;
 /** The commands of each check appear in the stream, so it is dead after checks for this long without a byte. */
 const MAX_SILENT_MS = 5000;
 
@@ -73,8 +73,8 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor | St
 }
 
 async function termsOf(options: ServerOptions): Promise<Terms | Stopped> {
-  const { node, leaseProbe, needsServerLimit, mayExceedBudget, largeValues, isLastWindow } = options;
-  const server = { node, largeValues, isLastWindow };
+  const { node, clock, leaseProbe, needsServerLimit, mayExceedBudget, largeValues, isLastWindow } = options;
+  const server = { node, clock, largeValues, isLastWindow };
   if (node.redis.connections() === 0) await node.redis.untilReady(READY_TIMEOUT_MS);
   const budgetBytesPerS = mayExceedBudget ? Infinity : options.budgetBytesPerS;
   const leasing =
@@ -84,7 +84,7 @@ async function termsOf(options: ServerOptions): Promise<Terms | Stopped> {
     (await leaseProbe.run(options));
   if ('reason' in leasing) return leasing;
   const { lease } = leasing;
-  const terms: Terms = lease
+  const terms: Omit<Terms, 'guards'> = lease
     ? { ...server, lease, budgetBytesPerS, protection: 'lease' }
     : {
         ...server,
@@ -96,7 +96,7 @@ async function termsOf(options: ServerOptions): Promise<Terms | Stopped> {
   const stop = await guards.beforeStart();
   if (stop === undefined) {
     readyWorker();
-    return { ...terms, mayEvict: guards.evictionPolicy !== undefined };
+    return { ...terms, guards };
   }
   if (stop.reason !== 'no_server_limit' || leasing.lease) return stop;
   leaseProbe.forgetIfOld(options);
@@ -136,13 +136,12 @@ class OpenMonitor implements Monitor {
   readonly sinceUs: number;
   readonly ended: Promise<Stopped | undefined>;
   readonly mayEvict: boolean;
+  readonly findLargeValue: Monitor['findLargeValue'];
   readonly counts = { bytes: 0, lines: 0 };
   readonly #socket: MonitorSocket;
   readonly #options: MonitorOptions;
   readonly #reader: CommandReader;
   readonly #timers = new Set<Timer>();
-  /** The largest request before each of the latest checks. */
-  #largest: number[] = [];
   #untilUs = 0;
   #silentChecks = 0;
   #isEnded = false;
@@ -154,9 +153,9 @@ class OpenMonitor implements Monitor {
     terms: Terms,
     options: MonitorOptions,
   ) {
-    const { lease } = terms;
+    const { lease, guards } = terms;
     this.sinceUs = started.sinceUs;
-    this.mayEvict = terms.mayEvict ?? false;
+    this.mayEvict = guards.evictionPolicy !== undefined;
     this.#socket = socket;
     this.#options = options;
     const seams =
@@ -175,19 +174,20 @@ class OpenMonitor implements Monitor {
       if (lease) socket.renewWith(stepOf(lease, login));
       else socket.send(['AUTH', ...login]);
     });
-    const guards = new Guards(terms);
-    const check = () => guards.whileOpen(started.clientId, this.#largestBytes());
+    const takeLargest = () => this.#reader.takeLargestBytes();
+    this.findLargeValue = () => this.ended.then(() => guards.afterEnd(takeLargest()));
     this.ended = streaming.then(async () => {
       const stop = await socket.ended;
       stopRenewing();
       this.#isEnded = true;
       for (const timer of this.#timers) timer.cancel();
-      // A value that is too large for the room may hit a limit of the reader before the next check sees it.
-      const cause = stop?.reason === 'over_budget' ? await check() : undefined;
-      return cause?.isLargeValue ? cause : stop;
+      return stop;
     });
     const everyMs = lease ? CHECK_EVERY_MS.leased : CHECK_EVERY_MS.other;
-    this.#repeat(everyMs, async () => (await check()) ?? this.#checkSilence(everyMs));
+    this.#repeat(
+      everyMs,
+      async () => (await guards.whileOpen(started.clientId, takeLargest)) ?? this.#checkSilence(everyMs),
+    );
     // Apart from the guards, which must not wait for a Sentinel that hangs.
     if (sentinels !== undefined) this.#repeat(CHECK_EVERY_MS.other, () => this.#checkMaster(sentinels));
   }
@@ -214,11 +214,6 @@ class OpenMonitor implements Monitor {
       const message = `The trace stopped at an internal error (${kindOf(error)}). Please report this.`;
       this.#socket.close({ reason: 'connection', message });
     }
-  }
-
-  #largestBytes(): number {
-    this.#largest = [...this.#largest, this.#reader.takeLargestBytes()].slice(-LARGEST_CHECKS);
-    return Math.max(...this.#largest);
   }
 
   #repeat(everyMs: number, check: () => Promise<Stopped | undefined>): void {

@@ -83,6 +83,8 @@ const WAIT_FOR_TOKEN_MS = 3_600_000;
 /** Readings appear in the stream, so they may take only a quarter of its budget, at about 300 bytes for a key. */
 const BUDGET_BYTES_PER_SEED = 1200;
 const SEED_EVERY_MS = 1000;
+/** A large value can end a stream for any of these reasons. */
+const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'connection'];
 /** A master gets this command for each key that a cluster moves to it. */
 const MOVE_IN = 'restore-asking';
 
@@ -133,7 +135,13 @@ export class NodeTracing {
     this.#connection = node.redis.connections();
     this.#countedMs = clock.monoMs();
     this.#limits = new TraceLimits(node, () => this.isOpen, options);
-    this.#lastWindow = new LastWindow(clock, windowMs);
+    this.#lastWindow = new LastWindow({
+      ...{ clock, windowMs },
+      read: (keys) => readHolders(node, keys, options),
+      onVanished: (hold) => {
+        if (!port.needsNoWindow(hold.resource)) this.#awaited.evicted(hold, port.claimWindow(hold.resource));
+      },
+    });
     this.#awaited = new AwaitedHolds({
       ...{ clock, windowMs, waitForTokenMs, onEvicted },
       emit: (event) => this.#emit(event),
@@ -233,15 +241,8 @@ export class NodeTracing {
   /** A key was gone within its lease at `goneUs`, while Redis was evicting keys. The stream shows whether it was released. */
   mayBeEvicted(end: ObservedEvent, goneUs: number): void {
     const hold = holdOfEnd({ ...end, serverUs: goneUs }, this.node.db);
-    if (hold === undefined || !this.isOn(end.serverId)) return;
-    // The holder of a key that Redis has named is awaited already.
-    if (end.kind !== 'dropped') this.#lastWindow.vanished(hold);
-    if (goneUs < (this.#stream?.monitor.sinceUs ?? Infinity)) return;
-    if (this.#lastWindow.stop) this.#lastWindow.explained(hold);
-    this.#stream?.seeded.after(goneUs, () => {
-      this.#lastWindow.explained(hold);
-      this.#tracer.vanished(hold);
-    });
+    if (hold && this.isOn(end.serverId))
+      this.#stream?.seeded.after(goneUs, () => this.#tracer.vanished(hold));
   }
 
   /** Only a deposed master has this hold, so for this server it is over. */
@@ -294,7 +295,7 @@ export class NodeTracing {
     this.#connection = connection;
     void this.#limits.sampleIfDue(() => this.awaitsHolder).catch(this.#options.onInternalError);
     this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
-    if (this.#lastWindow.stop) this.#tendLastWindow(this.#lastWindow.stop);
+    this.#endLastWindowIfDue();
     if (this.#stream) this.#endIfDue(this.#stream);
     if (this.#stream) this.#seedMore(this.#stream);
     this.#startIfDue();
@@ -347,13 +348,15 @@ export class NodeTracing {
     else this.#startIfDue();
   }
 
-  #tendLastWindow(stop: Stopped): void {
-    for (const hold of this.#lastWindow.takeHolds()) {
-      this.#awaited.evicted(hold, this.#options.port.claimWindow(hold.resource));
-      this.#stream?.seeded.seed([hold.key]);
-    }
-    if (this.#lastWindow.isOver({ awaitsHolder: this.#awaited.awaitsEvicted }))
-      this.#fail(stop, 'after-expiry');
+  async #examineEnd(): Promise<void> {
+    await this.#lastWindow.examine();
+    if (this.#lastWindow.stop) this.#pause = undefined;
+    this.#endLastWindowIfDue();
+  }
+
+  #endLastWindowIfDue(): void {
+    const { stop, isOver } = this.#lastWindow;
+    if (stop && (isOver || !this.#awaited.awaitsEvicted)) this.#fail(stop, 'after-expiry');
   }
 
   #isAlwaysDue(): boolean {
@@ -382,26 +385,30 @@ export class NodeTracing {
   }
 
   #startIfDue(): void {
-    const { mode, clock, onInternalError } = this.#options;
-    const nowMs = clock.monoMs();
     if (this.#isClosed || this.#stream || this.#attempt) return;
-    if (this.#pause && nowMs < this.#pause.untilMs) return;
+    this.#attempt = this.#nextAttempt()
+      ?.catch(this.#options.onInternalError)
+      .finally(() => {
+        this.#attempt = undefined;
+      });
+  }
+
+  /** Undefined if none is due. */
+  #nextAttempt(): Promise<void> | undefined {
+    const { mode, clock } = this.#options;
+    const nowMs = clock.monoMs();
+    if (this.#lastWindow.isInQuestion) return this.#examineEnd();
+    if (this.#pause && nowMs < this.#pause.untilMs) return undefined;
     // Even a check may open MONITOR for a moment.
-    if (!this.#limits.isMeasured || this.#limits.overload) return;
-    if (this.#lastWindow.stop && !this.#awaited.awaitsEvicted) return;
+    if (!this.#limits.isMeasured || this.#limits.overload) return undefined;
     const { need } = this.#awaited;
     // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
     const needsWindow = (need && !this.#limits.whyNotOpen(need)) || this.#pause?.reason === 'refused';
     const isCheckDue =
       this.#checkedMs === undefined || (mode === 'auto' && nowMs >= this.#checkedMs + RECHECK_MS);
-    let attempt: Promise<void>;
-    if (this.#isAlwaysDue()) attempt = this.#open('always');
-    else if (needsWindow) attempt = this.#open('after-expiry');
-    else if (this.#pause || isCheckDue) attempt = this.#check();
-    else return;
-    this.#attempt = attempt.catch(onInternalError).finally(() => {
-      this.#attempt = undefined;
-    });
+    if (this.#isAlwaysDue()) return this.#open('always');
+    if (needsWindow) return this.#open('after-expiry');
+    return this.#pause || isCheckDue ? this.#check() : undefined;
   }
 
   #serverOptions(mode: StreamMode): ServerOptions {
@@ -450,7 +457,6 @@ export class NodeTracing {
     const openedMs = clock.monoMs();
     const stream = { mode, monitor, seeded, unseeded, openedMs, seededMs: -Infinity, countedBytes: 0 };
     this.#stream = stream;
-    this.#lastWindow.streamOpened();
     this.#serverId = id ?? undefined;
     this.#isCluster = isCluster;
     this.#checkedMs = openedMs;
@@ -514,7 +520,7 @@ export class NodeTracing {
     const nowMs = this.#options.clock.monoMs();
     const wasLasting = this.#stream?.mode === 'always';
     this.#end(reason);
-    if (reason === 'low_memory' && this.#lastWindow.beginsAfter(stop)) return;
+    if (reason === 'low_memory') this.#lastWindow.stop = undefined;
     if (reason !== 'over_budget') this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
     if (reason !== 'over_budget' && !(reason === 'low_memory' && wasLasting)) return;
     // After-expiry backs off less, because its next attempt is only a check.
@@ -532,6 +538,10 @@ export class NodeTracing {
     const { clock } = this.#options;
     const stream = this.#stream;
     this.#count();
+    if (stream && BREAKS.includes(reason)) {
+      const { monitor } = stream;
+      this.#lastWindow.streamBroke({ monitor, holds: monitor.mayEvict ? this.#tracer.liveHolds() : [] });
+    }
     this.#endsBy = reason;
     stream?.seeded.end();
     this.#doubted.end();
@@ -539,7 +549,6 @@ export class NodeTracing {
     this.#stream = undefined;
     this.#awaited.interrupt(reason);
     if (stream === undefined) return;
-    this.#lastWindow.streamClosed();
     if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
     const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
     this.#closing.add(closing);

@@ -1,4 +1,5 @@
 import type { Info } from '../../redis/info.js';
+import { MB, type Stopped, sizeText } from './stopped.js';
 
 /** The memory that the buffer of a stream may take on one server. */
 export interface Room {
@@ -14,13 +15,32 @@ export interface Room {
 
 /** The share of `maxmemory` that a full cache may evict for a reader that freezes. */
 const EVICTABLE_SHARE = 0.1;
+/** With a lease the room is at least for the exporter's own scans. Without one it must also outlast two checks. */
+const MIN_ROOM_BYTES = { leased: MB, other: 8 * MB };
+/** MONITOR prints a binary byte as four. */
+const MAX_EXPANSION = 4;
+/** A limit must leave a margin, because Redis allocates more for a buffer than it counts. */
+const MAX_LIMIT_SHARE = 0.8;
+/** As large as it can be, because it also binds the applications. The rest up to `MAX_LIMIT_SHARE` lets the data grow. */
+const ADVISED_LIMIT_SHARE = 0.7;
+/** For a server that shows neither `maxmemory` nor the memory of its host. */
+const ASSUMED_FREE_BYTES = 1024 * MB;
+/** Goes with the advice to set a limit. */
+const LIMIT_RISK =
+  "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
+  'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
 
-/** Undefined if the server does not show its used memory. @param info the sections memory, stats and keyspace */
-export function roomOf(info: Info): Room | undefined {
+/**
+ * Undefined if the server does not show its used memory.
+ * @param info the sections memory, stats and keyspace
+ * @param bufferBytes the part of the room that the stream uses now
+ */
+export function roomOf(info: Info, bufferBytes = 0): Room | undefined {
   const usedBytes = info.number('used_memory');
   if (usedBytes === undefined) return undefined;
   const maxBytes = info.number('maxmemory') ?? 0;
-  const freeBytes = (maxBytes || info.number('total_system_memory') || Number.POSITIVE_INFINITY) - usedBytes;
+  const freeBytes =
+    (maxBytes || info.number('total_system_memory') || Number.POSITIVE_INFINITY) - usedBytes + bufferBytes;
   const bytes = Math.max(freeBytes, evictsOldData(info) ? maxBytes * EVICTABLE_SHARE : 0);
   return { freeBytes, bytes, maxBytes, evictionPolicy: info.evictionPolicy };
 }
@@ -33,4 +53,66 @@ function evictsOldData(info: Info): boolean {
   if (!info.number('evicted_keys')) return false;
   const policy = info.evictionPolicy;
   return policy === 'allkeys-lru' || (policy === 'volatile-lru' && info.expiringShare() > 0.5);
+}
+
+/** A server without any room is short of memory, whatever its values are. */
+export function isTooLarge(requestBytes: number, room: Room): boolean {
+  return MAX_EXPANSION * requestBytes > Math.max(room.bytes, MIN_ROOM_BYTES.leased);
+}
+
+interface MemoryNeeds {
+  /** The traffic of one lease, which Redis buffers for a frozen reader. Absent without a lease. */
+  readonly leaseBytes?: number;
+  /** The largest request that is expected. Default 0. */
+  readonly requestBytes?: number;
+  /** The replies to CONFIG GET for `client-output-buffer-limit` and `maxmemory-clients`; absent if no limit is needed. */
+  readonly limits?: readonly unknown[];
+}
+
+export function judgeMemory(
+  room: Room,
+  { leaseBytes, requestBytes = 0, limits }: MemoryNeeds,
+): Stopped | undefined {
+  // Only a lease bounds what a full cache would evict.
+  const [hasBytes, neededBytes] =
+    leaseBytes === undefined
+      ? [room.freeBytes, MIN_ROOM_BYTES.other]
+      : [room.bytes, Math.max(MIN_ROOM_BYTES.leased, MAX_EXPANSION * leaseBytes)];
+  const has = `Redis has ${sizeText(hasBytes)} of memory to spare`;
+  if (isTooLarge(requestBytes, room)) {
+    const message = `${has}, and got a value of ${sizeText(requestBytes)}, which MONITOR can make four times as large. The trace stays off while such values recur, so that its buffer cannot evict keys. Raise maxmemory, or store smaller values.`;
+    return { reason: 'low_memory', message, isLargeValue: true };
+  }
+  if (hasBytes >= neededBytes) return limits && judgeLimits(limits, room.maxBytes, room.freeBytes);
+  const mayUseLru = leaseBytes !== undefined && room.evictionPolicy?.endsWith('-lru') === false;
+  const fix = mayUseLru ? 'use the policy allkeys-lru, which evicts old data before locks' : 'remove data';
+  const message = `${has}, and the trace needs ${sizeText(neededBytes)} so that its buffer cannot evict keys. Raise maxmemory, or ${fix}.`;
+  return { reason: 'low_memory', message };
+}
+
+/** Only a hard limit counts, because a buffer grows freely during the seconds of a soft one. */
+function judgeLimits(replies: readonly unknown[], maxBytes: number, freeBytes: number): Stopped | undefined {
+  const [buffers, clients = ''] = replies.map((reply) =>
+    Array.isArray(reply) ? String(reply[1] ?? '') : '',
+  );
+  const bufferBytes = Number(/\bnormal (\d+)/.exec(buffers ?? '')?.[1]);
+  const clientsBytes = clients.endsWith('%')
+    ? (Number.parseFloat(clients) / 100) * maxBytes
+    : Number(clients);
+  const limitBytes = Math.min(...[bufferBytes, clientsBytes].filter((bytes) => bytes > 0));
+  const hasLimit = Number.isFinite(limitBytes);
+  if (hasLimit && limitBytes <= freeBytes * MAX_LIMIT_SHARE) return undefined;
+  let cause = 'Redis has no limit on the output buffer of a client';
+  if (hasLimit)
+    cause = `Redis's limit on client buffers (${sizeText(limitBytes)}) is too large for its free memory (${sizeText(freeBytes)})`;
+  else if (Number.isNaN(bufferBytes))
+    cause = 'CONFIG GET (+config|get) is refused or does not show a limit on the output buffer of a client';
+  const roomBytes = Number.isFinite(freeBytes) ? freeBytes : ASSUMED_FREE_BYTES;
+  const advisedLimitMb = Math.floor((roomBytes * ADVISED_LIMIT_SHARE) / MB);
+  const fits = maxBytes > 0 ? 'the free memory' : 'the host (in a container, set maxmemory first)';
+  const message =
+    `${cause}, so a frozen exporter could make Redis evict locks. ` +
+    `Set a limit that fits ${fits}: CONFIG SET client-output-buffer-limit "normal ${advisedLimitMb}mb 0 0". ${LIMIT_RISK} ` +
+    'Or trace without this check, with --trace-accept-risk.';
+  return { reason: 'no_server_limit', message };
 }

@@ -433,7 +433,7 @@ function noteUse(hold: InferredHold, atUs: number): void {
   hold.peakUse = Math.max(hold.peakUse ?? 0, 1 - (hold.expiresUs - atUs) / US_PER_MS / hold.leaseMs);
 }
 
-function describe({ db, key, group }: Lock, hold: InferredHold): TracedHold {
+export function describe({ db, key, group }: Lock, hold: InferredHold): TracedHold {
   const { owner, ownerInfo, client, grantedUs, leaseMs, renewals, peakUse } = hold;
   const { resource } = group;
   return {

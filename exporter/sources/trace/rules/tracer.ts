@@ -11,7 +11,7 @@ import type {
 } from '../events.js';
 import { Calls } from './calls.js';
 import { applyCommand, judgeGet } from './command-rules.js';
-import { InferredHolds } from './holds.js';
+import { describe, InferredHolds } from './holds.js';
 import { KeyGroups, nameOf } from './key-groups.js';
 import { LockProofs } from './lock-proofs.js';
 import { LockTable, MAX_SLEEP_US } from './lock-table.js';
@@ -103,6 +103,14 @@ class StreamTracer implements Tracer {
     if (lock === undefined || hold?.token === undefined) return;
     this.#holds.evictedByRedis(lock, hold, goneUs);
     this.#table.wake(lock, this.#nowUs);
+  }
+
+  liveHolds(): KnownHold[] {
+    return [...this.#table.all()].flatMap((lock) =>
+      lock.live
+        .filter(({ isMuted, isRandom }) => isRandom && !isMuted)
+        .map((hold) => ({ ...describe(lock, hold), token: undefined, expiresUs: hold.expiresUs })),
+    );
   }
 
   forget({ db, key }: Pick<TracedKey, 'db' | 'key'>): void {

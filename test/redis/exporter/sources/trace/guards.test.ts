@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { Info } from '../../../../../exporter/redis/info.js';
-import { judgeMemory } from '../../../../../exporter/sources/trace/guards.js';
 import { checkServer, openMonitor } from '../../../../../exporter/sources/trace/monitor.js';
 import { MAX_BACKLOG_BYTES } from '../../../../../exporter/sources/trace/monitor-socket.js';
-import { roomOf } from '../../../../../exporter/sources/trace/room.js';
+import { judgeMemory, roomOf } from '../../../../../exporter/sources/trace/room.js';
 import { MB } from '../../../../../exporter/sources/trace/stopped.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { PATIENCE_MS, waitFor } from '../../../../support/wait-for.js';

@@ -34,6 +34,7 @@ export async function start(options: Partial<StoreTracingOptions> = {}, { isClus
     /** The true cost of MONITOR. The exporter expects 50. */
     msPerMb: 50,
     addedMs: 0,
+    mayEvict: false,
     hasOtherStream: false,
     answerMs: (): number => 0,
     breakStream: (_stop: Stopped) => {},
@@ -76,7 +77,7 @@ export async function start(options: Partial<StoreTracingOptions> = {}, { isClus
   let counts = { bytes: 0, lines: 0 };
   const open: StoreTracingOptions['server']['open'] = async (stream) => {
     redis.attempts += 1;
-    if (redis.stop) return redis.stop;
+    if (redis.stop && !stream.isLastWindow) return redis.stop;
     work();
     counts = { bytes: 0, lines: 0 };
     redis.stream = stream;
@@ -87,7 +88,14 @@ export async function start(options: Partial<StoreTracingOptions> = {}, { isClus
     const ended = new Promise<Stopped>((resolve) => {
       redis.breakStream = resolve;
     });
-    return { sinceUs: nowUs(), ended, counts, close };
+    return {
+      sinceUs: nowUs(),
+      ended,
+      counts,
+      close,
+      findLargeValue: async () => redis.stop,
+      mayEvict: redis.mayEvict,
+    };
   };
   const totals = { atMs: clock.monoMs(), inputBytes: 0, cpuMs: 0, monitorCalls: 0 };
   const work = () => {
