@@ -68,9 +68,9 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
     this.seedWith(this.spec.seeds, resource);
   }
 
-  seedWith(seeds: Seeds | undefined, resource: readonly string[]): void {
+  seedWith(seeds: Seeds | undefined, resource: readonly string[]): S[] {
     const hasOwnLabels = this.spec.labels.some((label) => label !== 'store' && label !== 'resource');
-    for (const own of hasOwnLabels ? (seeds ?? []) : [[]]) this.series(...resource, ...own);
+    return (hasOwnLabels ? (seeds ?? []) : [[]]).map((own) => this.series(...resource, ...own));
   }
 
   /** Removes the series that {@link seedWith} creates for a resource. */

@@ -24,7 +24,7 @@ import {
   ResourceNames,
 } from './families.js';
 import { createPublishers } from './publishers.js';
-import { ResourceMetrics } from './resource-metrics.js';
+import { ResourceMetrics, type SourceTraits } from './resource-metrics.js';
 import { readTotals } from './totals.js';
 
 /** Policies by resource, and the one for all others. */
@@ -65,23 +65,25 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     onAdmitted: (resource) => info.show(resource),
   });
   const nowS = () => clock.wallMs() / MS_PER_SECOND;
-  const recorderOf = (reactionsOf: (spec: FamilySpec) => object | undefined) =>
-    new ResourceMetrics(families, reactionsOf, names, nowS);
+  const recorderOf = (
+    reactionsOf: (spec: FamilySpec) => object | undefined,
+    traits?: Partial<SourceTraits>,
+  ) => new ResourceMetrics(families, reactionsOf, names, nowS, traits);
+  const comesAndGoes = ({ sources }: FamilySpec) => !sources.includes('watch') && !sources.includes('trace');
   const bySource: Readonly<Record<EventSource, ResourceMetrics>> = {
     client: recorderOf(({ sources, on, onAny }) => (sources.includes('client') ? (on ?? onAny) : undefined)),
-    trace: recorderOf(({ sources, onAny }) => (sources.includes('trace_always') ? onAny : undefined)),
+    trace: recorderOf(({ sources, onAny }) => (sources.includes('trace_always') ? onAny : undefined), {
+      comesAndGoes,
+    }),
     watch: recorderOf(({ sources, onAny }) => (sources.includes('watch') ? onAny : undefined)),
     sweep: recorderOf(({ sources, onAny }) => (sources.includes('sweep') ? onAny : undefined)),
   };
   const observed = recorderOf(({ onObserved }) => onObserved);
   const tracedRecorderOf = (source: Source) =>
-    new ResourceMetrics(
-      families,
-      ({ sources, on }) => (sources.includes(source) ? on : undefined),
-      names,
-      nowS,
-      ({ seeds, tracedSeeds }) => tracedSeeds ?? seeds,
-    );
+    recorderOf(({ sources, on }) => (sources.includes(source) ? on : undefined), {
+      seedsOf: ({ seeds, tracedSeeds }) => tracedSeeds ?? seeds,
+      comesAndGoes,
+    });
   const [tracedLosses, tracedCalls] = [tracedRecorderOf('trace'), tracedRecorderOf('trace_always')];
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 

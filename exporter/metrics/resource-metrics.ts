@@ -8,6 +8,12 @@ interface Reaction {
   readonly react: (occurrence: Occurrence, series: ResourceSeries, nowS: () => number) => void;
 }
 
+export interface SourceTraits {
+  seedsOf(spec: FamilySpec): Seeds | undefined;
+  /** Whether the source measures this metric only at times, and withdraws its series in between. */
+  comesAndGoes(spec: FamilySpec): boolean;
+}
+
 /**
  * Applies the events of one source to the metrics of their resource, using the functions of the catalogue. It creates
  * only the series that this source can know.
@@ -18,7 +24,7 @@ export class ResourceMetrics {
   readonly #together: readonly (readonly Family[])[];
   readonly #names: ResourceNames;
   readonly #nowS: () => number;
-  readonly #seedsOf: (spec: FamilySpec) => Seeds | undefined;
+  readonly #traits: SourceTraits;
   readonly #reactions = new Map<string, Reaction[]>();
   /** By resource: one for each metric, in the order of the metrics. */
   readonly #series = new Map<string, readonly ResourceSeries[]>();
@@ -29,7 +35,7 @@ export class ResourceMetrics {
     reactionsOf: (spec: FamilySpec) => object | undefined,
     names: ResourceNames,
     nowS: () => number,
-    seedsOf = (spec: FamilySpec) => spec.seeds,
+    { seedsOf = (spec) => spec.seeds, comesAndGoes = () => false }: Partial<SourceTraits> = {},
   ) {
     const families = all.filter(({ spec }) => reactionsOf(spec) !== undefined);
     this.#families = families;
@@ -38,7 +44,7 @@ export class ResourceMetrics {
     );
     this.#names = names;
     this.#nowS = nowS;
-    this.#seedsOf = seedsOf;
+    this.#traits = { seedsOf, comesAndGoes };
     for (const [index, { spec }] of families.entries()) {
       for (const [kind, react] of Object.entries(reactionsOf(spec) ?? {})) {
         // The catalogue's types hold kind, occurrence and series together; Object.entries forgets them.
@@ -68,7 +74,7 @@ export class ResourceMetrics {
   withdraw(resource: string, applies: (spec: FamilySpec) => boolean = () => true): void {
     if (!this.#series.delete(resource)) return;
     for (const family of this.#families)
-      if (applies(family.spec)) family.remove(resource, this.#seedsOf(family.spec));
+      if (applies(family.spec)) family.remove(resource, this.#traits.seedsOf(family.spec));
   }
 
   /** The series of this resource were removed. */
@@ -76,11 +82,17 @@ export class ResourceMetrics {
     this.#series.delete(resource);
   }
 
+  #seed(family: Family, base: readonly string[]): void {
+    const { seedsOf, comesAndGoes } = this.#traits;
+    for (const { hold } of family.seedWith(seedsOf(family.spec), base))
+      if (hold && comesAndGoes(family.spec)) hold.isForOnePage = true;
+  }
+
   #create(resource: string): ResourceSeries[] {
     return this.#families.map((family, index) => {
       const { created, labels } = family.spec;
       const base = labels.includes('resource') ? [resource] : [];
-      const seed = (one: Family) => one.seedWith(this.#seedsOf(one.spec), base);
+      const seed = (one: Family) => this.#seed(one, base);
       if (created === 'eager') seed(family);
       return new ResourceSeries(family, base, () => [family, ...(this.#together[index] ?? [])].forEach(seed));
     });

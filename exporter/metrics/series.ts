@@ -29,6 +29,8 @@ export interface Series {
   write(nowMs: number): string;
   /** How much it has counted, as far as that shows at the monotonic time `nowMs`. A gauge counts nothing. */
   countAt(nowMs: number): number;
+  /** Absent in a gauge. */
+  readonly hold?: FirstHold;
 }
 
 export interface SeriesOptions {
@@ -40,17 +42,38 @@ export interface SeriesOptions {
   readonly onRefused: () => void;
 }
 
+/** The time for which a new counter or histogram shows 0. */
+class FirstHold {
+  /** It ends with the first page. A series that comes and goes could otherwise show a rate of 0 for its whole life. */
+  isForOnePage = false;
+  #untilMs: number;
+
+  constructor({ shownFromMs }: SeriesOptions) {
+    this.#untilMs = shownFromMs;
+  }
+
+  lastsAt(nowMs: number): boolean {
+    return nowMs < this.#untilMs;
+  }
+
+  written(nowMs: number): void {
+    if (this.isForOnePage) this.#untilMs = Math.min(this.#untilMs, nowMs + 1);
+  }
+}
+
 /** False also for text: `1 + '1'` would become '11'. */
 function isAmount(value: number): boolean {
   return Number.isFinite(value) && value >= 0;
 }
 
 export class Counter implements Series {
+  readonly hold: FirstHold;
   readonly #options: SeriesOptions;
   #value = 0;
 
   constructor(options: SeriesOptions) {
     this.#options = options;
+    this.hold = new FirstHold(options);
   }
 
   /** The true value, whether the page shows it yet or not. */
@@ -66,11 +89,12 @@ export class Counter implements Series {
   }
 
   countAt(nowMs: number): number {
-    return nowMs < this.#options.shownFromMs ? 0 : this.#value;
+    return this.hold.lastsAt(nowMs) ? 0 : this.#value;
   }
 
   write(nowMs: number): string {
     const { name, labels } = this.#options;
+    this.hold.written(nowMs);
     return writeSample(name, labels, this.countAt(nowMs));
   }
 }
@@ -138,6 +162,7 @@ export class TimestampGauge extends Gauge {
 
 /** Counts observations by size. */
 export class Histogram implements Series {
+  readonly hold: FirstHold;
   readonly #options: SeriesOptions;
   readonly #bounds: readonly number[];
   /** Observations per bucket, not cumulated; the last one is beyond every bound. */
@@ -147,6 +172,7 @@ export class Histogram implements Series {
   /** @param bounds upper bounds of the buckets, rising, without +Inf */
   constructor(options: SeriesOptions, bounds: readonly number[]) {
     this.#options = options;
+    this.hold = new FirstHold(options);
     this.#bounds = bounds;
     this.#buckets = new Array<number>(bounds.length + 1).fill(0);
   }
@@ -170,13 +196,14 @@ export class Histogram implements Series {
   }
 
   countAt(nowMs: number): number {
-    if (nowMs < this.#options.shownFromMs) return 0;
+    if (this.hold.lastsAt(nowMs)) return 0;
     return this.#buckets.reduce((count, observations) => count + observations, 0);
   }
 
   write(nowMs: number): string {
-    const { name, labels, shownFromMs } = this.#options;
-    const isShown = nowMs >= shownFromMs;
+    const { name, labels } = this.#options;
+    const isShown = !this.hold.lastsAt(nowMs);
+    this.hold.written(nowMs);
     const others = labels === '' ? '' : `,${labels}`;
     let text = '';
     let count = 0;

@@ -597,13 +597,15 @@ export class Store implements ReportPort {
     const { coverage, sampling } = this;
     const watches = (key: string) => sampling?.watch.watches(key) ?? false;
     const mode = sampling?.tracing.state().mode ?? 'off';
+    const reach = sampling?.tracing.reach();
+    const isSpent = reach === 'no_cpu' || reach === 'no_time';
     this.#reach.modeIs(mode);
     coverage.tick(nowMs, {
       isSweeping: this.settings.sampleMode !== 'held' && sampling?.sampler.state().status === 'ok',
       selects: (key) => sampling?.selects(key) ?? false,
       watches,
       watchedSinceMs: (key) => sampling?.watchedSinceMs(key),
-      traces: (resource, key) => this.#reach.sourcesOf(resource, mode, { isWatched: watches(key) }),
+      traces: (resource, key) => this.#reach.sourcesOf(resource, mode, { isWatched: watches(key), isSpent }),
     });
     this.#context.metrics.publishSources(
       coverage.shown().flatMap(([name, { sources = [] }]) => sources.map((one) => [name, one] as const)),

@@ -24,7 +24,8 @@ export interface TraceRecord {
   missedGrants: number;
   missedSinceMs: number;
   hasGrant: boolean;
-  hasLoss: boolean;
+  /** The last loss that a token proved. */
+  lossMs: number | undefined;
   areCallsUnknown: boolean;
   tokenlessUntilMs: number;
   misreadUntilMs: number;
@@ -159,7 +160,7 @@ export class ResourceRecord {
   /** Returns the record of what MONITOR has shown of this resource, and creates it on first use. */
   traced(): TraceRecord {
     this.trace ??= {
-      ...{ missedGrants: 0, missedSinceMs: 0, hasGrant: false, hasLoss: false, areCallsUnknown: false },
+      ...{ missedGrants: 0, missedSinceMs: 0, hasGrant: false, lossMs: undefined, areCallsUnknown: false },
       ...{ tokenlessUntilMs: NEVER, misreadUntilMs: NEVER, unfollowedMs: NEVER },
     };
     return this.trace;

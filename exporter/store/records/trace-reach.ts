@@ -1,6 +1,7 @@
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
+import { PAGE_OPEN_MS } from '../../model/paging.js';
 import type { Coverage } from './coverage.js';
 import type { TraceRecord } from './record.js';
 
@@ -65,7 +66,7 @@ export class TraceReach {
       if (trace === undefined || hasClient) continue;
       metrics.tracedCalls.withdraw(resource);
       metrics.withdrawTracedHolds(resource);
-      if (isLongOff && !trace.hasLoss) metrics.tracedLosses.withdraw(resource);
+      if (isLongOff && !this.#hasOpenPage(trace)) metrics.tracedLosses.withdraw(resource);
     }
   }
 
@@ -101,7 +102,7 @@ export class TraceReach {
   }
 
   lostWithToken(resource: string): void {
-    this.#of(resource).hasLoss = true;
+    this.#of(resource).lossMs = this.#context.monoMs();
   }
 
   /** Records that one of the resource's locks was used without a token that identifies its holder. */
@@ -112,7 +113,10 @@ export class TraceReach {
   /** Whether MONITOR would identify, by its lock token, a holder of this resource that comes back after an expiry. */
   knowsTokens(resource: string): boolean {
     const trace = this.#of(resource);
-    return !this.#isMissed(trace) && (trace.hasLoss || this.#context.monoMs() >= trace.tokenlessUntilMs);
+    return (
+      !this.#isMissed(trace) &&
+      (trace.lossMs !== undefined || this.#context.monoMs() >= trace.tokenlessUntilMs)
+    );
   }
 
   /**
@@ -157,8 +161,13 @@ export class TraceReach {
   /**
    * What MONITOR currently shows of a resource: `trace_always` for every hold, `trace` for holders that come back after
    * an expiry. Also creates or removes the resource's MONITOR series to match, so call it regularly.
+   * @param isSpent no budget is left for a window, so that most losses are not seen
    */
-  sourcesOf(resource: string, mode: TraceMode, { isWatched }: { readonly isWatched: boolean }): Source[] {
+  sourcesOf(
+    resource: string,
+    mode: TraceMode,
+    { isWatched, isSpent }: { readonly isWatched: boolean; readonly isSpent: boolean },
+  ): Source[] {
     const { metrics, monoMs, coverage, needsNoWindow } = this.#context;
     const { trace, hasClient } = coverage.of(resource);
     if (mode === 'off' || trace === undefined) return [];
@@ -170,10 +179,15 @@ export class TraceReach {
       mode === 'always'
         ? !this.#isMissed(trace)
         : isWatched && !needsNoWindow(resource) && !this.isMisread(resource);
-    const seesLosses = isLookedFor && (trace.hasLoss || monoMs() >= trace.tokenlessUntilMs);
-    if (seesLosses) metrics.tracedLosses.admit(resource);
-    else if (!trace.hasLoss && !hasClient) metrics.tracedLosses.withdraw(resource);
+    const seesLosses = isLookedFor && (trace.lossMs !== undefined || monoMs() >= trace.tokenlessUntilMs);
+    if (seesLosses && !isSpent) metrics.tracedLosses.admit(resource);
+    else if (!this.#hasOpenPage(trace) && !hasClient) metrics.tracedLosses.withdraw(resource);
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
+  }
+
+  /** The series of a loss stay for as long as its alert needs them, even if no further loss could be seen. */
+  #hasOpenPage({ lossMs = Number.NEGATIVE_INFINITY }: TraceRecord): boolean {
+    return this.#context.monoMs() - lossMs < PAGE_OPEN_MS;
   }
 
   #isMissed({ missedGrants, missedSinceMs, misreadUntilMs }: TraceRecord): boolean {

@@ -25,6 +25,7 @@ export interface TestStoreOptions {
   config?: string;
   clock?: FakeClock;
   seed?: number;
+  firstIncrementHoldMs?: number;
   memory?: MemoryLimits;
   sampledKeys?: () => SweptKey[];
   onInternalError?: (error: unknown) => void;
@@ -50,7 +51,11 @@ export function makeStore(options: TestStoreOptions = {}) {
     readFile: () => config || '{}',
   });
   if (!reading.ok) throw new Error(reading.problems.join('; '));
-  const metrics = makeMetrics({ clock, store: 'orders' });
+  const metrics = makeMetrics({
+    clock,
+    store: 'orders',
+    firstIncrementHoldMs: options.firstIncrementHoldMs ?? 0,
+  });
   const lines: Record<string, unknown>[] = [];
   const redis = { isWatched: true, status: 'ok' };
   const trace = { mode: 'off', sinceUs: undefined as number | undefined, follows: false, reach: 'whole' };

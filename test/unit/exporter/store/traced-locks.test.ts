@@ -243,6 +243,33 @@ describe('with --trace always', () => {
     expect(await totals()).toEqual([undefined, undefined]);
   });
 
+  it('calls are 0 for one scrape only, so that a short stream shows no rate of 0', async () => {
+    const { trace, conclude, metrics, clock } = makeStore({ firstIncrementHoldMs: 60_000 });
+    const scrape = async () => {
+      await clock.advance(15_000);
+      const page = [...(await readSeries(metrics))];
+      return page.find(([name]) => name.startsWith('redis_lock_acquire_total{'))?.[1];
+    };
+    trace.mode = 'always';
+    conclude(granted, 'always');
+    expect([await scrape(), await scrape()]).toEqual([0, 1]);
+  });
+
+  it.each([{ mode: 'off' }, { reach: 'no_cpu' }])(
+    'losses are absent with %o, once their page has closed',
+    async (state) => {
+      const { see, total, trace, sources, clock } = traced('always');
+      const lost = () => sources().then(() => total('lost_total'));
+      see(granted, LAPSED, ...lateRelease());
+      Object.assign(trace, state);
+      await sources();
+      clock.jumpMono(30 * 60_000);
+      expect(await lost()).toBe(1);
+      clock.jumpMono(10 * 60_000);
+      expect(await lost()).toBeUndefined();
+    },
+  );
+
   it('calls that cannot be told from retries have no series', async () => {
     const { see, total } = traced('always');
     see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) }, failed, granted);
