@@ -1,10 +1,10 @@
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
 import { type BenchResult, judge } from './result.js';
+import { repeatRequest } from './steady-load.js';
 
 const ROUNDS = 6;
 const ROUND_MS = 8000;
@@ -13,10 +13,10 @@ const COMMANDS_PER_MS = 50;
 const SHARE = { flags: ['--trace-share', '0.1%', '--trace-window', '2s'], share: 0.001, savedMs: 4000 };
 const EXPIRIES = 20;
 const BURST = Array.from({ length: COMMANDS_PER_MS }, (_, at) =>
-  at % 2 === 0 ? `SET cache:${at} a-small-value\r\n` : `GET cache:${at - 1}\r\n`,
+  at % 2 === 0 ? `SET cache:${at} ${'x'.repeat(160)}\r\n` : `GET cache:${at - 1}\r\n`,
 ).join('');
 
-/** Costs of `--trace auto` at 50,000 commands a second. A second server has the same load at the same time, and no trace. */
+/** Costs of `--trace auto` at 50,000 commands and 5 MB a second. A second server has the same load at the same time, and no trace. */
 export async function runAutoBench(): Promise<BenchResult[]> {
   const ratios: number[] = [];
   let openShare = Number.NaN;
@@ -24,7 +24,11 @@ export async function runAutoBench(): Promise<BenchResult[]> {
     // The server that gets each burst first is a little faster, so the modes take turns.
     const sites = await Promise.all((round % 2 === 0 ? ['auto', 'off'] : ['off', 'auto']).map(startSite));
     const [auto, off] = (round % 2 === 0 ? sites : sites.toReversed()) as [Site, Site];
-    const stopLoad = startLoad(sites.map(({ redis }) => redis));
+    const stopLoad = repeatRequest(
+      sites.map(({ redis }) => redis),
+      Buffer.from(BURST),
+      1000,
+    );
     try {
       const state = { mode: 'after-expiry', reason: 'ok' };
       await waitFor(() => auto.exporter.value('redis_lock_tracing', state), {
@@ -61,21 +65,6 @@ async function startSite(mode: string) {
   const exporter = await startExporterProcess(['--redis-url', redis.url, '--trace', mode, ...SHARE.flags]);
   await waitFor(() => exporter.value('redis_lock_watching', { reason: 'ok' }), { what: 'the watch' });
   return { redis, exporter };
-}
-
-function startLoad(servers: readonly RedisServer[]): () => void {
-  const sockets = servers.map(({ port, host }) => connect(port, host).setNoDelay().resume());
-  const startMs = performance.now();
-  let sent = 0;
-  const timer = setInterval(() => {
-    const due = Math.floor(performance.now() - startMs) - sent;
-    sent += due;
-    for (const socket of sockets) socket.write(BURST.repeat(due));
-  }, 1);
-  return () => {
-    clearInterval(timer);
-    for (const socket of sockets) socket.destroy();
-  };
 }
 
 /** The time for which Redis lists a monitor while a lock expires every second, divided by what the share allows. */

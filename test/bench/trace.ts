@@ -7,6 +7,7 @@ import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
 import { type BenchResult, judge } from './result.js';
 import { runAutoBench } from './trace-auto.js';
+import { runCostBench } from './trace-cost.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
 
 const ROUNDS = 3;
@@ -36,6 +37,7 @@ export async function runTraceBench(): Promise<(BenchResult | ValueResult)[]> {
     ),
     judgeValue({ ...target, case: 'after-expiry, no expiry: MONITOR', unit: 'calls', bar: 0 }, [monitors]),
     ...(await runAutoBench()),
+    ...(await runCostBench()),
   ];
 }
 

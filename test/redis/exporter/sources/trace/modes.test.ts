@@ -226,13 +226,13 @@ describe.each(['after-expiry', 'always', 'auto'])('with --trace %s, a late holde
 });
 
 describe('auto', () => {
-  /** Writes 5 MB a second. */
+  /** Writes 2 MB a second of binary values, which every server is slow to print. */
   function useAsCache(redis: Redis): void {
-    const timer = setInterval(() => void redis.set('picture', 'x'.repeat(100_000)).catch(() => {}), 20);
+    const timer = setInterval(() => void redis.set('picture', Buffer.alloc(40_000)).catch(() => {}), 20);
     stopLater({ stop: async () => clearInterval(timer) });
   }
 
-  it('falls back to windows at once, which may exceed the default budget', async () => {
+  it('falls back to windows, which may exceed the default budget', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=auto');
     await store.until('always');
