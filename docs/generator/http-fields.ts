@@ -365,7 +365,7 @@ export const LOCK_FIELDS: Fields<ShownLock> = {
     'list',
     'The ten of them that the trace has seen waiting longest, each with `owner`, `ownerInfo`, `address` and `waitedMs`.',
   ],
-  troubles: ['list', 'Its troubles: `deadlock`, `stuck`, `overdue` or `no_expiry`.'],
+  troubles: ['list', 'Its troubles: `deadlock`, `stuck`, `left_over`, `overdue`, `blocking` or `no_expiry`.'],
   tooLarge: ['boolean', 'The key is too large to read, so its holders are not known.'],
   firstSeenUs: ['Redis time', 'When the present owner was first seen.'],
   lastSeenUs: ['Redis time', 'When it was last sampled.'],

@@ -11,6 +11,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   sources: ['list', 'Its present sources, as in `redis_lock_resource_source_info`.'],
   reportsElsewhere: ['true or false', 'Its locks have the token of a lock client that does not report here.'],
   library: ['text or null', 'The library of its last lock, if that is known.'],
+  uses: [
+    'list',
+    'What its keys are [taken for](../uses.md): `mutex`, `leader`, `expiring` or `marker`. Empty until they have shown it.',
+  ],
   paging: [
     'object',
     'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` in which no connection closed; otherwise null.',
@@ -101,8 +105,9 @@ export const TROUBLE_FIELDS: Fields<Trouble> = {
   critical: ['true or false', 'The shipped rules count it as critical.'],
   held: [
     'object or null',
-    'The longest held lock with this trouble: `lock`, `owner`, `heldMs`, the number of such `locks`, and `address`, `waiters` and `waiting` as in `/api/v1/locks`. `usualHoldMs` is the longest released hold of the resource, if enough were seen. With `--reveal-keys` also `key` and `ownerInfo`.',
+    'The longest held lock with this trouble: `lock`, `owner`, `heldMs`, `leftMs`, the `calls` that it has `refused` with the `address` of the last, the number of such `locks`, and `address`, `waiters` and `waiting` as in `/api/v1/locks`. `usualHoldMs` is the longest released hold of the resource, if enough were seen. With `--reveal-keys` also `key` and `ownerInfo`.',
   ],
+  others: ['list, optional', 'Up to three further locks with this trouble, the newest first.'],
   cycle: [
     'list',
     'Only of a `deadlock`: its locks, each like `held`. The holder of each waits for the next, and that of the last for the first.',

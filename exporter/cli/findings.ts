@@ -16,7 +16,7 @@ import { type Command, CommandError } from './command.js';
 import { anyText, flagsHelp, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
 import { type NextCommands, nextCommands } from './next-commands.js';
-import { troubleLines } from './trouble-lines.js';
+import { troubleLines, warningLines } from './trouble-lines.js';
 
 const FLAGS = {
   resource: valueFlag('--resource NAME', anyText('name of a resource'), {
@@ -74,7 +74,7 @@ ${GROUP_HELP}`,
           ? listLines(answer, { resource, nowMs, width: tools.width, commands })
           : nothingLines(all, resource, verdict, nowMs);
       tools.writeOut(
-        `${[...lines, ...savingLines(all), ...troubleLines(verdict?.troubles ?? [], commands)].join('\n')}\n`,
+        `${[...lines, ...savingLines(all), ...troubleLines(verdict?.troubles ?? [], commands), ...warningLines(verdict?.warnings ?? [])].join('\n')}\n`,
       );
     }
     exporters.requireAll();

@@ -1,9 +1,10 @@
 import { shortTime } from '../model/durations.js';
 import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles.js';
+import type { Warning } from '../store/verdict.js';
 import { partyText, revealedKeyText } from '../text/names.js';
 import { capital, countText, plainText } from '../text/plain.js';
-import { mayBeLeftOver, usualText, WAITS_FOR_ITSELF, waitersText } from '../text/troubles.js';
+import { blockingText, mayBeLeftOver, usualText, WAITS_FOR_ITSELF, waitersText } from '../text/troubles.js';
 import type { NextCommands } from './next-commands.js';
 
 const MAX_TROUBLES = 10;
@@ -25,6 +26,19 @@ export function troubleLines(troubles: readonly Trouble[], commands: NextCommand
     : lines;
 }
 
+/** The warnings of a verdict that name a lock. */
+export function warningLines(warnings: readonly Warning[]): string[] {
+  return warnings.slice(0, MAX_TROUBLES).flatMap(({ resource = '', statement, advice, held }) => {
+    if (!held) return [];
+    const details = [`${heldText(held)}.`, blockingText(held), plainText(advice)].filter(Boolean);
+    return [
+      '',
+      `${capital(plainText(statement))}. Resource: ${plainText(resource)}`,
+      ...details.map((line) => `  ${line}`),
+    ];
+  });
+}
+
 /** One line for each lock of a deadlock. */
 export function cycleLines(cycle: readonly TroubledLock[]): string[] {
   if (cycle.length === 1) return cycle.map((lock) => `${heldText(lock)}. ${WAITS_FOR_ITSELF}`);
@@ -33,7 +47,7 @@ export function cycleLines(cycle: readonly TroubledLock[]): string[] {
   );
 }
 
-function lockLines({ held, cycle, free }: Trouble): string[] {
+function lockLines({ held, cycle, free, kind, others = [] }: Trouble): string[] {
   if (cycle) return cycleLines(cycle);
   if (free)
     return [
@@ -41,7 +55,13 @@ function lockLines({ held, cycle, free }: Trouble): string[] {
     ];
   if (!held) return [];
   const more = held.locks > 1 ? `, and there are ${held.locks - 1} more such locks` : '';
-  return [`${heldText(held)}${more}.`, usualText(held), waitersText(held)];
+  return [
+    `${heldText(held)}${more}.`,
+    usualText(held),
+    blockingText(held, kind),
+    waitersText(held),
+    ...others.map((other) => `${heldText(other)}.`),
+  ];
 }
 
 function commandLines({ kind, store, resource, held, free }: Trouble, commands: NextCommands): string[] {

@@ -72,7 +72,6 @@ export type WatchedResources = ReadonlyMap<
     readonly isMarked: boolean;
     readonly key: string | undefined;
     readonly library: string | undefined;
-    readonly isNormallyReleased: boolean;
     readonly usedMs: number;
     readonly ends: { readonly released: number; readonly expired: number };
   }
@@ -84,6 +83,8 @@ export interface DiscoveredLocksContext {
   readonly onDropped: () => void;
   /** The number of holds of a resource that have not ended. */
   readonly countOpen: (resource: string) => number;
+  /** The kind by the recent use of a monitored resource; undefined until that shows one. */
+  readonly kindOf?: (resource: string) => Kind | undefined;
 }
 
 /**
@@ -99,6 +100,7 @@ export class DiscoveredLocks {
   readonly #watched: WatchedResources;
   readonly #onDropped: () => void;
   readonly #countOpen: (resource: string) => number;
+  readonly #usedKindOf: (resource: string) => Kind | undefined;
   readonly #locks = new Map<string, DiscoveredLock>();
   #dataShapes: readonly string[] = [];
 
@@ -106,10 +108,12 @@ export class DiscoveredLocks {
     watched = new Map(),
     onDropped = () => {},
     countOpen = () => 0,
+    kindOf: usedKindOf = () => undefined,
   }: Partial<DiscoveredLocksContext> = {}) {
     this.#watched = watched;
     this.#onDropped = onDropped;
     this.#countOpen = countOpen;
+    this.#usedKindOf = usedKindOf;
   }
 
   get isEmpty(): boolean {
@@ -355,7 +359,9 @@ export class DiscoveredLocks {
       );
       const ends = this.#watched.get(name)?.ends;
       const kind =
-        !isConfirmed && ends && mayBeMeantToExpire(ends) ? 'unknown' : this.#kindOf(name, locks, nowMs);
+        !isConfirmed && ends && mayBeMeantToExpire(ends) && this.#usedKindOf(name) !== 'leader'
+          ? 'unknown'
+          : this.#kindOf(name, locks, nowMs);
       return {
         ...{ name, locks, kind, isConfirmed, example: locks[0].example },
         selectedMs: Math.max(...locks.map(({ selectedMs }) => selectedMs)),
@@ -382,13 +388,15 @@ export class DiscoveredLocks {
     return true;
   }
 
-  /** Like {@link kindOf}, but also uses the releases and expiries seen in earlier samples and by regular monitoring. */
+  /** The recent use decides. Until it shows a kind, the samples of discovery do. */
   #kindOf(resource: string, locks: readonly DiscoveredLock[], nowMs: number): Kind {
     const kind = kindOf(locks.map(({ family }) => family));
     const isFixed = locks.every(({ library }) => library?.discover?.isLeader || library?.staysAfterRelease);
     if (kind === 'cron' || isFixed) return kind;
+    const used = this.#usedKindOf(resource);
+    if (used) return used;
     const watched = this.#watched.get(resource);
-    if (locks.some(({ wasReleased }) => wasReleased) || watched?.isNormallyReleased) return 'mutex';
+    if (locks.some(({ wasReleased }) => wasReleased)) return 'mutex';
     if (kind !== 'mutex') return kind;
     const isNew = locks.every(({ foundMs }) => nowMs - foundMs < PROBATION_MS);
     const hasExpired = locks.some((lock) => lock.hasExpired) || (watched?.ends.expired ?? 0) > 0;

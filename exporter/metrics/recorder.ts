@@ -1,10 +1,10 @@
 import type { Clock } from '../../contract/clock.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { type Teams, teamOf } from '../config/teams.js';
-import { MS_PER_SECOND } from '../model/basics.js';
+import { groupBy, MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
-import { EVENT_FAMILIES } from './catalogue/events.js';
+import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
 import {
   type CountOwn,
   type EXPORTER_FAMILIES,
@@ -180,6 +180,14 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     /** Replaces, for all resources, whether a loss would page. */
     publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
       policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),
+    /** Replaces, for all resources, whether their traced refusals do no harm. */
+    publishExpectedRefusals: (all: readonly (readonly [resource: string, isExpected: boolean])[]) =>
+      policy.refusals_expected.publish(
+        [...groupBy(all, ([resource]) => names.shownAs(resource))].map(([name, some]) => ({
+          values: [name, TRACED_MODE],
+          value: Number(some.every(([, isExpected]) => isExpected)),
+        })),
+      ),
     /** The name under which a resource is shown. */
     nameOf: (resource: string) => names.shownAs(resource),
     /** @param reason `ok`, or why findings are not saved */

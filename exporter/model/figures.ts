@@ -6,6 +6,8 @@ export interface ResourceFigures extends CountedFigures {
   readonly isLibraryGuessed?: true;
   readonly library: string | null;
   readonly paging: Paging;
+  /** Empty until its keys have shown one. Absent in the answers of older exporters. */
+  readonly uses?: readonly Use[];
   readonly longestHold: LongestHold | null;
 }
 
@@ -79,6 +81,12 @@ export interface HotLock {
   /** Mean work of the holds that ended in the window; `null` when none did. */
   readonly meanHoldMs: number | null;
 }
+
+/**
+ * How a lock is used. `mutex`: released when its work is done. `leader`: renewed and kept. `expiring`: left to expire, as
+ * a throttle is. `marker`: held from a job's enqueueing until it is done.
+ */
+export type Use = 'mutex' | 'leader' | 'expiring' | 'marker';
 
 export const STEP_MS = 30_000;
 export const STEPS = 30;

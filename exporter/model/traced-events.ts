@@ -23,6 +23,8 @@ export type CallEvent = OfLock & {
   /** A call that is granted at once does not show whether it would have waited. */
   readonly mode: 'unknown';
   readonly attempts: number;
+  /** Of the caller's connection. */
+  readonly address?: string | undefined;
   readonly waitMs: number;
 } & (
     | { readonly outcome: 'acquired' }

@@ -136,7 +136,7 @@ export const TROUBLE_LIMITS = {
   longHoldFactor: 10,
   longHoldMs: 60_000,
   usualHolds: 18,
-  /** Until then, a renewed hold is long after this many leases. */
+  /** Until then, a renewed hold of a mutex is long after this many leases. */
   stuckLeases: 30,
   refusingMs: 120_000,
   nearLease: 0.8,
@@ -164,6 +164,12 @@ export const TROUBLES = {
     advice:
       'Its process is alive, so its work hangs or it never unlocked. Take a thread dump, then restart it. If the lock is meant to be kept, give its resource the kind leader, or a hold-limit.',
   },
+  left_over: {
+    statement: 'a holder has stopped renewing its lock, which still has long to live',
+    brief: 'a lock is left over',
+    advice:
+      'Its holder was probably killed, and nobody gets the lock until it expires. First confirm that the holder is dead, and then release the lock. A shorter lease would free it sooner.',
+  },
   overdue: {
     statement: 'a lock is held far longer than usual',
     brief: 'a lock is held far too long',
@@ -181,6 +187,12 @@ export const TROUBLES = {
     brief: 'most calls fail',
     advice: 'Look for a holder that keeps the lock, then check the connection to Redis.',
   },
+  blocking: {
+    statement: 'a lock may be left over, because nothing shows that its holder lives',
+    brief: 'a lock may be left over',
+    advice:
+      'Its usual holds are not known, so this opens no ticket. If the work is not running, confirm that the holder is dead, and then release the lock. If it is meant to stay until it expires, give its resource the kind cron.',
+  },
   no_expiry: {
     statement: 'a lock has no expiry, so it stays forever if its holder dies',
     brief: 'a lock has no expiry',
@@ -195,7 +207,10 @@ export const TROUBLES = {
 
 export type TroubleKind = keyof typeof TROUBLES;
 /** The troubles of a lock that is held. */
-export type LockTrouble = Extract<TroubleKind, 'deadlock' | 'stuck' | 'overdue' | 'no_expiry'>;
+export type LockTrouble = Extract<
+  TroubleKind,
+  'deadlock' | 'stuck' | 'left_over' | 'overdue' | 'blocking' | 'no_expiry'
+>;
 
 /** Whether callers are kept from a lock now. The other troubles are risks. */
 export function blocksWork(kind: TroubleKind): boolean {

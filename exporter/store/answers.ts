@@ -5,8 +5,10 @@ import { kindRow } from '../findings/kinds.js';
 import { type KeptFinding, wholeFinding } from '../findings/list.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Timeline } from '../findings/timeline.js';
+import { RECENT_MS } from '../model/figures.js';
 import { chooseHot } from '../model/hot-choice.js';
 import { keepKey, type ShownKey, withoutNames } from '../model/revealed.js';
+import { lockWarnings } from './lock-warnings.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
 import { judgeFindingPaging } from './records/paging.js';
@@ -112,7 +114,8 @@ export function createAnswers(
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = of.history.recent(monoMs);
       const policyOf = (name: string) => of.policyOf(name);
-      const troubles = findTroubles({ store, recent, policyOf, sampled: of.sampled() });
+      const sampled = of.sampled();
+      const troubles = findTroubles({ store, recent, policyOf, sampled });
       const resources = of.history.figures(monoMs, recent);
       const kindOf = (name: string) => policyOf(name).kind;
       const verdict = judgeStore({
@@ -122,6 +125,8 @@ export function createAnswers(
         records: of.coverage.all,
         findings: findings.shown(),
         troubles,
+        warnings: sampled && lockWarnings(sampled),
+        hasGuessedExpiries: (name) => monoMs - of.coverage.of(name).guessedExpiryMs < RECENT_MS,
         kindOf,
         discovery: of.discovery.view(),
         nowMs,

@@ -2,31 +2,51 @@ import type { ResourcePolicy } from '../config/policy.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import { followsHolds } from '../model/figures.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
-import type { KnownKey } from '../sources/keys/known-key.js';
+import { expiryMonoMs, type KnownKey } from '../sources/keys/known-key.js';
 import type { ResourceRecord } from './records/record.js';
+import { type Habit, stuckMsOf } from './uses/habit.js';
+import type { KeyUse } from './uses/uses.js';
 
 /** A lock library's renewal timer does not renew more often than this within one lease. */
 const MAX_RENEWALS_PER_LEASE = 20;
-/** If a resource has more expiries per release than this, its keys may be meant to stay until they expire. */
-const MAX_EXPIRED_SHARE = 0.1;
+/** A holder is silent at this multiple of its longest gap between two renewals, and not before `longHoldMs`. */
+const SILENT_GAPS = 3;
+/** A lock with less of its lease left frees itself before anybody could. */
+export const MUCH_LEFT_MS = 180_000;
 
-type Ends = Pick<ResourceRecord, 'ends' | 'sources'>;
+type Sources = Pick<ResourceRecord, 'sources'> | undefined;
 
-/** Duration of a resource's longest released hold; undefined until enough holds were released to show what is usual. */
-export function usualHoldMs(record: Ends | undefined): number | undefined {
-  if (record === undefined || !followsHolds(record.sources ?? [])) return undefined;
-  return record.ends.released >= TROUBLE_LIMITS.usualHolds ? record.ends.longestMs : undefined;
+/** The longest usual hold; undefined until enough holds were followed to their release. */
+export function usualHoldMs(habit: Habit | undefined, record: Sources): number | undefined {
+  return followsHolds(record?.sources ?? []) ? habit?.usualMs : undefined;
 }
 
 /** Age above which a hold counts as overdue or stuck; `Infinity` if nothing shows how long it should take. */
-export function holdLimitMs(key: KnownKey, record: Ends | undefined, policy: ResourcePolicy): number {
+export function holdLimitMs(
+  key: KnownKey,
+  { use, isKnown, habit }: KeyUse,
+  record: Sources,
+  policy: ResourcePolicy,
+): number {
+  if (use === 'expiring' && isKnown && policy.kind !== 'cron') return Infinity;
   if (policy.holdLimitMs !== undefined) return policy.holdLimitMs;
-  const { released = 0, expired = 0, longestMs = 0 } = record?.ends ?? {};
-  const byUse = TROUBLE_LIMITS.longHoldFactor * longestMs;
-  const isReleased = ['mutex', 'try'].includes(policy.kind) && expired <= MAX_EXPIRED_SHARE * released;
-  if (isReleased && usualHoldMs(record) !== undefined) return Math.max(byUse, TROUBLE_LIMITS.longHoldMs);
-  const byLease = TROUBLE_LIMITS.stuckLeases * Math.max(key.longestLeftMs, MS_PER_SECOND);
-  return key.isRenewed ? Math.max(byUse, byLease) : Infinity;
+  if (use !== 'mutex') return Infinity;
+  const isReleased = ['mutex', 'try'].includes(policy.kind) && habit.hasLimit;
+  if (isReleased && usualHoldMs(habit, record) !== undefined) return habit.longMs;
+  const byUse = TROUBLE_LIMITS.longHoldFactor * habit.longestMs;
+  return key.isRenewed ? Math.max(byUse, stuckMsOf(key.longestLeftMs)) : Infinity;
+}
+
+/** Whether a holder that used to renew has stopped, with much of its lease left. */
+export function hasFallenSilent(key: KnownKey, { use, habit }: KeyUse, monoMs: number): boolean {
+  const { hold, isRenewed, longestLeftMs, leftMs } = key;
+  const gapMs = habit.longestGapMs;
+  if (gapMs === undefined || leftMs === null || (expiryMonoMs(key) ?? 0) - monoMs < MUCH_LEFT_MS)
+    return false;
+  if (use === 'expiring' || !(isRenewed || use === 'leader' || habit.isKept(key.name))) return false;
+  // Without change notifications, only a TTL that falls shows the silence.
+  const silentMs = hold ? monoMs - hold.extendedMs : longestLeftMs - leftMs;
+  return silentMs > Math.max(TROUBLE_LIMITS.longHoldMs, SILENT_GAPS * gapMs);
 }
 
 /**

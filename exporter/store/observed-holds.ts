@@ -2,22 +2,18 @@ import { lockId } from '../../contract/lock-id.js';
 import { entryOfObserved } from '../findings/timeline.js';
 import { libraryById } from '../libraries/all.js';
 import { lateHolderSigns } from '../libraries/late-holder.js';
-import { US_PER_MS } from '../model/basics.js';
-import type {
-  DroppedEvent,
-  ExpiredEvent,
-  ObservedEnd,
-  ObservedEvent,
-  ReleaseEvent,
-} from '../model/events.js';
+import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '../model/events.js';
 import type { CallEvent, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
 import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
+import type { KnownKey } from '../sources/keys/known-key.js';
 import type { HotKeys } from './hot-locks.js';
 import type { Coverage } from './records/coverage.js';
 import type { TraceReach } from './records/trace-reach.js';
 import { UnknownEnds, type UnknownEndsContext } from './unknown-ends.js';
 import { UnreleasedHolds, type UnreleasedHoldsContext } from './unreleased-holds.js';
+import type { RefusedCallers } from './uses/refused-callers.js';
+import type { Uses } from './uses/uses.js';
 
 export interface ObservedHoldsContext
   extends UnreleasedHoldsContext,
@@ -25,6 +21,9 @@ export interface ObservedHoldsContext
   readonly store: string;
   readonly hotKeys: HotKeys;
   readonly coverage: Coverage;
+  readonly uses: Uses;
+  readonly refused: RefusedCallers;
+  readonly heldKey: (key: string) => KnownKey | undefined;
   readonly reach: TraceReach;
   readonly connections: () => ConnectionWatch | undefined;
 }
@@ -48,6 +47,7 @@ export class ObservedHolds {
       count: context.metrics.countUnknownEnd,
       onReleased: (release, { isTraced }) => {
         context.metrics.recordObserved(release);
+        context.uses.observed(release);
         this.#learn(release);
         if (!isTraced) this.#count(release);
       },
@@ -70,6 +70,7 @@ export class ObservedHolds {
     // An unknown end has the time of the last reading, which may be from before the stream that shows the release.
     const change = (event.kind === 'unwatched' && event.early?.release) || event;
     const isTraced = reach.covers(change, trace.tracedSinceUs);
+    this.#context.uses.observed(event);
     this.unreleased.changeRead(event);
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
@@ -83,7 +84,7 @@ export class ObservedHolds {
       this.#unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs(), early);
     }
     if (event.kind === 'unwatched' && event.lapse) {
-      const isOverdue = event.lapse.openMs > record.ends.longestMs;
+      const isOverdue = event.lapse.openMs > this.#context.uses.ofEvent(event).habit.longestMs;
       this.unreleased.mayHaveExpired(this.#lockOf(event.key), event.lapse.expiry, { ...trace, isOverdue });
     }
     if (event.kind === 'dropped') this.#dropped(event, trace);
@@ -124,9 +125,24 @@ export class ObservedHolds {
   }
 
   #learn(release: ReleaseEvent): void {
-    const record = this.#context.coverage.of(release.resource);
-    record.ended('released', lengthOf(release), release.owner);
-    if (release.holdMs !== undefined) record.measured(release.holdMs);
+    const { coverage, clock } = this.#context;
+    const record = coverage.of(release.resource);
+    record.ended('released');
+    if (release.holdMs !== undefined) record.measured(release.holdMs, clock.monoMs());
+  }
+
+  #noteLeaseUse({ resource, library, renewals, peakUse = 0 }: ReleaseEvent): void {
+    if (peakUse <= TROUBLE_LIMITS.nearLease) return;
+    const record = this.#context.coverage.of(resource);
+    const isPunctual =
+      Boolean(renewals) && peakUse <= (libraryById(library ?? record.library)?.punctualUse ?? 0);
+    record.nearLeaseMs[isPunctual ? 'punctual' : 'other'] = this.#context.clock.monoMs();
+  }
+
+  #noteRefusal(call: CallEvent): void {
+    const { uses, refused, heldKey, clock } = this.#context;
+    const held = heldKey(call.key);
+    refused.refused(call, held ? uses.ofKey(held) : uses.ofEvent(call), clock.monoMs());
   }
 
   #countCall(call: CallEvent): void {
@@ -134,6 +150,7 @@ export class ObservedHolds {
     const granted = Number(outcome === 'acquired');
     const { metrics, hotKeys, clock } = this.#context;
     metrics.tracedCalls.record(call);
+    if (outcome !== 'acquired') this.#noteRefusal(call);
     hotKeys.applyTraced(
       this.#lockOf(key),
       resource,
@@ -146,10 +163,11 @@ export class ObservedHolds {
    * Returns the tracker of Redis's client connections if they can show that this lock's holder is alive. They cannot if
    * the key may be meant to expire, or if the lock library's connections do not close when the holder exits.
    */
-  #connectionsFor({ resource, library }: ObservedEvent): ConnectionWatch | undefined {
+  #connectionsFor(event: ObservedEvent): ConnectionWatch | undefined {
+    const { resource, library } = event;
     const connections = this.#context.connections();
     if (connections === undefined || this.#context.kindOf(resource) !== 'mutex') return undefined;
-    const isJudged = this.#context.coverage.of(resource).isNormallyReleased;
+    const isJudged = this.#context.uses.isNormallyReleased(event);
     return isJudged && lateHolderSigns(libraryById(library)).connections ? connections : undefined;
   }
 
@@ -162,7 +180,7 @@ export class ObservedHolds {
     const awaitsToken =
       isFollowed && lateHolderSigns(libraryById(library)).token && reach.knowsTokens(resource);
     this.unreleased.dropped(lock, event, {
-      isNormallyReleased: record.isNormallyReleased,
+      isNormallyReleased: this.#context.uses.isNormallyReleased(event),
       mayHaveFinished: outageMs !== undefined && record.mayEndWithin(holdMs, outageMs),
       awaitsToken,
     });
@@ -172,7 +190,12 @@ export class ObservedHolds {
     const { clock, metrics, reach, hotKeys, leaseUse, note } = this.#context;
     if (event.source === 'trace' && reach.isPartial) metrics.recordAsWatched(event);
     else metrics.recordEvent(event);
-    if (event.kind === 'release') leaseUse.add(event, clock.wallMs());
+    if (event.kind === 'acquire' && event.source !== 'sweep') this.#context.refused.granted(event.key);
+    if (event.kind === 'release') {
+      leaseUse.add(event, clock.wallMs());
+      this.#noteLeaseUse(event);
+      this.#context.refused.released(event.key, event.holdMs ?? 0, clock.monoMs());
+    }
     // Keep events from the periodic SCAN out of hot locks and timelines, because SCAN misses holds and their start
     // times. An event with a lease is kept: it ends a hold that change notifications had shown.
     if (event.source === 'sweep' && event.leaseMs === undefined) return;
@@ -182,11 +205,11 @@ export class ObservedHolds {
   }
 
   #afterEnd(event: TracedEvent & UnreleasedEvent): void {
-    const { clock, coverage, reach, hotKeys } = this.#context;
+    const { clock, uses, reach, hotKeys } = this.#context;
     const lock = this.#lockOf(event.key);
     if (event.kind === 'ended' && event.streamMode === 'always')
       hotKeys.applyWatched(event.end, lock, clock.monoMs());
-    if (event.kind === 'lost') coverage.of(event.resource).ends.cameBack = true;
+    if (event.kind === 'lost') uses.cameBack(event.end);
     if (event.kind === 'lost' && event.proof === 'token') reach.lostWithToken(event.resource);
     else if (event.kind === 'lost') reach.tokenless(event.resource);
     this.unreleased.traced(lock, event);
@@ -201,13 +224,4 @@ export class ObservedHolds {
       this.#last = { key, lock: lockId(this.#context.store, Buffer.from(key, 'latin1')) };
     return this.#last.lock;
   }
-}
-
-/**
- * Duration of a released hold. If only the periodic SCAN saw the release, a duration up to `longHoldMs` counts as 0,
- * because SCAN notices a release many seconds late.
- */
-function lengthOf({ holdMs, source, sinceUs, serverUs }: ObservedEnd): number {
-  const seenMs = (serverUs - sinceUs) / US_PER_MS;
-  return holdMs ?? (source !== 'sweep' || seenMs > TROUBLE_LIMITS.longHoldMs ? seenMs : 0);
 }

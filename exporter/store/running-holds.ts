@@ -27,6 +27,7 @@ export function longestHeld(
       ({ resource, facts }) =>
         facts.reports !== 'yes' && isWatched(resource) && !isHeldByDesign(policyOf(resource)),
     )
+    .filter((key) => sampled.uses.ofKey(key).use === 'mutex')
     .sort((a, b) => a.heldSince.monoMs - b.heldSince.monoMs)
     .slice(0, MAX_LONGEST)
     .map((key) => ({
@@ -59,8 +60,8 @@ export function withRunningHolds(
   for (const key of judge.sources.view.values()) {
     const { resource, heldSince, hold, longestLeftMs } = key;
     const knownMs = longest.get(resource)?.holdMs ?? 0;
-    // Skip `cron` locks, whose keys stay after the work has ended.
-    if (judge.monoMs - heldSince.monoMs <= knownMs || judge.policyOf(resource).kind === 'cron') continue;
+    // Skip keys that stay after the work has ended.
+    if (judge.monoMs - heldSince.monoMs <= knownMs || judge.uses.ofKey(key).use === 'expiring') continue;
     const holdMs = runningMs(key, judge);
     const leaseMs = (hold && longestLeftMs) || null;
     if (holdMs > knownMs) longest.set(resource, { holdMs, leaseMs, hasExpired: false, isRunning: true });

@@ -14,6 +14,7 @@ import type { RedisSources } from '../sources/redis-sources.js';
 import { type LargeValues, savedLargeValueSchema } from '../sources/trace/large-values.js';
 import type { CountHistory } from './figures.js';
 import type { Coverage } from './records/coverage.js';
+import { savedHabitsSchema } from './uses/resource-habits.js';
 
 /** Maximum number of open holds in the state file, which is rewritten every few seconds. The oldest holds are kept. */
 const MAX_HOLDS = 2000;
@@ -25,6 +26,8 @@ const resourceSchema = z.object({
   leaseMs: count.optional(),
   isMarked: z.boolean(),
   ends: z.object({ released: count, expired: count, cameBack: z.boolean(), longestMs: count }),
+  /** Replaces `cameBack` and `longestMs`, which older exporters still read. */
+  habits: savedHabitsSchema.optional(),
   /** Wall time at which each counter that decides the verdict (are the locks safe?) last rose. */
   counts: z.partialRecord(z.enum(COUNT_NAMES), count),
 });
@@ -66,7 +69,12 @@ export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
   const risen = history.lastRisen(clock.monoMs());
   const wallOf = (monoMs: number) => Math.floor((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
   const resources = [...coverage.all].flatMap(([resource, record]) => {
-    const { library, leaseMs, isMarked, ends, earlierCounts, sources } = record;
+    const { library, leaseMs, isMarked, habits, earlierCounts, sources } = record;
+    const ends = {
+      ...record.ends,
+      cameBack: habits.whole.counts.late > 0,
+      longestMs: habits.whole.longestMs,
+    };
     const counts = Object.fromEntries([
       ...Object.entries(earlierCounts).filter(([, atMs]) => clock.wallMs() - atMs < RECENT_MS),
       ...(risen.get(resource) ?? []).map(([name, monoMs]) => [name, wallOf(monoMs)] as const),
@@ -75,7 +83,7 @@ export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
     // Save a configured or discovered resource even if none of its locks was seen since the start, so that a rarely
     // used one keeps its history across several restarts.
     const isKept = isListed || sources !== undefined || Object.keys(counts).length > 0;
-    return isKept ? [{ resource, library, leaseMs, isMarked, ends, counts }] : [];
+    return isKept ? [{ resource, library, leaseMs, isMarked, ends, habits: habits.save(), counts }] : [];
   });
   return {
     redis: redisOf(settings),
@@ -99,9 +107,11 @@ export function restoreWatch(
   const { data: saved } = savedWatchSchema.safeParse(content);
   if (saved?.redis !== redisOf(store.settings)) return saved !== undefined;
   const { coverage, discovery, sampling } = store;
-  for (const { resource, ends, counts, ...facts } of saved.resources) {
+  for (const { resource, ends, habits, counts, ...facts } of saved.resources) {
     const record = Object.assign(coverage.of(resource), facts, { earlierCounts: counts });
-    Object.assign(record.ends, ends);
+    Object.assign(record.ends, { released: ends.released, expired: ends.expired });
+    if (habits) record.habits.restore(habits);
+    else record.habits.inherit(ends);
   }
   store.largeValues.saved ??= saved.largeValue;
   if (saved.finds) discovery.restore(saved.finds);

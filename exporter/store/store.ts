@@ -20,7 +20,13 @@ import {
 import { isGuess } from '../libraries/advice.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { sumBy } from '../model/basics.js';
-import { type ClientEvent, countingSource, mayHaveHadNoHolder, type ObservedEvent } from '../model/events.js';
+import {
+  type ClientEvent,
+  countingSource,
+  type ExpiredEvent,
+  mayHaveHadNoHolder,
+  type ObservedEvent,
+} from '../model/events.js';
 import { type CountedFigures, RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import type { Log } from '../model/log.js';
 import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
@@ -46,6 +52,10 @@ import { isHeldByDesign, longestHeld, waitedLocks } from './running-holds.js';
 import { restoreWatch, saveWatch } from './saved-watch.js';
 import { publishTroubles } from './trouble-gauges.js';
 import type { SampledStore } from './troubles.js';
+import { type ExpiryMeaning, meaningOfExpiry } from './uses/expiry-meaning.js';
+import { MIN_ENDS } from './uses/habit.js';
+import { RefusedCallers } from './uses/refused-callers.js';
+import { Uses } from './uses/uses.js';
 
 export interface StoreContext {
   readonly clock: Clock;
@@ -90,6 +100,8 @@ export class Store implements ReportPort {
   #shownHot: HotReport;
   readonly #findingLog: FindingLog;
   readonly #keyJoin: KeyJoin;
+  readonly #uses: Uses;
+  readonly #refused = new RefusedCallers();
   readonly #reach: TraceReach;
   readonly #observed: ObservedHolds;
   readonly #paging: PagingReport;
@@ -108,6 +120,8 @@ export class Store implements ReportPort {
     this.ledger = new Ledger({}, store);
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;
+    const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
+    this.#uses = new Uses({ clock, coverage, ownPolicyOf });
     this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.largeValues = new LargeValues(clock);
@@ -129,7 +143,8 @@ export class Store implements ReportPort {
       timelineOf: (lock) => this.timelines.read(lock),
       keyOf: (lock) => this.keyOf(lock),
       leaseOf: (owner) => this.ledger.leaseOf(owner),
-      usualHoldMs: (resource) => usualHoldMs(coverage.all.get(resource)),
+      usualHoldMs: (resource) =>
+        usualHoldMs(coverage.all.get(resource)?.habits.whole, coverage.all.get(resource)),
       onEvicted: (kept) => {
         metrics.count('exporter_ledger_evicted_total', 1, 'findings');
         this.leaseUse.evicted(kept.shown);
@@ -150,8 +165,13 @@ export class Store implements ReportPort {
       reach: this.#reach,
       connections: () => this.sampling?.connections,
       kindOf: (resource) => this.policyOf(resource).kind,
-      isKindInQuestion: (resource, key) =>
-        this.discovery.isKindInQuestion(resource, this.sampling?.isNamedByUser(key) === false),
+      uses: this.#uses,
+      refused: this.#refused,
+      heldKey: (key) => this.sampling?.view.find(key),
+      meaningOf: (expiry) => this.#meaningOf(expiry),
+      onGuessedExpiry: (resource) => {
+        coverage.of(resource).guessedExpiryMs = clock.monoMs();
+      },
       isGuess: (library) => isGuess(library, this.settings.locksOf),
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
@@ -160,6 +180,7 @@ export class Store implements ReportPort {
       ...{ clock, log, coverage },
       onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
       onSelection: (found) => this.sampling?.setFound(found),
+      kindOf: (resource) => (coverage.all.has(resource) ? this.#uses.kindOf(resource) : undefined),
       onPolicies: () => this.#publishPolicies(),
       countOpen: (resource) =>
         sumBy([...(this.sampling?.view.all() ?? [])], (key) => Number(key.resource === resource)),
@@ -241,8 +262,10 @@ export class Store implements ReportPort {
     this.#forEach(events, (event) => {
       const record = this.coverage.of(event.resource);
       record.hasClient = true;
-      if (event.kind === 'release' && event.outcome === 'released' && !event.lost)
-        record.ended('released', event.holdMs, event.owner);
+      if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
+        record.ended('released');
+        this.#uses.reported(event, wallMs);
+      }
       if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
       if (event.kind === 'release') this.leaseUse.add(event, wallMs);
     });
@@ -292,7 +315,8 @@ export class Store implements ReportPort {
   freedByPerson(owner: string): FreedHold | undefined {
     const { clock } = this.#context;
     this.#observed.unreleased.runs.freedByPerson(owner, clock.monoMs());
-    for (const record of this.coverage.all.values()) record.freedByPerson(owner);
+    for (const { habits } of this.coverage.all.values())
+      for (const habit of habits.all) habit.freedByPerson(owner);
     const freed = this.ledger.freedByPerson(owner, clock.monoMs());
     if (freed === undefined) return undefined;
     const { lock, leaseMs, holdMs: spanMs } = freed;
@@ -316,6 +340,9 @@ export class Store implements ReportPort {
     this.#observed.tick(nowMs);
     this.#findingLog.tick(nowMs);
     metrics.publishHolders(this.ledger.holders());
+    metrics.publishExpectedRefusals(
+      this.#refused.resources(nowMs).map((name) => [name, !this.#refused.suffers(name, nowMs)]),
+    );
     this.#updateCoverage(nowMs);
     this.hotLocks();
     this.#memory.apply();
@@ -371,6 +398,7 @@ export class Store implements ReportPort {
       ...(isGuess(library, this.settings.locksOf) && { isLibraryGuessed: true }),
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
       paging,
+      uses: this.#uses.ofResource(resource),
     };
   }
 
@@ -393,6 +421,9 @@ export class Store implements ReportPort {
       sources,
       records: this.coverage.all,
       policyOf: (resource) => this.policyOf(resource),
+      uses: this.#uses,
+      refused: this.#refused,
+      knowsCalls: (resource) => sources.tracing.state().mode === 'always' && this.#reach.knowsCalls(resource),
       hasReturned: (owner) => this.ledger.hasReturned(owner),
       monoMs: this.#context.clock.monoMs(),
     };
@@ -410,7 +441,10 @@ export class Store implements ReportPort {
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
     const isCounted = countingSource(event, this.coverage) === event.source;
     if (!(isCounted && mayHaveHadNoHolder(event))) this.#context.metrics.recordObserved(event);
-    if (!isCounted) return;
+    if (!isCounted) {
+      this.#uses.observed(event, { isReported: true });
+      return;
+    }
     const trace = this.sampling?.tracing.observed(event) ?? NOT_TRACED;
     this.#observed.read(event, trace);
     for (const confirmed of trace.confirmed) this.applyObserved(confirmed);
@@ -535,9 +569,23 @@ export class Store implements ReportPort {
     return this.policyOf(resource).kind === 'cron';
   }
 
+  /** The deletions of keys that are not known to be locks are not taken for releases. */
   #isGuessedToExpire(resource: string): boolean {
-    const mayBeData = this.discovery.isKindInQuestion(resource, false);
-    return this.coverage.all.get(resource)?.mostlyExpires({ mayBeData }) ?? false;
+    const { expired = 0, late = 0 } = this.coverage.all.get(resource)?.habits.whole.counts ?? {};
+    if (expired < MIN_ENDS * (1 + late)) return false;
+    return this.discovery.isKindInQuestion(resource, false) || this.#uses.kindOf(resource) === 'unknown';
+  }
+
+  #meaningOf(expiry: ExpiredEvent): ExpiryMeaning {
+    const { settings, discovery } = this;
+    const { resource, key } = expiry;
+    return meaningOfExpiry(this.#uses.ofEvent(expiry), {
+      kind: this.policyOf(resource).kind,
+      isKindLearned: discovers(settings) && !settings.policies.has(resource),
+      isKindInQuestion: discovery.isKindInQuestion(resource, this.sampling?.isNamedByUser(key) === false),
+      wasMutex: discovery.wasMutex(resource),
+      isNormallyReleased: this.#uses.isNormallyReleased(expiry),
+    });
   }
 
   /** Keys that may be meant to expire get few windows. They are not counted, because the alert would fire forever. */

@@ -12,7 +12,7 @@ const PREFETCHED_LOCKS = 20;
 
 /**
  * Publishes the gauges of waiters, of locks that are stuck or otherwise troubled, and of commands that Redis refuses.
- * Resources that their policy exempts are included, because the alert rules filter them out.
+ * Locks without expiry are included where their policy excuses them, because the alert rules filter those out.
  * @param sampled undefined removes the series
  */
 export function publishTroubles(
@@ -25,7 +25,8 @@ export function publishTroubles(
 
 function troubledKeys(sampled: SampledStore) {
   const { sources, monoMs } = sampled;
-  const held = findTroubledKeys(sampled);
+  // A lock without a history may be healthy, so it is shown but not counted.
+  const held = findTroubledKeys(sampled).filter(({ kind }) => kind !== 'blocking');
   for (const { key } of held.slice(0, PREFETCHED_LOCKS)) partiesOf(key, sources, monoMs);
   const all = [
     ...held.map(({ kind, key }) => ({ kind, resource: key.resource })),

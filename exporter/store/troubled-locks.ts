@@ -1,12 +1,20 @@
 import type { ResourcePolicy } from '../config/policy.js';
 import { libraryById, worksWithoutExpiry } from '../libraries/all.js';
 import { type LockTrouble, TROUBLE_LIMITS } from '../model/verdict.js';
-import { hasCompanionExpiry, isUnreadCollection, type KnownKey } from '../sources/keys/known-key.js';
+import {
+  expiryMonoMs,
+  hasCompanionExpiry,
+  isUnreadCollection,
+  type KnownKey,
+} from '../sources/keys/known-key.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { findDeadlocks } from './deadlocks.js';
 import { heldMsOf, waitersOf } from './held-locks.js';
-import { holdLimitMs, isOneRunningHold } from './hold-limits.js';
+import { hasFallenSilent, holdLimitMs, isOneRunningHold, MUCH_LEFT_MS } from './hold-limits.js';
 import type { ResourceRecord } from './records/record.js';
+import { MIN_ENDS } from './uses/habit.js';
+import type { RefusedCallers } from './uses/refused-callers.js';
+import type { KeyUse, Uses } from './uses/uses.js';
 
 /** A held lock that needs attention. */
 export interface TroubledKey {
@@ -20,28 +28,71 @@ export interface TroubledKey {
 export interface LockJudge {
   readonly sources: Pick<RedisSources, 'tracing' | 'names' | 'view'>;
   readonly records: ReadonlyMap<string, ResourceRecord>;
+  readonly uses: Pick<Uses, 'ofKey'>;
+  readonly refused: Pick<RefusedCallers, 'of' | 'suffers'>;
   readonly policyOf: (resource: string) => ResourcePolicy;
   /** Whether the lock client has released this hold, and left its key in Redis for a minimum hold time. */
   readonly hasReturned: (owner: string) => boolean;
   readonly monoMs: number;
 }
 
-/**
- * Finds the held locks that are deadlocked, have no TTL, or are held too long (`stuck` if renewed, otherwise
- * `overdue`). Only the hold limit is taken from a resource's policy; callers filter out the locks that it exempts.
- */
+/** Finds the held locks that need attention. Callers filter out those without expiry that a policy excuses. */
 export function findTroubledKeys(judge: LockJudge): TroubledKey[] {
-  const { sources, records, policyOf, monoMs } = judge;
+  const { sources, uses, monoMs } = judge;
   const troubled = deadlockedKeys(judge);
   const deadlocked = new Set(troubled.map(({ key }) => key));
   for (const key of sources.view.values()) {
-    const ageMs = monoMs - key.heldSince.monoMs;
-    if (lacksExpiry(key)) troubled.push({ kind: 'no_expiry', key, heldMs: ageMs });
-    const limitMs = holdLimitMs(key, records.get(key.resource), policyOf(key.resource));
-    const heldMs = ageMs > limitMs && !deadlocked.has(key) ? runningMs(key, judge) : 0;
-    if (heldMs > limitMs) troubled.push({ kind: key.isRenewed ? 'stuck' : 'overdue', key, heldMs });
+    const use = uses.ofKey(key);
+    if (lacksExpiry(key) && !isEndlessByHabit(key, use, judge))
+      troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
+    const kind = deadlocked.has(key) ? undefined : hangOf(key, use, judge);
+    if (kind) troubled.push({ kind, key, heldMs: heldMsOf(key, sources, monoMs) });
   }
   return troubled;
+}
+
+function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | undefined {
+  const { sources, records, policyOf, monoMs } = judge;
+  const policy = policyOf(key.resource);
+  const isOlder = (limitMs: number) =>
+    monoMs - key.heldSince.monoMs > limitMs && runningMs(key, judge) > limitMs;
+  if (
+    hasFallenSilent(key, use, monoMs) &&
+    key.hold?.state !== 'released' &&
+    !judge.hasReturned(key.owner ?? '')
+  )
+    return 'left_over';
+  const limitMs = holdLimitMs(key, use, records.get(key.resource), policy);
+  if (isOlder(limitMs)) return key.isRenewed ? 'stuck' : 'overdue';
+  // Nothing else will end such a lock, so it needs neither a long history nor a known owner.
+  const isEndless =
+    use.use === 'mutex' &&
+    policy.expiry === 'optional' &&
+    lacksExpiry(key) &&
+    isEndlessByHabit(key, use, judge);
+  if (isEndless && heldMsOf(key, sources, monoMs) > (policy.holdLimitMs ?? use.habit.longMs))
+    return 'overdue';
+  return limitMs === Infinity && mayBlock(key, use, judge) && isOlder(0) ? 'blocking' : undefined;
+}
+
+/** Whether such keys normally have no expiry. That is one warning for their resource, and no trouble of each hold. */
+function isEndlessByHabit(key: KnownKey, { use, habit }: KeyUse, { policyOf }: LockJudge): boolean {
+  return policyOf(key.resource).expiry !== 'required' && (use === 'marker' || habit.isEndless);
+}
+
+/** Whether a lock without a history may be left over: it has long to live, and nothing shows that its holder does. */
+function mayBlock(key: KnownKey, { use, habit }: KeyUse, { refused, monoMs }: LockJudge): boolean {
+  const { name, hold, isRenewed, facts, heldSince } = key;
+  const hasLongToLive = (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS && !lacksExpiry(key);
+  if (use === 'expiring' || isRenewed || facts.reports === 'yes' || !hasLongToLive) return false;
+  const { released, granted } = habit.counts;
+  const refusedAfterMs = (refused.of(name)?.lastMs ?? -Infinity) - heldSince.monoMs;
+  // Some keys were released, too few for a limit. A marker with such a history is a warning.
+  if (released > 0) return use === 'mutex' && released >= granted / 2 && refusedAfterMs > habit.longMs;
+  if (hold !== undefined) return false;
+  // It is older than the exporter. Some callers only ask whether the key exists, which is no refusal.
+  const isAlone = use === 'mutex' && granted < MIN_ENDS && key.leftMs !== null;
+  return refusedAfterMs > -Infinity || (isAlone && monoMs - heldSince.monoMs > TROUBLE_LIMITS.longHoldMs);
 }
 
 /**

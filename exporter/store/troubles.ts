@@ -1,14 +1,15 @@
 import { lockId } from '../../contract/lock-id.js';
 import type { ResourcePolicy } from '../config/policy.js';
+import { TRACED_MODE } from '../metrics/catalogue/events.js';
 import { LEASE_RATIO } from '../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy, sum } from '../model/basics.js';
 import { LEASE_USE } from '../model/counts.js';
-import { STEP_MS } from '../model/figures.js';
+import { RECENT_MS, STEP_MS } from '../model/figures.js';
 import { REFUSALS, type RefusalCause } from '../model/refusals.js';
 import { keepKey, type ShownKey } from '../model/revealed.js';
 import { TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../model/verdict.js';
-import type { KnownKey } from '../sources/keys/known-key.js';
+import { expiryMonoMs, type KnownKey } from '../sources/keys/known-key.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { leaseUseOf, type RecentCounts, sumOf } from './figures.js';
 import { heldMsOf, type LockParties, partiesOf } from './held-locks.js';
@@ -32,6 +33,8 @@ export interface Trouble {
   readonly held:
     | (TroubledLock & { readonly locks: number; readonly usualHoldMs?: number | undefined })
     | null;
+  /** The newest of the other locks with this trouble, so that an old one hides none. */
+  readonly others?: readonly TroubledLock[];
   /** The locks of a deadlock. The holder of each waits for the next lock, and the last for the first. */
   readonly cycle?: readonly TroubledLock[];
   /**
@@ -46,12 +49,18 @@ export interface TroubledLock extends ShownKey, LockParties {
   readonly lock: string;
   readonly owner: string | undefined;
   readonly heldMs: number;
+  /** `null`: without expiry. */
+  readonly leftMs?: number | null;
+  /** The calls that the trace saw refused during this hold, and the connection of the last. */
+  readonly refused?: { readonly calls: number; readonly address: string | undefined };
 }
 
 /** The current locks of one Redis database, with the policies and statistics needed to find stuck ones. */
 export interface SampledStore extends LockJudge {
   readonly store: string;
   readonly sources: LockJudge['sources'] & Pick<RedisSources, 'blocks'>;
+  /** Whether the trace shows the refused calls of a resource now. */
+  readonly knowsCalls: (resource: string) => boolean;
 }
 
 export interface TroubleInput {
@@ -61,6 +70,7 @@ export interface TroubleInput {
   readonly sampled: SampledStore | undefined;
 }
 
+const MAX_OTHERS = 3;
 const KINDS = Object.keys(TROUBLES) as readonly TroubleKind[];
 
 /** A store's problems other than lost locks, the most urgent first. Each resource has each kind at most once. */
@@ -84,11 +94,9 @@ export function byUrgency(a: Trouble, b: Trouble): number {
  */
 export function lockTroubles(sampled: SampledStore): TroubledKey[] {
   const { sources, policyOf, monoMs } = sampled;
-  const troubled = findTroubledKeys(sampled).filter(({ kind, key }) => {
-    const policy = policyOf(key.resource);
-    if (kind === 'no_expiry') return policy.expiry === 'optional';
-    return kind === 'deadlock' || policy.kind !== 'leader';
-  });
+  const troubled = findTroubledKeys(sampled).filter(
+    ({ kind, key }) => kind !== 'no_expiry' || policyOf(key.resource).expiry === 'optional',
+  );
   for (const key of sources.view.values())
     if (key.leftMs === null && policyOf(key.resource).expiry === 'required')
       troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
@@ -106,22 +114,36 @@ function heldTroubles(sampled: SampledStore): Trouble[] {
   const groups = groupBy(lockTroubles(sampled), ({ kind, key }) => `${kind} ${key.resource}`);
   return [...groups.values()].map((group) => {
     const [{ kind, key, cycle }] = group;
-    const usual = kind === 'no_expiry' ? undefined : usualHoldMs(records.get(key.resource));
+    const usual =
+      kind === 'no_expiry'
+        ? undefined
+        : usualHoldMs(sampled.uses.ofKey(key).habit, records.get(key.resource));
     return {
       ...troubleOf(kind, store, key.resource),
       ...(kind === 'no_expiry' && { critical: policyOf(key.resource).expiry === 'required' }),
       held: { ...showLock(key, sampled), locks: group.length, usualHoldMs: usual },
+      ...(!cycle &&
+        group.length > 1 && {
+          others: group
+            .slice(1)
+            .slice(-MAX_OTHERS)
+            .reverse()
+            .map((one) => showLock(one.key, sampled)),
+        }),
       ...(cycle && { cycle: cycle.map((one) => showLock(one, sampled)) }),
     };
   });
 }
 
-function showLock(key: KnownKey, { store, sources, monoMs }: SampledStore): TroubledLock {
+export function showLock(key: KnownKey, { store, sources, refused, monoMs }: SampledStore): TroubledLock {
+  const [expiresMs, callers] = [expiryMonoMs(key), refused.of(key.name)];
   return {
     ...namesOf(key.name, store),
     owner: key.owner ?? undefined,
     ...partiesOf(key, sources, monoMs),
     heldMs: heldMsOf(key, sources, monoMs),
+    leftMs: expiresMs === null ? null : Math.max(0, expiresMs - monoMs),
+    ...(callers && { refused: { calls: callers.calls, address: callers.address } }),
   };
 }
 
@@ -149,15 +171,20 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
   }));
 }
 
-function countedTroubles({ store, recent, policyOf }: TroubleInput): Trouble[] {
+function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Trouble[] {
   return [...recent.steps].flatMap(([resource, steps]) => {
     if (resource === WHOLE_STORE) return [];
     const { kind } = policyOf(resource);
     const isPresent: Readonly<Partial<Record<TroubleKind, boolean>>> = {
-      failing_calls: areCallsFailing(steps),
+      failing_calls: areCallsFailing(steps, {
+        suffers: sampled?.refused.suffers(resource, sampled.monoMs) ?? false,
+      }),
       stuck: kind !== 'leader' && sumOf(steps, 'givenUp') > 0,
       near_lease:
-        kind !== 'cron' && isNearLease(steps) && sumOf(steps, 'lost') + sumOf(steps, 'overruns') === 0,
+        kind !== 'cron' &&
+        isNearLease(steps) &&
+        !isOnlyPunctual(resource, sampled) &&
+        sumOf(steps, 'lost') + sumOf(steps, 'overruns') === 0,
     };
     return KINDS.filter((one) => isPresent[one]).map((one) => troubleOf(one, store, resource));
   });
@@ -166,10 +193,15 @@ function countedTroubles({ store, recent, policyOf }: TroubleInput): Trouble[] {
 /**
  * Whether too many acquire calls failed in any period as long as the alert rule's range. Each acquire mode (such as try
  * or wait) is checked separately, so that many try-locks that find the lock busy do not hide failing waits.
+ * @param suffers whether the refusals that the trace infers make work suffer; otherwise they do not count
  */
-function areCallsFailing(steps: readonly ResourceTotals[]): boolean {
+function areCallsFailing(
+  steps: readonly ResourceTotals[],
+  { suffers }: { readonly suffers: boolean },
+): boolean {
   const { failingWindowMs, failingCalls, failingShare } = TROUBLE_LIMITS;
   return Object.keys(steps.at(-1)?.byMode ?? {}).some((mode) => {
+    if (mode === TRACED_MODE && !suffers) return false;
     const ofMode = steps.map(({ byMode }) => byMode?.[mode] ?? {});
     return ofMode.some((_, at) => {
       const window = ofMode.slice(at, at + failingWindowMs / STEP_MS);
@@ -186,4 +218,11 @@ function isNearLease(steps: readonly ResourceTotals[]): boolean {
     sum(holds.slice(LEASE_RATIO.indexOf(TROUBLE_LIMITS.nearLease) + 1)) >
     (1 - LEASE_USE.quantile) * sum(holds)
   );
+}
+
+/** Whether only punctual renewals have recently come near the end of a lease. A longer lease would not change that. */
+function isOnlyPunctual(resource: string, sampled: SampledStore | undefined): boolean {
+  const { punctual = -Infinity, other = -Infinity } = sampled?.records.get(resource)?.nearLeaseMs ?? {};
+  const sinceMs = (sampled?.monoMs ?? 0) - RECENT_MS - 2 * STEP_MS;
+  return punctual > sinceMs && other <= sinceMs;
 }

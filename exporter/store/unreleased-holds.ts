@@ -26,6 +26,7 @@ import { CLOSING_MS, type ConnectionWatch } from '../sources/connections/connect
 import type { LeaseUseLog } from './lease-use.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 import { TRACE_LAG_MS } from './unknown-ends.js';
+import type { ExpiryMeaning } from './uses/expiry-meaning.js';
 
 const DEFAULT_UNRELEASED_LIMITS = {
   /**
@@ -51,8 +52,8 @@ export interface UnreleasedHoldsContext {
   readonly findingLog: FindingLog;
   readonly leaseUse: Pick<LeaseUseLog, 'add'>;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
-  /** Whether this resource's keys have expired so often that the user was asked if they are meant to expire. */
-  readonly isKindInQuestion: (resource: string, key: string) => boolean;
+  readonly meaningOf: (expiry: ExpiredEvent) => ExpiryMeaning;
+  readonly onGuessedExpiry: (resource: string) => void;
   /** Whether this library is only guessed from the token format. */
   readonly isGuess: (library: string | undefined) => boolean;
   /** Adds an entry to a lock's timeline. */
@@ -70,11 +71,8 @@ interface UnreleasedHold {
   endUs: number;
   readonly sinceUs: number;
   readonly isLibraryGuessed: boolean;
-  /**
-   * When this hold ended, the resource's keys were already suspected of being meant to expire. The hold then gets a
-   * finding only if its holder comes back with its lock token, which proves a loss.
-   */
-  readonly isKindInQuestion: boolean;
+  /** As of the time at which the hold ended. */
+  readonly meaning: ExpiryMeaning;
   end: 'unconfirmed' | 'expired' | 'meant_to_expire' | 'removed' | 'dropped';
   /** Why Redis dropped the lock, or the stall or failover that preceded its expiry. */
   cause: DroppedEvent['cause'] | Disturbance | undefined;
@@ -234,7 +232,7 @@ export class UnreleasedHolds {
     const run = runOf(expiry);
     // Do not check whether the holder is alive if the key may be meant to expire, because a live holder would then be
     // normal.
-    if (hold.end !== 'expired' || this.#context.kindOf(hold.resource) === 'unknown') return;
+    if (hold.end !== 'expired' || hold.meaning !== 'unreleased') return;
     if (run !== undefined) this.#awaitRun(hold, run);
     connections?.ask(expiry.lastWrite, (evidence) => {
       if (hold.aliveUs !== undefined) return;
@@ -254,10 +252,10 @@ export class UnreleasedHolds {
     expiry: ExpiredEvent,
     { isFollowed, isOverdue }: { readonly isFollowed: boolean; readonly isOverdue: boolean },
   ): void {
-    const { clock, findings, findingLog, note, kindOf } = this.#context;
+    const { clock, findings, findingLog, note } = this.#context;
     const hold = this.#holdOf(lock, expiry);
     noteDisturbance(hold, expiry.disturbedBy);
-    if (hold.finding || !isOverdue || hold.isKindInQuestion || kindOf(hold.resource) === 'cron') return;
+    if (hold.finding || !isOverdue || mayBeMeant(hold)) return;
     if (isFollowed) hold.trace ??= { holder: 'awaited' };
     hold.end = 'expired';
     note(lock, entryOfObserved(expiry, clock.wallMs()), expiry.key);
@@ -312,7 +310,7 @@ export class UnreleasedHolds {
     else if (hadHolder) metrics.countLikelyLost(resource);
     else metrics.countUnknownEnd(resource);
     note(lock, { ...entryOfObserved(end, clock.wallMs()), kind: 'lost', outcome: 'dropped', cause }, key);
-    if (hold.isKindInQuestion || kindOf(resource) === 'cron') return;
+    if (mayBeMeant(hold)) return;
     const kind = hold.isLost ? 'lost' : 'likely_lost';
     const facts = { kind, certain: hold.isLost, ...holderFacts(hold), ...rivalFacts } as const;
     const finding = findings.addEnded({ ...end, lock }, facts, clock.wallMs());
@@ -363,11 +361,8 @@ export class UnreleasedHolds {
    * Finds the record of the hold with this lock, owner and end time, or creates it. If Redis dropped the key, any
    * overlap in time is a match, because MONITOR may report a later end for the same hold.
    */
-  #holdOf(
-    lock: string,
-    { owner, key, resource, library, sinceUs, serverUs }: ExpiredEvent,
-    end?: 'dropped',
-  ): UnreleasedHold {
+  #holdOf(lock: string, expiry: ExpiredEvent, end?: 'dropped'): UnreleasedHold {
+    const { owner, resource, library, sinceUs, serverUs } = expiry;
     const name = `${lock} ${owner}`;
     const holds = this.#byOwner.get(name) ?? [];
     const known = holds.findLast(
@@ -381,7 +376,7 @@ export class UnreleasedHolds {
       ...{ end: 'unconfirmed', holder: 'unknown', aliveUs: undefined, length: 'pending' },
       ...{ failover: undefined, isLostUnlessTraced: false },
       isLibraryGuessed: this.#context.isGuess(library),
-      isKindInQuestion: this.#context.isKindInQuestion(resource, key),
+      meaning: this.#context.meaningOf(expiry),
       ...{
         cause: undefined,
         isExpiryCounted: false,
@@ -402,16 +397,19 @@ export class UnreleasedHolds {
   #countExpiry(hold: UnreleasedHold, expiry: ExpiredEvent, mayHaveNoHolder: boolean): void {
     if (hold.isExpiryCounted) return;
     hold.isExpiryCounted = true;
-    const { metrics } = this.#context;
-    if (mayHaveNoHolder) metrics.countUnknownEnd(hold.resource);
+    const { metrics, kindOf, onGuessedExpiry } = this.#context;
+    // The alerts know only the kind of the whole resource.
+    if (hold.meaning === 'meant' && kindOf(hold.resource) !== 'cron') return;
+    if (hold.meaning === 'guessed') onGuessedExpiry(hold.resource);
+    if (mayHaveNoHolder || hold.meaning === 'guessed') metrics.countUnknownEnd(hold.resource);
     else if (expiry.source === 'trace') metrics.recordAsWatched(expiry);
     else metrics.recordEvent(expiry);
   }
 
   #expire(hold: UnreleasedHold, expiry: ExpiredEvent): void {
-    const { clock, findings, findingLog, note, kindOf } = this.#context;
+    const { clock, findings, findingLog, note } = this.#context;
     if (hold.end !== 'unconfirmed' && hold.end !== 'removed') return;
-    const isByDesign = expiry.mayBeRelease || hold.isKindInQuestion || kindOf(hold.resource) === 'cron';
+    const isByDesign = expiry.mayBeRelease || mayBeMeant(hold);
     hold.end = isByDesign ? 'meant_to_expire' : 'expired';
     note(hold.lock, entryOfObserved(expiry, clock.wallMs()), expiry.key);
     if (hold.end !== 'expired' || hold.finding) return;
@@ -438,7 +436,7 @@ export class UnreleasedHolds {
     const { clock, metrics, findings, findingLog, note } = this.#context;
     const { by, serverUs, key, end, endedBy } = event;
     const hasToken = event.proof === 'token';
-    if (hold.isKindInQuestion && !hasToken) return;
+    if (mayBeMeant(hold) && hold.meaning !== 'meant' && !hasToken) return;
     // The cause `stall` assumes that Redis answered so late that the caller gave up and never used the lock. This
     // holder has sent a command for the lock since, so clear the cause.
     if (hold.cause === 'stall') hold.cause = undefined;
@@ -599,6 +597,10 @@ export class UnreleasedHolds {
  */
 function causeOfExpiry({ renewals }: ExpiredEvent): Cause {
   return renewals ? 'unknown' : 'slow_work';
+}
+
+function mayBeMeant({ meaning }: UnreleasedHold): boolean {
+  return meaning !== 'unreleased' && meaning !== 'unexplained';
 }
 
 function strengthenEvidence(hold: UnreleasedHold, holder: UnreleasedHold['holder']): void {

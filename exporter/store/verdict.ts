@@ -43,8 +43,9 @@ export interface Reason {
   readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & { readonly count: number };
 }
 
-/** A setting of Redis that can lose locks, or a reason why `--discover` may miss some. */
-type Warning = Pick<Reason, 'store' | 'statement' | 'advice'>;
+/** A setting of Redis that can lose locks, a reason why `--discover` may miss some, or a risk of one resource's locks. */
+export type Warning = Pick<Reason, 'store' | 'resource' | 'statement' | 'advice'> &
+  Partial<Pick<Trouble, 'held'>>;
 
 export interface VerdictInput {
   readonly status: StoreStatus;
@@ -54,6 +55,10 @@ export interface VerdictInput {
   /** Sorted with the latest first. */
   readonly findings: readonly ShownFinding[];
   readonly troubles: readonly Trouble[];
+  /** Those of single resources. Default none. */
+  readonly warnings?: readonly Warning[] | undefined;
+  /** Whether a resource's unknown ends are expiries that seem to be meant. Default never. */
+  readonly hasGuessedExpiries?: (resource: string) => boolean;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Undefined without `--discover`. */
   readonly discovery?: Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems'> | undefined;
@@ -109,7 +114,11 @@ export function judgeStore(all: VerdictInput): Verdict {
     sinceAtMs: nowMs - knownMs,
     reasons,
     troubles,
-    warnings: [...warningsOf(status), ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one }))],
+    warnings: [
+      ...(input.warnings ?? []).filter(({ resource }) => (input.resource ?? resource) === resource),
+      ...warningsOf(status),
+      ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one })),
+    ],
     resources: answers,
   };
 }
@@ -218,7 +227,7 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
  */
 function countedReasons(
   resource: string,
-  { recent, records, nowMs, kindOf, status: { store } }: VerdictInput,
+  { recent, records, nowMs, kindOf, hasGuessedExpiries, status: { store } }: VerdictInput,
   found: readonly Reason[],
 ): Reason[] {
   const steps = recent.steps.get(resource) ?? [];
@@ -227,6 +236,10 @@ function countedReasons(
     ({ count }) => sumOf(steps, count) > 0 || nowMs - (earlier?.[count] ?? -Infinity) < RECENT_MS,
   );
   if (counter === undefined) return [];
+  if (counter.count === 'unknownEnds' && hasGuessedExpiries?.(resource))
+    return [
+      { ...unknown('some keys nearly always expire, which may be meant', NAME_THE_KIND), store, resource },
+    ];
   const { answer, statement } = counter;
   const advice =
     counter.count === 'expired' && kindOf(resource) === 'unknown' ? NAME_THE_KIND : counter.advice;

@@ -1,7 +1,8 @@
 import type { Party } from '../findings/finding.js';
 import { measuredTime, shortTime } from '../model/durations.js';
+import type { TroubledLock } from '../store/troubles.js';
 import { shortPartyText } from './names.js';
-import { countText, keyText, shellWord } from './plain.js';
+import { countText, keyText, plainText, shellWord } from './plain.js';
 
 /** Waiters that one line names. */
 const NAMED = 3;
@@ -34,9 +35,21 @@ export function usualText({ usualHoldMs }: { readonly usualHoldMs?: number | und
   return usualHoldMs ? `Other holds take at most ${measuredTime(usualHoldMs)}.` : '';
 }
 
+/** Sentences about how long a lock will stay, and whom it has refused; empty if neither is known. */
+export function blockingText(
+  { leftMs, refused }: Pick<TroubledLock, 'leftMs' | 'refused'>,
+  kind = '',
+): string {
+  const left = leftMs && kind !== 'stuck' ? `It expires in ${shortTime(leftMs)}.` : '';
+  const from = refused?.address ? `, the last from ${plainText(refused.address)}` : '';
+  return [left, refused && `It has refused ${countText(refused.calls, 'call')}${from}.`]
+    .filter(Boolean)
+    .join(' ');
+}
+
 /** Whether nothing shows that the holder of a lock with this trouble is alive, so that `release` may be the fix. */
 export function mayBeLeftOver(kind: string): boolean {
-  return kind === 'overdue' || kind === 'no_expiry';
+  return ['left_over', 'overdue', 'blocking', 'no_expiry'].includes(kind);
 }
 
 /** The arguments by which a command names a key. A key that does not print as it is goes as Base64. */

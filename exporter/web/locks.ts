@@ -10,6 +10,8 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
   deadlock: 'deadlock',
   stuck: 'stuck',
   overdue: 'held too long',
+  left_over: 'left over',
+  blocking: 'refuses callers',
   no_expiry: 'no expiry',
 };
 

@@ -114,9 +114,22 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
+${rows.some(({ uses }) => uses?.length) && OVERRULE}
 ${traceNotes(scene.stores)}
 ${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.join('; '))}.</p>`}
 </section>`;
+}
+
+const USES = {
+  mutex: 'a mutex',
+  leader: 'a leader',
+  expiring: 'a throttle',
+  marker: 'a job’s marker',
+} as const;
+const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
+
+function usesText({ uses = [] }: ResourceFigures): string {
+  return uses.length > 0 ? `; taken for ${uses.map((use) => USES[use]).join(' and ')}` : '';
 }
 
 /** A trouble that lasts says more than a doubt about the past. */
@@ -125,7 +138,7 @@ function nameCell(row: ReturnType<typeof rankedRows>[number], scene: Scene): Htm
   const shown = answer === 'unknown' && trouble && blocksWork(trouble) ? 'trouble' : answer;
   const detail = trouble
     ? html`<small class="warn">${TROUBLES[trouble].brief}</small>`
-    : html`<small>${originText(row)}${answer === 'unjudged' && `; ${UNJUDGED}`}</small>`;
+    : html`<small>${originText(row)}${answer === 'unjudged' ? `; ${UNJUDGED}` : usesText(row)}</small>`;
   return html`<div class="named">${badge(shown)}<div><b>${placeLink(row, storesOf(scene))}</b>${detail}</div></div>`;
 }
 

@@ -2,7 +2,14 @@ import { shortTime } from '../model/durations.js';
 import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles.js';
 import { shortPartyText } from '../text/names.js';
-import { mayBeLeftOver, releaseCommand, usualText, WAITS_FOR_ITSELF, waitersText } from '../text/troubles.js';
+import {
+  blockingText,
+  mayBeLeftOver,
+  releaseCommand,
+  usualText,
+  WAITS_FOR_ITSELF,
+  waitersText,
+} from '../text/troubles.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, lockLink, type Scene } from './parts.js';
 
@@ -11,21 +18,22 @@ export function locksOf({
   cycle,
   held,
   free,
+  others = [],
 }: Partial<Trouble>): readonly (ShownKey & { readonly lock: string })[] {
   const one = held ?? free;
-  return cycle ?? (one ? [one] : []);
+  return cycle ?? (one ? [one, ...others] : []);
 }
 
 /** The locks of a trouble: who holds each, and who waits. Undefined if it is about no lock. */
 export function troubleDetails(trouble: Partial<Trouble>): Part {
-  const { held, cycle, free } = trouble;
+  const { held, cycle, free, kind, others = [] } = trouble;
   if (free)
     return html`<p>${lockLink(free)} has been free for at least ${shortTime(free.freeMs)}, with ${amount(free.waiters, 'waiter')} in its queue.</p>`;
   if (cycle?.length === 1) return html`<p class="cycle">${cycle.map(heldText)}. ${WAITS_FOR_ITSELF}</p>`;
   if (cycle)
     return html`<ol class="cycle">${cycle.map((lock, at) => html`<li>${heldText(lock)}. That thread waits for ${lockLink(cycle[at + 1] ?? cycle[0] ?? lock)}.</li>`)}</ol>`;
   if (!held) return undefined;
-  return html`<p>${heldText(held)}. ${usualText(held)} ${waitersText(held)} ${held.locks > 1 && `The resource has ${amount(held.locks - 1, 'more such lock')}.`}</p>`;
+  return html`<p>${heldText(held)}. ${usualText(held)} ${blockingText(held, kind)} ${waitersText(held)} ${held.locks > 1 && `The resource has ${amount(held.locks - 1, 'more such lock')}.`}</p>${others.map((other) => html`<p>${heldText(other)}.</p>`)}`;
 }
 
 /** The command that frees a lock which may be left over. It refuses a holder that shows life. */

@@ -45,7 +45,7 @@ export function verdictSection(scene: Scene): Html {
     answer === 'safe' || answer === 'unjudged'
       ? html`<h1>${answer === 'safe' ? safeText(scene) : `Locks are not judged: every resource ${UNJUDGED}.`}</h1>
 <p>${answer === 'safe' ? basisText(scene) : 'Their kind is cron, so an expiry is taken for the intended end.'} ${since}</p>
-<p><b>Next step:</b> ${first ? lineText(first, scene) : 'none, if the resources below include all your locks.'}</p>`
+<p><b>Next step:</b> ${first ? lineText(first, scene) : 'none, if the resources below include all your locks.'}</p>${first && lockDetails(first)}`
       : first &&
         html`<h1>${leads === answer ? OPENINGS[answer] : 'Locks need attention'}: ${first[0].statement}.</h1>
 <p>${whereText(first, scene)} ${answer === 'trouble' && since}</p>

@@ -145,7 +145,7 @@ function troubleOf(
     // Unread fields of a shared hash may have their own expiry.
     no_expiry: leftMs === null && !(isTooLarge && library?.sharesHash),
     renewed_without_end: judged?.includes('stuck') ?? isEndless,
-    held_long: judged?.includes('overdue') ?? false,
+    held_long: judged?.some((kind) => kind === 'overdue' || kind === 'left_over') ?? false,
     too_large: isTooLarge,
   };
   return (Object.keys(signs) as Trouble[]).filter((sign) => signs[sign]);

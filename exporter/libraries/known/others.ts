@@ -150,6 +150,8 @@ export const OTHERS: readonly Library[] = [
     keys: ['*laravel_unique_job:*', '*laravel-queue-overlap:*', '*framework/schedule-*'],
     hasUniqueNames: true,
     name: LARAVEL_JOB,
+    markers: /laravel_unique_job:/,
+    fixedNames: /framework\/schedule-[0-9a-f]{40}$/,
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',

@@ -28,6 +28,7 @@ export const RUBY: readonly Library[] = [
     keys: ['uniquejobs:*:LOCKED', 'uniquejobs:*:EXISTS'],
     hasUniqueNames: true,
     shape: /:[0-9a-f]{32}(?::RUN)?:(?:LOCKED|EXISTS)$/s,
+    markers: /:[0-9a-f]{32,64}:(?:LOCKED|EXISTS)$/,
     readsAnything: true,
     read: either(fieldsLike(/^(?<job>.+)$/s, readSidekiqJob), valueLike(/^(?<job>[0-9a-f]{24})$/)),
     helpers: [

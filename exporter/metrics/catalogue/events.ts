@@ -26,7 +26,7 @@ const RATIO = { ...COUNT, unit: 'ratio' } as const;
 const OR_WATCHED = { sources: ['client', 'trace_always', 'watch'] } as const;
 const OR_TRACED = { sources: ['client', 'trace'] } as const;
 const OR_ALWAYS_TRACED = { sources: ['client', 'trace_always'] } as const;
-const TRACED_MODE: CallEvent['mode'] = 'unknown';
+export const TRACED_MODE: CallEvent['mode'] = 'unknown';
 const LAZY = { created: 'lazy' } as const;
 const OF_RENEWALS = { created: 'lazy', feature: 'renewals' } as const;
 

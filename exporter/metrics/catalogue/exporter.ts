@@ -185,6 +185,13 @@ export const POLICY_FAMILIES = {
     labels: [...RESOURCE, 'source'],
     help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": sweeps work, and have found its keys. A metric that none of these sources can know is absent.',
   },
+  refusals_expected: {
+    ...POLICY,
+    created: 'lazy',
+    unit: 'boolean',
+    labels: [...RESOURCE, 'mode'],
+    help: '1 if the traced calls that give up waiting do no harm, as with the standbys of a leader or the losers of a scheduled job. 0 while they give up on a mutex that is no longer released, or that changing holders keep nearly always busy. Its mode is that of those calls. Absent after 15 minutes without any.',
+  },
   loss_would_page: {
     ...POLICY,
     created: 'lazy',

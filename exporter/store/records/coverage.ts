@@ -88,14 +88,14 @@ export class Coverage implements Reports {
 
   /** Deletes a resource's record, and adds its counts of releases and expiries to the resource that replaces it. */
   retire(resource: string, successor: string): void {
-    const { key, library, ends } = this.of(resource);
+    const { key, library, ends, habits } = this.of(resource);
     const record = this.of(successor);
     this.#records.delete(resource);
     record.key ??= key;
     record.library ??= library;
     record.ends.released += ends.released;
     record.ends.expired += ends.expired;
-    record.ends.longestMs = Math.max(record.ends.longestMs, ends.longestMs);
+    record.habits.inherit({ ...ends, longestMs: habits.whole.longestMs });
   }
 
   /**

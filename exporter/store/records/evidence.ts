@@ -23,6 +23,8 @@ export interface StoreFacts {
   /** `--sample-mode` is `watch`. */
   readonly isWatchAsked: boolean;
   readonly isReplica: boolean;
+  /** Whether the holders of any of the resource's keys normally release them. */
+  readonly isNormallyReleased: boolean;
   /** Default `whole`. */
   readonly windowReach?: WindowReach | undefined;
   /** How far back to look when measuring how often Redis's client connections close. */
@@ -38,6 +40,11 @@ export interface StoreFacts {
  * users are told that a lost lock pages only at times.
  */
 const MIN_STABLE_SHARE = 0.9;
+
+export const FEW_RELEASES = no(
+  'few_releases',
+  'it needs three releases first, and more releases than expiries',
+);
 
 /**
  * Whether MONITOR would prove a lock lost, by showing its holder's token in a command after the expiry. Undefined if
@@ -80,8 +87,8 @@ export function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evi
 }
 
 function connectionEvidence(
-  { leaseMs = 0, isNormallyReleased }: ResourceRecord,
-  { connections, periodMs }: StoreFacts,
+  { leaseMs = 0 }: ResourceRecord,
+  { connections, periodMs, isNormallyReleased }: StoreFacts,
   canTrace: boolean,
 ): Evidence {
   const orTrace = canTrace ? ', or add --trace auto' : '';
@@ -101,8 +108,7 @@ function connectionEvidence(
       'silent_host',
       `a host has only connections that track keys or subscribe, so it cannot show that it is alive${addTrace}`,
     );
-  if (!isNormallyReleased)
-    return no('few_releases', 'it needs three releases first, and more releases than expiries');
+  if (!isNormallyReleased) return FEW_RELEASES;
   const stableShare = connections.stableShare(leaseMs, periodMs);
   const shareText = `${Math.floor(stableShare * 100)}% of the time`;
   if (stableShare < MIN_STABLE_SHARE) {

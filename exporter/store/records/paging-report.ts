@@ -26,7 +26,7 @@ interface JudgedStore {
 }
 
 interface ReportContext {
-  readonly clock: Pick<Clock, 'monoMs'>;
+  readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
   readonly log: Log;
   readonly metrics: Pick<StoreMetrics, 'publishPaging'>;
   readonly reach: Pick<TraceReach, 'hasUnfollowed'>;
@@ -55,6 +55,9 @@ export class PagingReport {
       isWatchAsked: settings.sampleMode === 'watch',
       isReplica: sampling?.watch.isOnReplica === true,
       windowReach: sampling?.tracing.reach(),
+      isNormallyReleased: coverage
+        .of(resource)
+        .habits.all.some((one) => one.isNormallyReleased(clock.wallMs())),
       periodMs: history.periodMs(clock.monoMs()),
       connections: sampling?.connections,
       hasUnfollowed: reach.hasUnfollowed(resource),

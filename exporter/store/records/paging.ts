@@ -4,7 +4,15 @@ import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.j
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import { LOSS_ALERTS, type LossAlert, OBSTACLES } from '../../model/paging.js';
-import { type Evidence, livenessEvidence, no, type StoreFacts, tokenEvidence, yes } from './evidence.js';
+import {
+  type Evidence,
+  FEW_RELEASES,
+  livenessEvidence,
+  no,
+  type StoreFacts,
+  tokenEvidence,
+  yes,
+} from './evidence.js';
 import type { ResourceRecord } from './record.js';
 
 /** The policy of a resource, and whether it comes from the settings, from `--discover` or from the defaults. */
@@ -75,7 +83,10 @@ function judgeOverruns(record: ResourceRecord, facts: PolicyFacts & StoreFacts):
     const reason = muted || !facts.isWatchAsked ? 'settings' : 'not_watched';
     return no(reason, 'Redis does not report changes of its keys; the log says why');
   }
-  if (muted === undefined) return livenessEvidence(record, facts);
+  if (muted === undefined) {
+    const liveness = livenessEvidence(record, facts);
+    return liveness.pages === 'yes' && facts.isFound && !facts.isNormallyReleased ? FEW_RELEASES : liveness;
+  }
   const canTrace = !facts.isTraceAsked && lateHolderSigns(libraryById(record.library)).token;
   const advice = `name it under resources: with kind: mutex${canTrace ? ', or add --trace auto' : ''}`;
   return no('settings', muted === whyUnknown(facts) ? muted : advice);

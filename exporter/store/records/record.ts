@@ -1,22 +1,21 @@
 import type { CountName } from '../../model/counts.js';
 import type { Observation, Source } from '../../model/events.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
+import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
+import { ResourceHabits } from '../uses/resource-habits.js';
 
-const MIN_ENDS = 3;
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
 /** If a resource's locks are seldom released, their expiries start a MONITOR session at most this often. */
 const WINDOW_EVERY_MS = 600_000;
+/** After this many grants of other libraries in a row, our lock client no longer uses the resource. */
+const MAX_UNMARKED = 100;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** How the holds of a resource have ended. */
+/** How the holds of a resource have ended, which shows `--discover` whether its keys are locks at all. */
 export interface Ends {
   released: number;
   expired: number;
-  /** MONITOR showed a holder sending a command for a lock that it had already lost. */
-  cameBack: boolean;
-  /** Duration of the longest released hold. */
-  longestMs: number;
 }
 
 /** What MONITOR has shown of one resource's locks, and what it has missed. `TraceReach` maintains it. */
@@ -36,7 +35,7 @@ export interface TraceRecord {
 export class ResourceRecord {
   /** A lock client has reported this resource to this exporter. */
   hasClient = false;
-  /** One of the resource's keys had a token of our lock client, which may report to another exporter. */
+  /** One of the resource's keys recently had a token of our lock client, which may report to another exporter. */
   isMarked = false;
   /** The resource's most recently seen key. */
   key: string | undefined;
@@ -45,7 +44,7 @@ export class ResourceRecord {
   /** Lock library and lease, each from the most recent lock for which it could be determined. */
   library: string | undefined;
   leaseMs: number | undefined;
-  /** Shortest lease seen. Only keys read within `LATE_MS` of being acquired count, because the TTL falls after that. */
+  /** Shortest recent lease. Only keys read within `LATE_MS` of being acquired count, because the TTL falls after that. */
   shortestLeaseMs: number | undefined;
   /**
    * Set if `--discover` found locks of this resource that are not monitored, because no key pattern can select them.
@@ -71,26 +70,25 @@ export class ResourceRecord {
   /** The metric of unmonitored time already includes the resource's gaps up to this time. */
   countedMs = NEVER;
 
-  readonly ends: Ends = { released: 0, expired: 0, cameBack: false, longestMs: 0 };
+  readonly ends: Ends = { released: 0, expired: 0 };
+  readonly habits = new ResourceHabits();
+  /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
+  guessedExpiryMs = NEVER;
+  /** When a hold last used nearly all of its lease: by its library's punctual renewal, and otherwise. */
+  readonly nearLeaseMs = { punctual: NEVER, other: NEVER };
   /** Undefined until the resource has had a hold that our lock client does not report. */
   trace: TraceRecord | undefined;
   /** Wall time at which each counter that decides the verdict last rose before the exporter restarted. */
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};
   #windowMs = NEVER;
-  /** Durations of the released holds that were measured from their grant, since the start of the exporter. */
-  readonly #measured = { shortestMs: Number.POSITIVE_INFINITY, longestMs: NEVER };
-  /** Owner of the longest hold, and the previous `ends.longestMs`, which {@link freedByPerson} may restore. */
-  #longest: { readonly owner: string; readonly beforeMs: number } | undefined;
-  #freedOwner: string | undefined;
+  #inverseLeases = longestOf();
+  /** The longest of the released holds that were measured from their grant, and the inverse of the shortest. */
+  #measured = { longest: longestOf(), quickest: longestOf() };
+  /** Grants without a token of our lock client, since the last with one. */
+  #unmarked = 0;
 
   get reportsElsewhere(): boolean {
     return this.isMarked && !this.hasClient;
-  }
-
-  /** Whether holders usually release these locks. If not, the keys may be meant to expire, or not be locks. */
-  get isNormallyReleased(): boolean {
-    const { released, expired } = this.ends;
-    return released >= MIN_ENDS && released > expired;
   }
 
   observed(
@@ -102,52 +100,37 @@ export class ResourceRecord {
     this.usedMs = nowMs;
     this.library = seen.library ?? this.library;
     this.leaseMs = leaseMs ?? this.leaseMs;
-    this.isMarked ||= seen.reports === 'yes';
-    if (seen.kind === 'acquire' && leaseMs !== undefined && serverUs - notBeforeUs <= LATE_MS * 1000)
-      this.shortestLeaseMs = Math.min(leaseMs, this.shortestLeaseMs ?? leaseMs);
+    this.#unmarked =
+      seen.reports === 'yes' ? 0 : this.#unmarked + Number(seen.kind === 'acquire' && seen.reports === 'no');
+    this.isMarked = seen.reports === 'yes' || (this.isMarked && this.#unmarked < MAX_UNMARKED);
+    if (seen.kind !== 'acquire' || leaseMs === undefined || serverUs - notBeforeUs > LATE_MS * 1000) return;
+    this.#inverseLeases = withDuration(this.#inverseLeases, 1 / leaseMs, nowMs);
+    this.shortestLeaseMs = 1 / usualMsOf(this.#inverseLeases);
   }
 
-  ended(how: 'released' | 'expired', holdMs = 0, owner = ''): void {
+  ended(how: 'released' | 'expired'): void {
     const { ends } = this;
     ends[how] += 1;
-    if (owner === this.#freedOwner) this.#freedOwner = undefined;
-    else if (how === 'released' && holdMs > ends.longestMs) {
-      this.#longest = { owner, beforeMs: ends.longestMs };
-      ends.longestMs = holdMs;
-    }
     if (ends.released + ends.expired >= MAX_ENDS)
       Object.assign(ends, { released: ends.released / 2, expired: ends.expired / 2 });
   }
 
   /** Records the duration of a released hold that was followed from its grant. */
-  measured(holdMs: number): void {
-    const range = this.#measured;
-    range.shortestMs = Math.min(range.shortestMs, holdMs);
-    range.longestMs = Math.max(range.longestMs, holdMs);
+  measured(holdMs: number, nowMs: number): void {
+    const { longest, quickest } = this.#measured;
+    this.#measured = {
+      longest: withDuration(longest, holdMs, nowMs),
+      quickest: withDuration(quickest, 1 / holdMs, nowMs),
+    };
   }
 
   /** Whether a hold of the age `ageMs` may end within the next `withinMs`, judged by the measured holds. True without any. */
   mayEndWithin(ageMs: number, withinMs: number): boolean {
-    const { shortestMs, longestMs } = this.#measured;
-    return longestMs === NEVER || (ageMs < longestMs && ageMs + withinMs >= shortestMs);
-  }
-
-  /**
-   * Excludes from `longestMs` a hold that an operator freed with the `release` command, because it does not show how
-   * long work takes. The exporter may see the key's deletion before or after this call.
-   */
-  freedByPerson(owner: string): void {
-    if (this.#longest?.owner === owner) this.ends.longestMs = this.#longest.beforeMs;
-    else this.#freedOwner = owner;
-  }
-
-  /**
-   * Whether the keys are probably meant to expire, because they nearly always do and no holder has come back.
-   * @param mayBeData the keys are not known to be locks, so their deletions are not taken for releases
-   */
-  mostlyExpires({ mayBeData }: { readonly mayBeData: boolean }): boolean {
-    const { released, expired, cameBack } = this.ends;
-    return expired >= MIN_ENDS * (1 + (mayBeData ? 0 : released)) && !cameBack;
+    const { longest, quickest } = this.#measured;
+    return (
+      longest.period.count === 0 ||
+      (ageMs < usualMsOf(longest) && ageMs + withinMs >= 1 / usualMsOf(quickest))
+    );
   }
 
   /** Whether a key that is probably meant to expire may have a MONITOR session now, in case it is a lock after all. */

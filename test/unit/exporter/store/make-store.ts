@@ -92,7 +92,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         selects: () => true,
-        view: { restore() {}, values: () => [] },
+        view: { restore() {}, values: () => [], find() {} },
         watchedSinceMs: () => 0,
         isNamedByUser: () => true,
         start() {},

@@ -15,15 +15,16 @@ const CALM: Connections = {
 };
 const AS_DISCOVERED: Facts = {
   ...{ policy: POLICY, isListed: true, isFound: false, hasUnfollowed: false, connections: CALM },
-  ...{ isTraceAsked: false, isWatchAsked: true, isReplica: false, periodMs: 900_000 },
+  ...{
+    isTraceAsked: false,
+    isWatchAsked: true,
+    isReplica: false,
+    periodMs: 900_000,
+    isNormallyReleased: true,
+  },
 };
-const ENDS = { released: 3, expired: 0, cameBack: false, longestMs: 100 };
 const recordOf = (own: Partial<ResourceRecord> = {}) =>
-  Object.assign(
-    new ResourceRecord(),
-    { sources: ['watch'], library: 'redis-py', leaseMs: 6000, ends: ENDS },
-    own,
-  );
+  Object.assign(new ResourceRecord(), { sources: ['watch'], library: 'redis-py', leaseMs: 6000 }, own);
 const connected = (own: Partial<Connections>): Case => ({ connections: { ...CALM, ...own } });
 const traced = (library = 'redis-py'): Case => ({
   record: { sources: ['trace', 'watch'], library },
@@ -51,7 +52,7 @@ it.each<[string, Case, string, RegExp]>([
     /40% of the time$/,
   ],
   ['no setting', { connections: undefined }, 'no needs_trace', /^add --watch-connections, or add --trace/],
-  ['too few releases', { record: { ends: { ...ENDS, released: 2 } } }, 'no few_releases', /three releases/],
+  ['too few releases', { isNormallyReleased: false }, 'no few_releases', /three releases/],
   ['a resource that is not listed', { isListed: false }, 'no settings', /name it/],
   [
     'keys that are only swept',
@@ -127,16 +128,12 @@ it.each([
   expect([pagesWith(true), pagesWith(false)]).toEqual([true, pages]);
 });
 
-it('gives keys that only ever expire a window every ten minutes, until a holder shows up', () => {
+it('gives keys that seem meant to expire a window every ten minutes', () => {
   const record = new ResourceRecord();
-  const claims = (...minutes: number[]) =>
-    minutes.map((minute) => {
-      const hasWindow =
-        !record.mostlyExpires({ mayBeData: false }) || record.claimRareWindow(minute * 60_000);
-      record.ended('expired');
-      return hasWindow;
-    });
-  expect(claims(0, 1, 2, 3, 12, 13, 14)).toEqual([true, true, true, true, false, true, false]);
-  record.ends.cameBack = true;
-  expect(claims(14, 15)).toEqual([true, true]);
+  expect([0, 9, 10, 11].map((minute) => record.claimRareWindow(minute * 60_000))).toEqual([
+    true,
+    false,
+    true,
+    false,
+  ]);
 });

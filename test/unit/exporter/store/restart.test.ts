@@ -71,7 +71,7 @@ it('keeps the history of releases, and for their time the counts that have no fi
   first.metrics.countDropped('stock', 'watch');
   await clock.advance(1000);
   const next = simulatedStore(CONFIG, first.end());
-  expect(next.store.coverage.of('stock').isNormallyReleased).toBe(true);
+  expect(next.store.coverage.of('stock').habits.whole.isNormallyReleased(clock.wallMs())).toBe(true);
   const last = simulatedStore(CONFIG, next.end());
   await clock.advance(500);
   await last.healthy();

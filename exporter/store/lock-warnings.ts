@@ -1,0 +1,47 @@
+import { worksWithoutExpiry } from '../libraries/all.js';
+import { groupBy } from '../model/basics.js';
+import { TROUBLES } from '../model/verdict.js';
+import type { KnownKey } from '../sources/keys/known-key.js';
+import { type SampledStore, showLock } from './troubles.js';
+import type { Warning } from './verdict.js';
+
+const OLD_MARKER = {
+  statement: 'a job’s lock is far older than usual, and refuses the same job',
+  advice:
+    'That is as intended if the job is scheduled, retried or still in its queue. If the job is gone, release the lock. With a hold-limit for its resource, such a lock opens a ticket.',
+};
+const WITHOUT_EXPIRY = {
+  statement: 'locks are taken without an expiry, so one would stay forever if its holder died',
+  advice: TROUBLES.no_expiry.advice,
+};
+
+/** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */
+export function lockWarnings(sampled: SampledStore): Warning[] {
+  return [...oldMarkers(sampled), ...withoutExpiry(sampled)];
+}
+
+function oldMarkers(sampled: SampledStore): Warning[] {
+  const old = [...sampled.sources.view.values()]
+    .filter((key) => isOldMarker(key, sampled))
+    .sort((a, b) => a.heldSince.monoMs - b.heldSince.monoMs);
+  return [...groupBy(old, ({ resource }) => resource)].map(([resource, keys]) => ({
+    ...{ store: sampled.store, resource, ...OLD_MARKER },
+    held: { ...showLock(keys[0], sampled), locks: keys.length },
+  }));
+}
+
+/** Where refusals cannot be seen, any old marker may be refusing work. */
+function isOldMarker(key: KnownKey, { uses, refused, knowsCalls, monoMs }: SampledStore): boolean {
+  const { use, habit } = uses.ofKey(key);
+  if (use !== 'marker' || monoMs - key.heldSince.monoMs <= habit.longMs) return false;
+  return refused.of(key.name) !== undefined || !knowsCalls(key.resource);
+}
+
+function withoutExpiry({ store, records, policyOf }: SampledStore): Warning[] {
+  return [...records].flatMap(([resource, { habits, library }]) => {
+    const isExcused = policyOf(resource).expiry !== 'optional' || worksWithoutExpiry(library);
+    return !isExcused && habits.all.some(({ isEndless }) => isEndless)
+      ? [{ store, resource, ...WITHOUT_EXPIRY }]
+      : [];
+  });
+}

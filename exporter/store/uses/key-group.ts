@@ -1,0 +1,49 @@
+import { ownerDigest } from '../../../contract/lock-id.js';
+import { LIBRARIES } from '../../libraries/all.js';
+import { shapeOf } from '../../libraries/key-shape.js';
+import type { Library } from '../../libraries/library.js';
+import { anyOf } from '../../libraries/names.js';
+
+/** The keys of a resource that differ only in their ids, and so are used alike. */
+export interface KeyGroup {
+  /** A digest, because it is saved and may stand for a whole key. */
+  readonly id: string;
+  /** Set if the library's names show the use. */
+  readonly use: 'marker' | 'expiring' | undefined;
+  /** The name has no id, or says that it elects a leader. */
+  readonly isFixed: boolean;
+  /** The other keys of its resource say nothing about it. */
+  readonly isApart: boolean;
+}
+
+const namesOf = (hint: (library: Library) => RegExp | undefined) =>
+  anyOf(LIBRARIES.flatMap((one) => hint(one) ?? []));
+const EXPIRING = namesOf(({ discover }) => discover?.neverReleased);
+const MARKERS = namesOf(({ markers }) => markers);
+const FIXED = namesOf(({ fixedNames }) => fixedNames);
+const LEADER = /leader|(?<!s)elect/i;
+const MAX_CACHED = 5000;
+
+/** By the name with zeros for its digits, because finding the shape of each key would slow the watch down. */
+const cached = new Map<string, KeyGroup>();
+
+export function groupOfKey(key: string): KeyGroup {
+  if (FIXED.test(key)) return { id: ownerDigest(key), use: undefined, isFixed: true, isApart: true };
+  const name = key.replace(/\d/g, '0');
+  const group = cached.get(name) ?? findGroup(key);
+  if (cached.size >= MAX_CACHED) cached.clear();
+  cached.set(name, group);
+  return group;
+}
+
+function findGroup(key: string): KeyGroup {
+  const shape = shapeOf(key);
+  const use = EXPIRING.test(key) ? 'expiring' : MARKERS.test(key) ? 'marker' : undefined;
+  const isLeader = LEADER.test(shape.replace(/leaderboard/gi, ''));
+  return {
+    id: ownerDigest(`${use} ${shape}`),
+    use,
+    isFixed: isLeader || !shape.includes('*'),
+    isApart: isLeader || use !== undefined,
+  };
+}

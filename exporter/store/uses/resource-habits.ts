@@ -1,0 +1,98 @@
+import { z } from 'zod';
+import { DEFAULT_RESOURCE } from '../../../contract/resource.js';
+import { libraryById } from '../../libraries/all.js';
+import { Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
+import type { KeyGroup } from './key-group.js';
+import { longestOf } from './longest.js';
+
+/** Beyond this many groups, their names are taken for ids that are words. */
+const MAX_GROUPS = 100;
+/** A group that is judged apart makes way for another after this time without use, which outlasts a weekly job. */
+const UNUSED_MS = 8 * 24 * 3_600_000;
+
+const groupSchema = z.object({
+  id: z.string(),
+  use: z.enum(['marker', 'expiring']).optional(),
+  isFixed: z.boolean(),
+  isApart: z.boolean(),
+  usedMs: z.number().finite(),
+  habit: savedHabitSchema,
+});
+export const savedHabitsSchema = z.object({ whole: savedHabitSchema, groups: z.array(groupSchema) });
+type SavedHabits = z.infer<typeof savedHabitsSchema>;
+
+export interface UsedGroup extends KeyGroup {
+  usedMs: number;
+  readonly habit: Habit;
+}
+
+/**
+ * The habits of one resource: of all its keys together, and of each group. A group is judged apart if it is as old as
+ * the resource, or if the resource collects unrelated names. A later one may only have a new word for an id, so it is
+ * judged like the whole until it has a history of its own.
+ */
+export class ResourceHabits {
+  whole = new Habit();
+  readonly #groups = new Map<string, UsedGroup>();
+
+  get groups(): UsedGroup[] {
+    return [...this.#groups.values()];
+  }
+
+  get all(): Habit[] {
+    return [this.whole, ...this.groups.map(({ habit }) => habit)];
+  }
+
+  /** The habit by which the keys of a group are judged. */
+  of({ id }: KeyGroup, nowMs: number): Habit {
+    const { habit, isApart } = this.#groups.get(id) ?? {};
+    const isOwn = habit && (isApart || habit.usualMs !== undefined || habit.isLeftToExpire(nowMs));
+    return isOwn ? habit : this.whole;
+  }
+
+  /** The habit that learns from the keys of a group. Undefined if there are too many groups. */
+  open(resource: string, group: KeyGroup, nowMs: number): Habit | undefined {
+    const used = this.#groups.get(group.id) ?? this.#add(resource, group, nowMs);
+    if (used) used.usedMs = nowMs;
+    return used?.habit;
+  }
+
+  save(): SavedHabits {
+    const groups = this.groups.filter(({ isApart, habit }) => isApart || habit.counts.granted >= MIN_ENDS);
+    return {
+      whole: this.whole.saved,
+      groups: groups.map((group) => ({ ...group, habit: group.habit.saved })),
+    };
+  }
+
+  restore({ whole, groups }: SavedHabits): void {
+    this.whole = new Habit(whole);
+    for (const group of groups.slice(0, MAX_GROUPS))
+      this.#groups.set(group.id, { ...group, use: group.use, habit: new Habit(group.habit) });
+  }
+
+  /** Adds the ends of a resource that this one replaces, or those of a state file that has no habits. */
+  inherit(ends: { readonly released: number; readonly expired: number; readonly longestMs: number }): void {
+    const { saved, longestMs } = this.whole;
+    const { counts } = saved;
+    counts.granted += ends.released + ends.expired;
+    counts.released += ends.released;
+    counts.expired += ends.expired;
+    saved.holds = longestOf(Math.max(longestMs, ends.longestMs));
+    // A time in the past, so that only the counts decide.
+    if (counts.released >= MIN_ENDS) saved.trustedUntilMs ||= 1;
+  }
+
+  #add(resource: string, group: KeyGroup, nowMs: number): UsedGroup | undefined {
+    if (this.#groups.size >= MAX_GROUPS) {
+      const spare = this.groups.find(({ isApart, usedMs }) => !isApart || nowMs - usedMs > UNUSED_MS);
+      if (spare === undefined) return undefined;
+      this.#groups.delete(spare.id);
+    }
+    const isCatchAll = resource === DEFAULT_RESOURCE || libraryById(resource) !== undefined;
+    const isApart = group.isApart || (isCatchAll && group.isFixed) || this.whole.counts.released < MIN_ENDS;
+    const used = { ...group, isApart, usedMs: nowMs, habit: new Habit() };
+    this.#groups.set(group.id, used);
+    return used;
+  }
+}
