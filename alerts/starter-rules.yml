@@ -692,6 +692,12 @@ groups:
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+            or
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"left_over"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
@@ -707,6 +713,12 @@ groups:
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+            or
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"left_over"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
           )
         for: 1m
         keep_firing_for: 3m
@@ -719,6 +731,46 @@ groups:
         annotations:
           summary: A Redis lock is held far longer than usual
           description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.'
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockWatchdogRunaway
+        expr: |-
+          (
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
+              >
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
+              >
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+          )
+        for: 1m
+        labels:
+          severity: warning
+          page: "false"
+          subject: renewal
+          signal: event
+          sign: further_hold
+        annotations:
+          summary: A Redis lock is held far longer than usual
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): one more lock hangs, beside those of the open ticket. Such locks: {{ $value | printf \"%.0f\" }}.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -848,7 +900,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[5m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
               )
@@ -869,7 +925,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[5m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
               )
@@ -901,7 +961,11 @@ groups:
             (
               max by (cluster, namespace, job, store, resource) (
                 (
-                  sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                  sum by (cluster, namespace, job, store, resource, mode) (
+                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                    unless ignoring (reason)
+                    last_over_time(redis_lock_refusals_expected[5m]) == 1
+                  )
                   or
                   0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
                 )
@@ -924,7 +988,11 @@ groups:
             (
               max by (cluster, namespace, job, store, resource) (
                 (
-                  sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                  sum by (cluster, namespace, job, store, resource, mode) (
+                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                    unless ignoring (reason)
+                    last_over_time(redis_lock_refusals_expected[5m]) == 1
+                  )
                   or
                   0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
                 )

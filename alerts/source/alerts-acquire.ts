@@ -50,7 +50,9 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
 /** Failures by calls of the worse of the two modes, so that thousands of contended tries do not hide failing waits. */
 function failureRatio(window: number, floor: number): string {
   const byMode = `${RESOURCE}, mode`;
-  const failures = rates(counted('failedCalls'), window, byMode);
+  // The exporter decides whether the refusals that its trace infers do any harm.
+  const expected = `last_over_time(redis_lock_refusals_expected[${duration(window)}]) == 1`;
+  const failures = `sum by (${byMode}) (\n  rate(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason)\n  ${expected}\n)`;
   const calls = rates('acquire_total', window, byMode);
   const enough = `${increases('acquire_total', window, byMode)} >= ${floor}`;
   return `max by (${RESOURCE}) (\n  ${indent(`${ratio(failures, calls)}\nand\n${enough}`)}\n)`;

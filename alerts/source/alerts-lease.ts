@@ -1,7 +1,9 @@
+import { RENEW_LATE } from '../../exporter/libraries/all.js';
 import { notAcquired } from './not-acquired.js';
 import {
   bridged,
   counted,
+  duration,
   increases,
   policy,
   quantile,
@@ -59,7 +61,7 @@ function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] 
       name: 'LeaseNearlyUsedUp',
       needs: 'watch',
       severity: 'warning',
-      expr: `${p99('lease_peak_use_ratio_bucket', ticketWindow, limits.leaseNearlyUsedUp, 'renewals_per_hold_count')}${floors.holds}`,
+      expr: `${p99('lease_peak_use_ratio_bucket', ticketWindow, limits.leaseNearlyUsedUp, 'renewals_per_hold_count')}${floors.holds}\nunless\non (${RESOURCE}) ${bridged(`resource_library_info{library=~"${RENEW_LATE}"}`, ticketWindow)}`,
       pending: durations.leaseNearlyUsedUpFor,
       summary: 'Renewals of a Redis lock come nearly too late',
       says: 'the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%.',
@@ -87,7 +89,7 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
   };
 }
 
-/** Three signs of one fault, each a rule of its own: their values mean different things. */
+/** Four signs of one fault, each a rule of its own: their values mean different things. */
 function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow } = durations;
   const noLeader = `unless\n${policy('kind="leader"', policyWindow)}`;
@@ -118,12 +120,25 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
     {
       ...common,
       labels: { sign: 'oldest_hold' },
-      expr: `${troubled('stuck|overdue', durations.bridge, job)}\n${noLeader}`,
+      expr: `${troubled('stuck|overdue', durations.bridge, job)}\n${noLeader}\nor\n${troubled('left_over', durations.bridge, job)}`,
       pending: durations.troubleFor,
       keep: durations.troubleKeep,
       says: 'a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.',
     },
+    {
+      ...common,
+      // An open alert does not notify again when its value rises.
+      signal: 'event',
+      labels: { sign: 'further_hold' },
+      expr: `max by (${RESOURCE}) (\n  ${hanging('')}\n  >\n  ${hanging(` offset ${duration(durations.troubleKeep)}`)}\n)\n${noLeader}`,
+      pending: durations.troubleFor,
+      says: 'one more lock hangs, beside those of the open ticket. Such locks: {{ $value | printf "%.0f" }}.',
+    },
   ];
+}
+
+function hanging(offset: string): string {
+  return `sum by (${RESOURCE_AT}) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}${offset})`;
 }
 
 function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {

@@ -49,6 +49,40 @@ tests:
       - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
         eval_time: 97m
         exp_samples: []
+  - name: "fires: traced calls that make work suffer"
+    interval: 1m
+    input_series:
+      - series: redis_lock_acquire_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown"}
+        values: 0+4.01x150
+      - series: redis_lock_acquire_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown", reason="wait_limit"}
+        values: 0x69 2.0451+2.0451x19 40.902x60
+      - series: redis_lock_refusals_expected{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown"}
+        values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="critical", page="false", subject="acquire", signal="state"}
+            value: 1
+  - name: "fires: calls that a client reports, beside standbys"
+    interval: 1m
+    input_series:
+      - series: redis_lock_acquire_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="wait"}
+        values: 0+4.01x150
+      - series: redis_lock_acquire_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="wait", reason="wait_limit"}
+        values: 0x69 2.0451+2.0451x19 40.902x60
+      - series: redis_lock_refusals_expected{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="critical", page="false", subject="acquire", signal="state"}
+            value: 1
   - name: "fires: thousands of contended tries beside the failing waits"
     interval: 1m
     input_series:
@@ -120,6 +154,45 @@ tests:
         values: "0x150"
       - series: redis_lock_acquire_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="wait", reason="wait_limit"}
         values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockAcquireFailing", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the standbys of a leader give up"
+    interval: 1m
+    input_series:
+      - series: redis_lock_acquire_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown"}
+        values: 0+100x150
+      - series: redis_lock_acquire_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown", reason="wait_limit"}
+        values: 0x69 100+100x79 8000
+      - series: redis_lock_refusals_expected{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="unknown"}
+        values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:

@@ -323,6 +323,59 @@ tests:
       - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
         eval_time: 149m
         exp_samples: []
+  - name: "silent: a library that renews late by default"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lease_peak_use_ratio_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="10"}
+        values: 0+100x150
+      - series: redis_lock_lease_peak_use_ratio_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="0.5"}
+        values: 0+100x69 6950+50x79 11000
+      - series: redis_lock_lease_peak_use_ratio_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="0.8"}
+        values: 0+100x69 6950+50x79 11000
+      - series: redis_lock_lease_peak_use_ratio_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="0.9"}
+        values: 0+100x150
+      - series: redis_lock_lease_peak_use_ratio_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="+Inf"}
+        values: 0+100x150
+      - series: redis_lock_lease_peak_use_ratio_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0+100x150
+      - series: redis_lock_renewals_per_hold_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="5"}
+        values: 0+100x150
+      - series: redis_lock_renewals_per_hold_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="1000"}
+        values: 0+100x150
+      - series: redis_lock_renewals_per_hold_bucket{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", le="+Inf"}
+        values: 0+100x150
+      - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0+100x150
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-semaphore"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: no hold is ever renewed"
     interval: 1m
     input_series:

@@ -59,6 +59,32 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="oldest_hold"}
             value: 1
+  - name: "fires: a leader that has stopped renewing"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
+        values: _x70 1x29 stale _x50
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="leader", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="oldest_hold"}
+            value: 1
+  - name: "fires: a scrape of a left-over lock fails"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
+        values: _x70 1 stale 1x27 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="probe", instance="10.0.0.1:9722"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="oldest_hold"}
+            value: 1
   - name: "fires: a scrape fails, and that of another job does not"
     interval: 1m
     input_series:
@@ -130,6 +156,41 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: _x70 1 stale _x79
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a silent holder renews again within a minute"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x70 1 stale _x79
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150

@@ -1,3 +1,4 @@
+import { RENEW_LATE } from '../../exporter/libraries/all.js';
 import { groupBy as groupItems } from '../../exporter/model/basics.js';
 import { COUNTS } from '../../exporter/model/counts.js';
 import {
@@ -10,7 +11,15 @@ import {
 } from '../../exporter/model/verdict.js';
 import { exportersDown, storesNotRead } from './blind-spots.js';
 import { FAILED } from './common-queries.js';
-import { BY_RESOURCE, groupBy, increaseShown, maxBy, sampledOnce, sumBy } from './expressions.js';
+import {
+  BY_RESOURCE,
+  groupBy,
+  increaseShown,
+  maxBy,
+  quantileShown,
+  sampledOnce,
+  sumBy,
+} from './expressions.js';
 import { NOTHING } from './meaning.js';
 import { alerts, family, scopeOf, target } from './metrics.js';
 import { counted, holdAgainstLease, judged, some, unlessPolicy, withoutExpiry } from './safety-queries.js';
@@ -157,17 +166,30 @@ function troubles(): SafetyAnswer[] {
       meaning: 'expired',
     },
     answer('stuck', unlessPolicy(stuck, 'kind="leader"')),
+    answer('left_over', troubled('left_over')),
     answer('overdue', unlessPolicy(troubled('overdue'), 'kind="leader"')),
     answer('dead_waiters', troubled('dead_waiters')),
     answer('no_expiry', unlessPolicy(troubled('no_expiry'), 'expiry="none"')),
-    answer('near_lease', judged(`(${holdAgainstLease(BY_RESOURCE)}) > ${TROUBLE_LIMITS.nearLease}`)),
+    answer('near_lease', judged(nearLease())),
   ];
+}
+
+/** Where a library renews late by default, only the holds without a renewal are judged. */
+function nearLease(): string {
+  const above = (quantile: string) => `(${quantile}) > ${TROUBLE_LIMITS.nearLease}`;
+  const renewsLate = family('resource_library_info', `library=~"${RENEW_LATE}"`);
+  const unrenewed = quantileShown(0.99, 'hold_lease_ratio', BY_RESOURCE, 'renewed="false"');
+  return `${except(above(holdAgainstLease(BY_RESOURCE)), BY_RESOURCE, renewsLate)} or ${within(above(unrenewed), BY_RESOURCE, renewsLate)}`;
 }
 
 function failingCalls(): string {
   const by = [...BY_RESOURCE, 'mode'];
   const calls = sumBy(by, increaseShown(family('acquire_total')));
-  const failed = sumBy(by, increaseShown(family('acquire_failures_total', FAILED)));
+  const expected = `last_over_time(${family('refusals_expected')}[$__range]) == 1`;
+  const failed = sumBy(
+    by,
+    `${increaseShown(family('acquire_failures_total', FAILED))} unless ignoring (reason) ${expected}`,
+  );
   return `${failed} > ${TROUBLE_LIMITS.failingShare} * (${calls} >= ${TROUBLE_LIMITS.failingCalls})`;
 }
 

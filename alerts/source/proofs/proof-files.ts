@@ -98,7 +98,17 @@ export function seriesName(metric: string, labels: Readonly<Record<string, strin
 
 function firing(proof: Proof, summary: string): object {
   const alertname = `RedisLock${proof.alert}`;
-  const at = (minute: number, exp_alerts: object[]) => ({ eval_time: `${minute}m`, alertname, exp_alerts });
+  const { beside } = proof;
+  const besideAt = (minute: number): Proof[] =>
+    beside ? [{ ...proof, labels: beside.labels, says: minute < ONSET ? beside.before : beside.after }] : [];
+  const at = (minute: number, own: Proof[]) => ({
+    eval_time: `${minute}m`,
+    alertname,
+    exp_alerts: [...own, ...besideAt(minute)].map((one) => ({
+      exp_labels: labelsOf(one),
+      exp_annotations: annotationsOf(one, summary),
+    })),
+  });
   const ends = [
     ...(proof.stillAt === undefined ? [] : [expectFiring(proof, proof.stillAt, true)]),
     ...(proof.goneAt === undefined ? [] : [expectFiring(proof, proof.goneAt, false)]),
@@ -107,11 +117,7 @@ function firing(proof: Proof, summary: string): object {
     name: 'fires, and not before its time',
     interval: '1m',
     input_series: inputSeries(proof.lines),
-    alert_rule_test: [
-      at(ONSET - 2, []),
-      at(proof.notYet, []),
-      at(proof.firesAt, [{ exp_labels: labelsOf(proof), exp_annotations: annotationsOf(proof, summary) }]),
-    ],
+    alert_rule_test: [at(ONSET - 2, []), at(proof.notYet, []), at(proof.firesAt, [proof])],
     ...(ends.length === 0 ? {} : { promql_expr_test: ends }),
   };
 }
@@ -142,8 +148,9 @@ function expectFiring(proof: Proof, minute: number, fires: boolean, drop?: strin
   const { [drop ?? '']: _, ...labels } = labelsOf(proof);
   const alertname = `RedisLock${proof.alert}`;
   const series = seriesName('ALERTS', { alertname, alertstate: 'firing', ...labels });
+  const others = proof.beside ? `, sign!="${proof.beside.labels.sign}"` : '';
   return {
-    expr: `ALERTS{alertname="${alertname}", alertstate="firing"}`,
+    expr: `ALERTS{alertname="${alertname}", alertstate="firing"${others}}`,
     eval_time: `${minute}m`,
     exp_samples: fires ? [{ labels: series, value: 1 }] : [],
   };

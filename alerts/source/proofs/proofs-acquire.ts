@@ -1,4 +1,4 @@
-import { AT_RESOURCE, counter, fault, histogram, type Line } from './lines.js';
+import { AT_RESOURCE, counter, fault, gauge, histogram, type Line } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
@@ -27,6 +27,9 @@ function noFailures(): Line[] {
   ];
 }
 
+const expected = (value: number) =>
+  gauge('redis_lock_refusals_expected', { ...AT_RESOURCE, mode: 'unknown' }, () => value);
+
 function failing(page: 'true' | 'false'): Proof {
   const noPage = page === 'false' ? [policyLine({ page: 'false' })] : [];
   return {
@@ -42,11 +45,14 @@ function failing(page: 'true' | 'false'): Proof {
     scope: 'resource',
     says: '51% of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them.',
     silent: {
+      'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1), ...noPage],
       'exactly half fail': [...calls(400, 200), ...noPage],
       'all of 19 calls in the window fail': [...calls(3.8, 3.8), ...noPage],
       'the failures are answers or the own will of callers': [...noFailures(), ...noPage],
     },
     alsoFires: {
+      'traced calls that make work suffer': [...calls(4.01, 2.0451, 90, 'unknown'), expected(0), ...noPage],
+      'calls that a client reports, beside standbys': [...calls(4.01, 2.0451, 90), expected(1), ...noPage],
       'thousands of contended tries beside the failing waits': [
         ...calls(4.01, 2.0451),
         ...calls(5000, 4900, undefined, 'try', 'contended'),
@@ -72,11 +78,13 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     scope: 'resource',
     says: '21% of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them.',
     silent: {
+      'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1)],
       'exactly one in five fails': calls(100, 20),
       'the failures are answers or the own will of callers': noFailures(),
       'all of 19 calls in the window fail': calls(1.266, 1.266),
     },
     alsoFires: {
+      'traced calls that make work suffer': [...calls(1.334, 0.28014, 110, 'unknown'), expected(0)],
       'thousands of contended tries beside the failing waits': [
         ...calls(1.334, 0.28014, 110),
         ...calls(5000, 4900, undefined, 'try', 'contended'),

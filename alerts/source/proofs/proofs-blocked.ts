@@ -50,12 +50,38 @@ const LONG_HOLD: Proof = {
   says: 'a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1.',
   alsoFires: {
     'a lock that nobody renews': [troubled('overdue')],
+    'a leader that has stopped renewing': [troubled('left_over'), policyLine({ kind: 'leader' })],
+    'a scrape of a left-over lock fails': Object.values(unscraped(troubled('left_over'), ONSET + 1)).flat(),
     ...unscraped(troubled('stuck'), ONSET + 1),
   },
   silent: {
     'the hold ends within a minute': [troubled('overdue', ONSET + 1), UP],
+    'a silent holder renews again within a minute': [troubled('left_over', ONSET + 1), UP],
     'a leader': [troubled('stuck'), policyLine({ kind: 'leader' })],
     'a lock that only lacks an expiry': [troubled('no_expiry')],
+  },
+  skip: ON_GAUGES,
+};
+
+const OLD_HANG = gauge('redis_lock_troubled_keys', { ...AT_RESOURCE, reason: 'overdue' }, () => 1);
+
+const FURTHER_HOLD: Proof = {
+  alert: 'WatchdogRunaway',
+  variant: 'further-hold',
+  why: 'A second lock hangs while the ticket for the first is open.',
+  lines: [OLD_HANG, troubled('stuck')],
+  notYet: ONSET,
+  firesAt: ONSET + 1,
+  stillAt: ONSET + 2,
+  goneAt: ONSET + 4,
+  labels: { severity: 'warning', page: 'false', subject: 'renewal', signal: 'event', sign: 'further_hold' },
+  scope: 'resource',
+  says: 'one more lock hangs, beside those of the open ticket. Such locks: 2.',
+  beside: { labels: LONG_HOLD.labels, before: LONG_HOLD.says, after: LONG_HOLD.says.replace('1', '2') },
+  silent: {
+    'the first hang': [troubled('stuck')],
+    'a lock that only lacks an expiry': [OLD_HANG, troubled('no_expiry')],
+    'a leader': [OLD_HANG, troubled('stuck'), policyLine({ kind: 'leader' })],
   },
   skip: ON_GAUGES,
 };
@@ -133,6 +159,7 @@ export const BLOCKED_PROOFS: readonly Proof[] = [
   deadlock('true'),
   deadlock('false'),
   LONG_HOLD,
+  FURTHER_HOLD,
   DEAD_WAITERS,
   ...REFUSING_PROOFS,
 ];

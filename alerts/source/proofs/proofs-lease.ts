@@ -121,6 +121,11 @@ export const LEASE_PROOFS: readonly Proof[] = [
         ...nearly(PEAK, AT_RESOURCE, 100, 50),
         ...renewedHolds(1.266),
       ],
+      'a library that renews late by default': [
+        ...nearly(PEAK, AT_RESOURCE, 100, 50),
+        ...renewedHolds(100),
+        gauge('redis_lock_resource_library_info', { ...AT_RESOURCE, library: 'redis-semaphore' }, () => 1),
+      ],
       'no hold is ever renewed': nearly(PEAK, AT_RESOURCE, 100, 50),
     },
   },

@@ -1081,6 +1081,8 @@ groups:
             histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
             and
             sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+            unless
+            on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
@@ -1092,6 +1094,8 @@ groups:
             histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
             and
             sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+            unless
+            on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
           )
         for: 15m
         labels:
@@ -1227,6 +1231,12 @@ groups:
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+            or
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"left_over"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
@@ -1242,6 +1252,12 @@ groups:
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+            or
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"left_over"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
           )
         for: 1m
         keep_firing_for: 3m
@@ -1254,6 +1270,46 @@ groups:
         annotations:
           summary: A Redis lock is held far longer than usual
           description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.'
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockWatchdogRunaway
+        expr: |-
+          (
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
+              >
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
+              >
+              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+          )
+        for: 1m
+        labels:
+          severity: warning
+          page: "false"
+          subject: renewal
+          signal: event
+          sign: further_hold
+        annotations:
+          summary: A Redis lock is held far longer than usual
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): one more lock hangs, beside those of the open ticket. Such locks: {{ $value | printf \"%.0f\" }}.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -1495,7 +1551,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[5m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
               )
@@ -1516,7 +1576,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[5m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
               )
@@ -1548,7 +1612,11 @@ groups:
             (
               max by (cluster, namespace, job, store, resource) (
                 (
-                  sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                  sum by (cluster, namespace, job, store, resource, mode) (
+                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                    unless ignoring (reason)
+                    last_over_time(redis_lock_refusals_expected[5m]) == 1
+                  )
                   or
                   0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
                 )
@@ -1571,7 +1639,11 @@ groups:
             (
               max by (cluster, namespace, job, store, resource) (
                 (
-                  sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                  sum by (cluster, namespace, job, store, resource, mode) (
+                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+                    unless ignoring (reason)
+                    last_over_time(redis_lock_refusals_expected[5m]) == 1
+                  )
                   or
                   0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
                 )
@@ -1603,7 +1675,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[15m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[15m]))
               )
@@ -1622,7 +1698,11 @@ groups:
           (
             max by (cluster, namespace, job, store, resource) (
               (
-                sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m]))
+                sum by (cluster, namespace, job, store, resource, mode) (
+                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m])
+                  unless ignoring (reason)
+                  last_over_time(redis_lock_refusals_expected[15m]) == 1
+                )
                 or
                 0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[15m]))
               )

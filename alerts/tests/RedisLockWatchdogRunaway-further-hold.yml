@@ -1,0 +1,267 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# A second lock hangs while the ticket for the first is open.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockWatchdogRunaway
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              severity: warning
+              page: "false"
+              subject: renewal
+              signal: state
+              sign: oldest_hold
+            exp_annotations:
+              summary: A Redis lock is held far longer than usual
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+      - eval_time: 70m
+        alertname: RedisLockWatchdogRunaway
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              severity: warning
+              page: "false"
+              subject: renewal
+              signal: state
+              sign: oldest_hold
+            exp_annotations:
+              summary: A Redis lock is held far longer than usual
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2."
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+      - eval_time: 71m
+        alertname: RedisLockWatchdogRunaway
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              severity: warning
+              page: "false"
+              subject: renewal
+              signal: event
+              sign: further_hold
+            exp_annotations:
+              summary: A Redis lock is held far longer than usual
+              description: "Lock resource stock in store main (job redis-lock): one more lock hangs, beside those of the open ticket. Such locks: 2. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              severity: warning
+              page: "false"
+              subject: renewal
+              signal: state
+              sign: oldest_hold
+            exp_annotations:
+              summary: A Redis lock is held far longer than usual
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2."
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 72m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 74m
+        exp_samples: []
+  - name: "fires: a resource with an ordinary policy"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+            value: 1
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x65 stale _x9 1x24 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x14 stale _x35
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 130m
+        exp_samples: []
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+            value: 1
+  - name: "silent: the first hang"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a lock that only lacks an expiry"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="no_expiry"}
+        values: _x70 1x29 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a leader"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="leader", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
