@@ -172,6 +172,8 @@ interface TraceHints {
   readonly triesOnce?: boolean;
   /** It releases with a plain DEL, from any connection. Default: learnt from the stream. */
   readonly releasesByDelete?: boolean;
+  /** Matches the keys that it releases with a plain DEL, although its other releases have a token. */
+  readonly deletedKeys?: RegExp;
   /** Each retry of a call has a new token. Default false. */
   readonly hasTokenPerAttempt?: boolean;
   /** A second script sets the lease right after the grant, and is no renewal. Default false. */

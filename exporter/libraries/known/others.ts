@@ -152,6 +152,7 @@ export const OTHERS: readonly Library[] = [
     name: LARAVEL_JOB,
     markers: /laravel_unique_job:/,
     fixedNames: /framework\/schedule-[0-9a-f]{40}$/,
+    trace: { deletedKeys: /framework\/schedule-[0-9a-f]{40}$/ },
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',

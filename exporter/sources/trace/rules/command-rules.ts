@@ -250,7 +250,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   if (late) holds.comeBack(lock, late, 'release', step, 'connection');
   for (const hold of lock.live) {
     const mayBeRelease = !late && !wasRefused && mayReleaseByDelete(lock, hold);
-    if (mayBeRelease && (group.releasesBy || !hold.isRandom || hold.library?.trace?.releasesByDelete)) {
+    if (mayBeRelease && (group.releasesBy || !hold.isRandom || isDeletedByLibrary(lock, hold))) {
       releaseByDelete(step, hold, mistake);
       continue;
     }
@@ -273,8 +273,12 @@ function releaseByDelete(step: Step, hold: InferredHold, mistake: Mistake | unde
   step.holds.release(step.lock, hold, step, 'connection');
 }
 
-function mayReleaseByDelete({ group }: Lock, { type, library }: InferredHold): boolean {
-  return library?.trace?.releasesByDelete ?? (type === 'string' && group.releasesBy !== 'token');
+function mayReleaseByDelete(lock: Lock, hold: InferredHold): boolean {
+  return isDeletedByLibrary(lock, hold) || (hold.type === 'string' && lock.group.releasesBy !== 'token');
+}
+
+function isDeletedByLibrary({ key }: Lock, { library }: InferredHold): boolean {
+  return library?.trace?.releasesByDelete ?? library?.trace?.deletedKeys?.test(key) ?? false;
 }
 
 /** With a pool of connections, a delete that finds no holder comes from the last one that lapsed. */

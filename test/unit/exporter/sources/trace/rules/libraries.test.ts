@@ -34,6 +34,28 @@ describe('sidekiq-unique-jobs', () => {
   ]);
 });
 
+describe('Laravel', () => {
+  const [probe, run] = ['KAVoGspoRu8dg2bv', '6F1bbfrxQI3DYxKn'];
+  const deletedByAnother = (key: string) => [
+    `0 1 ${take(probe, key)}`,
+    `1 1 ${release(probe, key)}`,
+    `9 1 ${take(run, key)}`,
+    `500 2 del ${key}`,
+  ];
+  readsWithAndWithoutSelection([
+    [
+      'a background task is released by the DEL of another process',
+      deletedByAnother(`laravel_cache:framework/schedule-${A}01234567`),
+      'granted released granted plain_del released',
+    ],
+    [
+      'the same DEL is no release of a job',
+      deletedByAnother('laravel_cache:laravel-queue-overlap:Import:1'),
+      'granted released granted del_of_another deleted unfollowed',
+    ],
+  ]);
+});
+
 describe('DistributedLock', () => {
   const [one, two] = [`web-1_42_${A}`, `web-2_42_${B}`];
   const ask = (id: string) => `evalsha a 2 k.writer k.readers ${id} 1000 | exists k.writer`;
