@@ -82,7 +82,7 @@ export interface Library {
   readonly checked:
     | { readonly run: string; readonly read?: string }
     | { readonly run?: never; readonly read: string };
-  /** For the docs. Undefined: nobody has compared the trace with this library. */
+  /** For the docs, and for the trace's rules about calls. Undefined: nobody has compared the trace with this library. */
   readonly traced?: Traced;
   /** Remark for the docs. */
   readonly note?: string;

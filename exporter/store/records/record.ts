@@ -25,7 +25,7 @@ export interface TraceRecord {
   hasGrant: boolean;
   /** The last loss that a token proved. */
   lossMs: number | undefined;
-  areCallsUnknown: boolean;
+  callsUnknownUntilMs: number;
   tokenlessUntilMs: number;
   misreadUntilMs: number;
   unfollowedMs: number;
@@ -143,8 +143,8 @@ export class ResourceRecord {
   /** Returns the record of what MONITOR has shown of this resource, and creates it on first use. */
   traced(): TraceRecord {
     this.trace ??= {
-      ...{ missedGrants: 0, missedSinceMs: 0, hasGrant: false, lossMs: undefined, areCallsUnknown: false },
-      ...{ tokenlessUntilMs: NEVER, misreadUntilMs: NEVER, unfollowedMs: NEVER },
+      ...{ missedGrants: 0, missedSinceMs: 0, hasGrant: false, lossMs: undefined },
+      ...{ tokenlessUntilMs: NEVER, misreadUntilMs: NEVER, unfollowedMs: NEVER, callsUnknownUntilMs: NEVER },
     };
     return this.trace;
   }

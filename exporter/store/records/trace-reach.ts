@@ -149,12 +149,13 @@ export class TraceReach {
 
   knowsCalls(resource: string): boolean {
     const trace = this.#of(resource);
-    return !this.#isPartial && !trace.areCallsUnknown && !this.#isMissed(trace);
+    return !this.#isPartial && this.#context.monoMs() >= trace.callsUnknownUntilMs && !this.#isMissed(trace);
   }
 
+  /** Ignores the resource's calls on all masters for a while. The trace repeats its report while the cause lasts. */
   callsUnknown(resource: string): void {
-    const { coverage, metrics } = this.#context;
-    this.#of(resource).areCallsUnknown = true;
+    const { coverage, metrics, monoMs } = this.#context;
+    this.#of(resource).callsUnknownUntilMs = monoMs() + RECENT_MS;
     if (!coverage.hasClient(resource)) metrics.tracedCalls.withdraw(resource);
   }
 

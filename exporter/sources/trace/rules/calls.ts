@@ -1,18 +1,22 @@
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
+import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import type { Call, TracerOptions } from '../events.js';
+import { isOutdated, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
 import { setBounded } from './operations.js';
 import {
   copyOf,
+  FOLLOW_UP_US,
   type Identity,
   type InferredHold,
   keyOf,
   type Lock,
   type OpenCall,
+  REACTION_US,
   type Sighting,
 } from './state.js';
-import { isRandom } from './tokens.js';
+import { BARE_UUID, isRandom } from './tokens.js';
 
 /** A call has failed after this much silence. Before its first retry, the caller's pace is not known. */
 const QUIET_US = {
@@ -27,6 +31,8 @@ const SUSPECT_RUN = { attempts: 4, gapUs: 1_000_000 } as const;
 const NO_JITTER = { gaps: 4, share: 0.03, leastUs: 5000 } as const;
 /** A caller that sleeps until the end of a lease asks again within this time of it. */
 const WAKE_US = 1_000_000;
+/** `calls_unknown` is repeated at most this often, so that a store keeps ignoring the calls on other masters. */
+const REPEAT_US = 60_000_000;
 const MAX_SLEEPERS_EACH = 32;
 const MAX_CALLS_EACH = 1000;
 const MAX_ENDED_TOKENS = 16;
@@ -38,13 +44,14 @@ export interface Attempt extends Sighting {
   readonly leaseMs: number | undefined;
 }
 
+type Caller = Pick<OpenCall, 'library' | 'token'>;
+
 /** Joins refused attempts to calls, and finds out where that is impossible. */
 export class Calls {
   readonly #groups: KeyGroups;
   readonly #options: TracerOptions;
   /** The process behind each subscribed connection, as the start of its tokens. */
   readonly #processes = new Map<string, string>();
-  readonly #unknownResources = new Map<string, true>();
 
   constructor(groups: KeyGroups, options: TracerOptions) {
     this.#groups = groups;
@@ -66,6 +73,7 @@ export class Calls {
     call.leaseMs = leaseMs;
     if (call.client !== client) call.client = copyOf(client);
     call.isListening ||= (lock.listeners?.size ?? 0) > 0;
+    if (lock.listeners?.size) learn(lock.group, 'hasChannel', true, atUs);
     call.endsUs = atUs + this.#quietUsOf(lock, call);
     if (call.library?.channelsOf && !lock.listeners?.size) this.#noteWake(lock, call);
     lock.refusal = { client: call.client, atUs, call };
@@ -87,10 +95,11 @@ export class Calls {
     lock.wakeUs?.delete(attempt.token);
     if (call === undefined) {
       this.#noteReturn(lock, attempt);
+      forgetDeadListeners(lock, attempt.atUs);
       return undefined;
     }
     if (call.refusedAttempts === 0) return undefined;
-    lock.group.hasRetries ||= call.isRandom;
+    if (call.isRandom) learn(lock.group, 'hasRetries', true, attempt.atUs);
     return call;
   }
 
@@ -98,7 +107,7 @@ export class Calls {
   ofGrant(lock: Lock, { call, library, token = '' }: InferredHold, grantedUs: number): Call | undefined {
     if (library?.trace?.hidesCalls) this.#giveUp(lock, { library, token }, grantedUs);
     if (call) this.#judge(lock, call, call.refusedAttempts + 1);
-    if (lock.group.areCallsUnknown) return undefined;
+    if (!this.#admit(lock, { library, token }, grantedUs)) return undefined;
     const waitMs = call ? (grantedUs - call.firstUs) / US_PER_MS : 0;
     return { waitMs, refusedAttempts: call?.refusedAttempts ?? 0 };
   }
@@ -112,7 +121,7 @@ export class Calls {
   subscribe(lock: Lock, { client, atUs }: Sighting): void {
     const calls = [...(lock.calls?.values() ?? [])];
     const newest = calls.findLast(({ isListening }) => !isListening);
-    lock.group.hasChannel = true;
+    learn(lock.group, 'hasChannel', true, atUs);
     lock.listeners ??= new Set();
     if (lock.listeners.size < MAX_CALLS_EACH) lock.listeners.add(copyOf(client));
     if (newest === undefined) return;
@@ -170,8 +179,11 @@ export class Calls {
     const byClient = calls.get(client);
     const call = calls.get(token) ?? calls.get('') ?? (byClient && !isRandom(token) ? byClient : undefined);
     if (call === undefined) return undefined;
+    // A spin lock retries quickly, and a waiter whose process subscribed before the stream retries at once.
+    const retryUs = group.announcesReleases ? REACTION_US : FOLLOW_UP_US;
     // Where waiters subscribe, a caller that has not subscribed does not wait.
-    const isOver = call.endsUs < atUs || (group.hasChannel && !call.isListening && !listeners?.size);
+    const wouldSubscribe = group.hasChannel || (canSubscribe(call) && atUs - call.lastUs > retryUs);
+    const isOver = call.endsUs < atUs || (wouldSubscribe && !call.isListening && !listeners?.size);
     if (isOver) this.#fail(lock, call, call.lastUs);
     else calls.delete(callerOf(call));
     return isOver ? undefined : call;
@@ -206,13 +218,14 @@ export class Calls {
     const ended = group.endedTokens.get(token);
     if (ended === undefined) return;
     if (hostOf(ended.client) !== hostOf(client)) group.sharedToken = copyOf(token);
-    if (ended.call === undefined) group.reusesTokens = true;
+    if (ended.call === undefined) learn(group, 'reusesTokens', true, atUs);
     // These may be the retries of one slow call. A call that had quick retries before was only paused.
     else if (
       ended.call.refusedAttempts === 1 &&
       ended.call.isRandom &&
       !group.reusesTokens &&
-      !group.hasChannel
+      !group.hasChannel &&
+      !canSubscribe(ended.call)
     )
       this.#giveUp(lock, ended.call, atUs);
   }
@@ -232,7 +245,7 @@ export class Calls {
   #notePace(lock: Lock, call: OpenCall, atUs: number): void {
     const gapUs = atUs - call.lastUs;
     const isEven = gapUs > NO_JITTER.leastUs && Math.abs(gapUs - call.lastGapUs) <= gapUs * NO_JITTER.share;
-    lock.group.hasRetries ||= call.isRandom;
+    if (call.isRandom) learn(lock.group, 'hasRetries', true, atUs);
     call.evenGaps = isEven ? call.evenGaps + 1 : Math.min(0, call.evenGaps);
     call.lastGapUs = gapUs;
     if (call.evenGaps !== NO_JITTER.gaps - 1 || call.isListening || this.isMuted(call.token)) return;
@@ -262,7 +275,7 @@ export class Calls {
     lock.calls?.delete(callerOf(call));
     this.#judge(lock, call, refusedAttempts);
     this.noteEnded(lock, token, client, call);
-    if (lock.group.areCallsUnknown || this.isMuted(token)) return;
+    if (this.isMuted(token) || !this.#admit(lock, call, atUs)) return;
     this.#groups.emit(lock, {
       ...keyOf(lock, library),
       kind: 'failed_call',
@@ -276,19 +289,53 @@ export class Calls {
     const { group } = lock;
     if (group.hasChannel || call.library?.trace?.triesOnce) return;
     const mayBeManyCalls = attempts > 1 && (!call.isRandom || group.reusesTokens);
-    const mayBeRetry = !group.hasRetries && call.forerunners + 1 >= SUSPECT_RUN.attempts;
+    const mayBeRetry = !group.hasRetries && call.forerunners + 1 >= SUSPECT_RUN.attempts && !keepsToken(call);
     if (mayBeManyCalls || mayBeRetry || call.library?.trace?.hidesCalls)
       this.#giveUp(lock, call, call.lastUs);
   }
 
-  #giveUp(lock: Lock, { library, token }: Pick<OpenCall, 'library' | 'token'>, atUs: number): void {
+  #giveUp(lock: Lock, caller: Caller, atUs: number): void {
+    if (this.isMuted(caller.token)) return;
+    lock.group.unknownCalls = { atUs, usesSince: 0 };
+    this.#reportUnknown(lock, caller, atUs);
+  }
+
+  /** Returns whether a call that has ended may be reported. Each call ages the evidence that calls are unknown. */
+  #admit(lock: Lock, caller: Caller, atUs: number): boolean {
     const { group } = lock;
-    if (group.areCallsUnknown || this.isMuted(token)) return;
-    group.areCallsUnknown = true;
-    if (this.#unknownResources.has(group.resource)) return;
-    if (!group.withheld) setBounded(this.#unknownResources, group.resource, true, MAX_LISTENERS);
+    if (group.unknownCalls && isOutdated(group.unknownCalls, atUs)) group.unknownCalls = undefined;
+    if (group.unknownCalls === undefined) return true;
+    group.unknownCalls.usesSince += 1;
+    this.#reportUnknown(lock, caller, atUs);
+    return false;
+  }
+
+  #reportUnknown(lock: Lock, { library }: Caller, atUs: number): void {
+    if (atUs - (lock.group.unknownCallsReportedUs ?? -Infinity) < REPEAT_US) return;
+    lock.group.unknownCallsReportedUs = atUs;
     this.#groups.emit(lock, { ...keyOf(lock, library), kind: 'calls_unknown', atUs });
   }
+}
+
+/** Whether the caller is a thread of a library whose waiters subscribe to a channel. */
+function canSubscribe({ library, ownerInfo }: OpenCall): boolean {
+  return library?.channelsOf !== undefined && ownerInfo?.thread !== undefined;
+}
+
+/** Whether its library is known to retry with the same token. A bare UUID does not identify a library. */
+function keepsToken({ library, token, isRandom }: OpenCall): boolean {
+  if (!isRandom || BARE_UUID.test(token) || library?.readsAnything) return false;
+  const known = library ?? LIBRARIES.find(({ discover }) => discover?.ownToken?.test(token));
+  return known?.traced?.failedCalls === 'yes' && !known.trace?.hasTokenPerAttempt;
+}
+
+/** A killed process does not unsubscribe. If the lock stayed free before this grant, nobody was listening. */
+function forgetDeadListeners(
+  { listeners, isKnown, live, lapsed, seenUs = Infinity }: Lock,
+  grantedUs: number,
+): void {
+  const wasReleased = isKnown && live.length === 1 && lapsed.every(({ expiresUs }) => expiresUs < seenUs);
+  if (wasReleased && grantedUs - seenUs > QUIET_US.least) listeners?.clear();
 }
 
 function callerOf({ token, client, isRandom, library, firstUs }: OpenCall): string {

@@ -1,5 +1,6 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import type { Mistake } from '../events.js';
+import { learn } from './habits.js';
 import { isGrantInDoubt, SET_UP_US } from './holds.js';
 import type { Operation, OperationOf } from './operations.js';
 import {
@@ -9,6 +10,7 @@ import {
   follows,
   type InferredHold,
   type Lock,
+  REACTION_US,
   type Sighting,
 } from './state.js';
 import {
@@ -29,7 +31,6 @@ const ATOMIC_US = 30;
 const SLOW_ATOMIC_US = 2000;
 /** Cuts explain only a few deletes without a GET. More come from a pool of connections. */
 const MAX_DOUBTED_DELETES = 4;
-const REACTION_US = 5000;
 /** MONITOR gives all clients of a unix socket the same name. */
 const UNIX_SOCKET = 'unix:';
 const COUNT = /^\d{1,3}$/;
@@ -112,8 +113,8 @@ function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' |
 function setCount(step: Step, count: number, leaseMs: number | undefined): void {
   const { lock, holds, client, atUs } = step;
   const own = lock.live.findLast((hold) => hold.client === client) ?? lock.live[0];
-  lock.group.isCounter = true;
-  lock.group.releasesBy = 'get';
+  learn(lock.group, 'isCounter', true, atUs);
+  learn(lock.group, 'releasesBy', 'get', atUs);
   if (follows(lock.refusal, step) && count > lock.live.length) {
     // Its SET NX only found that the counter exists.
     lock.refusal.call.refusedAttempts -= 1;
@@ -171,7 +172,7 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
   const ageUs = atUs - (holder.grantedUs ?? 0);
   if (holder.leaseMs === undefined && holder.basis !== 'sampled' && holder.renewals === 0) {
     holds.setLease(holder, leaseMs, atUs);
-    lock.group.setsExpiryApart = true;
+    learn(lock.group, 'setsExpiryApart', true, atUs);
     if (!step.isInTransaction && ageUs < SET_UP_US) judgePair(step, holder, ageUs);
   } else if (follows(lock.refusal, step) && (holder.client !== client || isAfterRefusal(lock, step))) {
     holder.expiresUs = atUs + leaseMs * US_PER_MS;
@@ -190,7 +191,7 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
 function judgePair(step: Step, holder: InferredHold, gapUs: number): void {
   const { lock, holds } = step;
   const { group } = lock;
-  group.setsExpiryAtOnce ||= gapUs <= ATOMIC_US;
+  if (gapUs <= ATOMIC_US) learn(group, 'setsExpiryAtOnce', true, step.atUs);
   if (group.setsExpiryAtOnce) return;
   if (!step.isExcerpt || gapUs > SLOW_ATOMIC_US || group.hasSlowPair)
     holds.blame(lock, holder, 'separate_expire', step);
@@ -235,7 +236,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     return;
   }
   if (holder && (isGuarded || (holder.client === client && !(wasRefused && holder.isRandom)))) {
-    if (isGuarded) group.releasesBy = 'get';
+    if (isGuarded) learn(group, 'releasesBy', 'get', step.atUs);
     group.releasesBy ??= 'del';
     releaseByDelete(step, holder, mistake);
     return;

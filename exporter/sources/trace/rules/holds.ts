@@ -11,6 +11,7 @@ import type {
   TracerOptions,
 } from '../events.js';
 import type { Attempt, Calls } from './calls.js';
+import { ageHabits, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
 import {
   copyOf,
@@ -67,6 +68,7 @@ export class InferredHolds {
   /** Adds a live hold. Its `granted` event follows with {@link announce}, when the command has set its lease. */
   grant(lock: Lock, grant: NewHold): InferredHold {
     const { atUs, leaseMs, token } = grant;
+    ageHabits(lock.group, atUs);
     this.supersede(lock, token, atUs);
     const hold = this.#add(lock, grant, atUs);
     hold.call = this.#calls.succeed(lock, grant);
@@ -187,7 +189,7 @@ export class InferredHolds {
     this.announce(lock, hold);
     if (!isGrantInDoubt(hold) || hold.client === client) this.#judgeExpiry(lock, hold);
     noteUse(hold, atUs);
-    if (by === 'token') lock.group.releasesBy = 'token';
+    if (by === 'token') learn(lock.group, 'releasesBy', 'token', atUs);
     lock.group.isPooled ||= hold.client !== client && !isGrantInDoubt(hold);
     this.#groups.noteUse(lock, hold, by, client);
     if (hold.client !== client) hold.client = copyOf(client);

@@ -149,7 +149,14 @@ export function nameOf(key: string): string | undefined {
 }
 
 function newGroup(resource: string): KeyGroup {
-  return { resource, nameSays: undefined, withheld: undefined, droppedEvents: 0, endedTokens: new Map() };
+  return {
+    resource,
+    nameSays: undefined,
+    withheld: undefined,
+    droppedEvents: 0,
+    evidence: new Map(),
+    endedTokens: new Map(),
+  };
 }
 
 /** Names a resource as `discover` does: by the library's scheme, the default prefix, or the words of the shape. */

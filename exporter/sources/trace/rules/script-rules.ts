@@ -1,8 +1,8 @@
-import { UUID } from '../../../libraries/holder-names.js';
 import type { ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { NO_CLIENT } from '../events.js';
 import { deleteKey } from './command-rules.js';
+import { learn } from './habits.js';
 import { isUnproven, type LateCommandKind, SET_UP_US } from './holds.js';
 import {
   COUNTS_HOLDERS,
@@ -27,9 +27,8 @@ import {
   renewOrLeave,
   type Step,
 } from './step.js';
-import { isRandom } from './tokens.js';
+import { BARE_UUID, isRandom } from './tokens.js';
 
-const BARE_UUID = new RegExp(`^${UUID}$`);
 /** A score further ahead is the end of the hold, and not its start by a fast clock. */
 const MIN_SCORE_LEASE_MS = 50;
 
@@ -273,6 +272,8 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   }
   if (isGuarded(step)) holds.confirm(lock, hold, atUs);
   holds.release(lock, hold, step, 'token');
+  if (hold.library?.channelsOf?.(lock.key).some((channel) => script.keys.includes(channel)))
+    learn(lock.group, 'announcesReleases', true, atUs);
   if (find(step, 'delete')) for (const other of lock.live) holds.lapse(lock, other, 'vanished', atUs);
   shareLease(step, leaseOf(step));
   return { role: 'release', token: hold.token };

@@ -6,9 +6,36 @@ import type { Call, Lapse, TracedHold, TracedKey, TraceEvent } from '../events.j
 export const EDGE_US = 2000;
 /** Time within which a client sends the second command of a pair, such as GET and DEL. */
 export const FOLLOW_UP_US = 250_000;
+/** Time within which a client reacts to a reply, if it does nothing in between. */
+export const REACTION_US = 5000;
+
+/** The last event that showed a fact. */
+export interface Evidence {
+  readonly atUs: number;
+  usesSince: number;
+}
+
+/** Recent behaviour of the callers of a group. Only `releasesBy: 'del'` does not age, because any other release replaces it. */
+export interface Habits {
+  /** How holders were seen to release. `get`: they read the value first, and delete only their own. */
+  releasesBy?: 'token' | 'del' | 'get' | undefined;
+  /** EXPIRE follows a successful SETNX. */
+  setsExpiryApart?: boolean | undefined;
+  /** SETNX and EXPIRE were seen in one step, as in a transaction whose MULTI a filter has removed. */
+  setsExpiryAtOnce?: boolean | undefined;
+  /** The value counts the holders. */
+  isCounter?: boolean | undefined;
+  /** The release script names the lock's channel, unlike that of a spin lock. */
+  announcesReleases?: boolean | undefined;
+  /** Waiters subscribe to a channel. */
+  hasChannel?: boolean | undefined;
+  /** A refused token was seen to try again. */
+  hasRetries?: boolean | undefined;
+  reusesTokens?: boolean | undefined;
+}
 
 /** Keys that are used alike: those of one resource or, without a selection, of one shape. */
-export interface KeyGroup {
+export interface KeyGroup extends Habits {
   readonly resource: string;
   /** Words of the shape that speak for or against a lock. */
   readonly nameSays: 'lock' | 'data' | undefined;
@@ -17,26 +44,17 @@ export interface KeyGroup {
   droppedEvents: number;
   /** A value was overwritten or counted up, as those of caches and rate limiters are. */
   holdsData?: boolean;
-  /** How holders were seen to release. `get`: they read the value first, and delete only their own. */
-  releasesBy?: 'token' | 'del' | 'get';
-  /** EXPIRE follows a successful SETNX. */
-  setsExpiryApart?: boolean;
-  /** SETNX and EXPIRE were seen in one step, as in a transaction whose MULTI a filter has removed. */
-  setsExpiryAtOnce?: boolean;
   /** SETNX and EXPIRE were seen as two steps. */
   hasSlowPair?: boolean;
   /** A holder has released through another connection than that of its grant. */
   isPooled?: boolean;
   /** Deletes whose GET or WATCH may have been cut off. */
   doubtedDeletes?: number;
-  /** The value counts the holders. */
-  isCounter?: boolean;
-  /** Waiters subscribe to a channel. */
-  hasChannel?: boolean;
-  /** A refused token was seen to try again. */
-  hasRetries?: boolean;
-  reusesTokens?: boolean;
-  areCallsUnknown?: boolean;
+  readonly evidence: Map<keyof Habits, Evidence>;
+  /** Set while calls cannot be told from retries. It ages by calls, because a leader's lock has few grants. */
+  unknownCalls?: Evidence | undefined;
+  /** Time of the last `calls_unknown` event. */
+  unknownCallsReportedUs?: number;
   /** A token that several callers use, however random it looks. */
   sharedToken?: string;
   /** The last tokens whose hold or call has ended. */

@@ -4,6 +4,7 @@ import { copyOf } from './state.js';
 
 /** A longer value is data. */
 export const MAX_TOKEN_BYTES = 1024;
+export const BARE_UUID = new RegExp(`^${UUID}$`);
 const MIN_RANDOM_BYTES = 10;
 /** A UUID, long hex, or `Math.random()`. Shorter hex may be the name of a container. */
 const RANDOM_PART = new RegExp(`${UUID}|(?=\\d{0,31}[a-f])[0-9a-f]{16}|0\\.\\d{12}`, 'i');

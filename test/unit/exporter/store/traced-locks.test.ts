@@ -277,6 +277,14 @@ describe('with --trace always', () => {
       expect([family, await total(family)]).toEqual([family, undefined]);
   });
 
+  it('calls are counted again once the trace stops reporting them as unknown', async () => {
+    const { see, total, clock } = traced('always');
+    see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) });
+    clock.jumpMono(15 * 60_000);
+    see(failed);
+    expect(await total('acquire_failures_total')).toBe(1);
+  });
+
   it('calls are withdrawn where the trace sees refusals, and only the watch sees grants', async () => {
     const { watch, see, clock, total, sources } = traced('always');
     for (let hold = 0; hold < 20; hold += 1) {
