@@ -198,6 +198,11 @@ export class KeyspaceView {
       if ((resource ?? key.resource) === key.resource) this.#follower.unwatched(key);
   }
 
+  /** Like {@link forgetFollowed}, for one lock. */
+  unfollow(key: KnownKey): void {
+    this.#follower.unwatched(key);
+  }
+
   /** Removes a lock that has ended in an unknown way, or whose end will not be seen. */
   vanish(name: string): void {
     const key = this.#keys.get(name);

@@ -32,6 +32,8 @@ interface ChangeReaderOptions {
   readonly isMixed?: () => boolean;
   /** Whether this reader gets the changes of a key. Default: of all. */
   readonly owns?: (name: string) => boolean;
+  /** Whether this key has lost its watched prefix. */
+  readonly wasAbandoned?: (name: string) => boolean;
   /** Updates `part.isEvicting` before an end counts as a release. Returns undefined if there is nothing to wait for. */
   readonly checkEvictions?: () => Promise<void> | undefined;
   /** Reads the replication offset. Returns undefined for a server without replicas. */
@@ -214,6 +216,15 @@ export class ChangeReader {
     }
   }
 
+  /** Leaves a lock to the sweeps, because its prefix is no longer watched. Its release would look like an expiry. */
+  abandon(key: KnownKey): void {
+    const { view } = this.#options;
+    this.#unconfirmed.delete(key.name);
+    this.#expiries.delete(key.name);
+    if (key.part === this.part) view.vanish(key.name);
+    else view.unfollow(key);
+  }
+
   resume(resource: string): void {
     this.#resumedMs.set(resource, this.#options.clock.monoMs());
   }
@@ -348,7 +359,8 @@ export class ChangeReader {
   }
 
   #apply(name: string, latest: Change, reading: KeyReading, reply: Reply): void {
-    const { view, clock, isNotified } = this.#options;
+    const { view, clock, isNotified, wasAbandoned } = this.#options;
+    if (wasAbandoned?.(name)) return;
     if (this.#resumedMs.size > 0 && this.#resumedMs.get(view.resourceOf(name)) === Number.POSITIVE_INFINITY)
       return;
     const unconfirmed = this.#unconfirmed.get(name);

@@ -16,7 +16,7 @@ import {
 import { WatchBudget } from './budget.js';
 import { Evictions } from './evictions.js';
 import type { Follower } from './follower.js';
-import { joinPrefixes } from './watched-prefixes.js';
+import { joinPrefixes, MAX_PREFIXES } from './watched-prefixes.js';
 
 const CHECK_MS = 1000;
 /** Pings that several stores ask for within this time are sent as one. */
@@ -55,7 +55,8 @@ interface ActiveSubscription extends Subscription {
  * checks. It begins with its first follower, and ends with its last or when changes are lost.
  *
  * Further prefixes are added to the subscription. Redis refuses one that overlaps a tracked one, and a pause would lose
- * changes. In that case a second subscription with all prefixes replaces the first.
+ * changes. In that case a second subscription with all prefixes replaces the first. So it does when prefixes that are
+ * no longer needed cost too much.
  */
 export class ChangeStream {
   readonly #options: ChangeStreamOptions;
@@ -108,11 +109,13 @@ export class ChangeStream {
     }
   }
 
-  /** Gives a follower further prefixes, without a gap. Returns false if Redis refuses, or cannot be asked now. */
+  /** Replaces the prefixes of a follower, without a gap. Returns false if Redis refuses, or cannot be asked now. */
   widen(follower: Follower, prefixes: readonly string[]): Promise<boolean> {
     const { node, areNotificationsOn } = follower;
     return this.#inTurn(async () => {
-      const method = await this.#cover({ node, prefixes, areNotificationsOn }).catch(() => undefined);
+      const method = await this.#cover({ node, prefixes, areNotificationsOn }, follower).catch(
+        () => undefined,
+      );
       if (method !== undefined) follower.setPrefixes(prefixes);
       return method !== undefined;
     });
@@ -173,20 +176,28 @@ export class ChangeStream {
     return 'joined';
   }
 
-  /** Makes Redis report the request's keys. Undefined if it refuses. */
-  async #cover(request: Request): Promise<WatchMethod | undefined> {
+  /**
+   * Makes Redis report the request's keys. Undefined if it refuses.
+   * @param replaced the follower whose prefixes the request replaces
+   */
+  async #cover(request: Request, replaced?: Follower): Promise<WatchMethod | undefined> {
     const { node, prefixes } = request;
     const old = this.#subscription;
     if (this.#isEnded) throw new Error('the stream has ended');
-    if (old?.method === 'notifications')
-      return (await old.addChannels(channelsOf(node.db, prefixes))) ? old.method : undefined;
+    const others = [...this.#followers].filter((one) => one !== replaced);
+    const needed = joinPrefixes([request, ...others].flatMap((one) => one.prefixes));
     const missing = prefixes.filter((one) => !old?.prefixes.some((prefix) => one.startsWith(prefix)));
-    if (old && !missing.some((one) => old.prefixes.some((prefix) => prefix.startsWith(one)))) {
+    const mayKeep = old && !isWasteful(joinPrefixes([...old.prefixes, ...missing]), needed);
+    if (mayKeep && old.method === 'notifications') {
+      old.prefixes = [...old.prefixes, ...missing];
+      return (await old.addChannels(channelsOf(node.db, prefixes))) ? old.method : undefined;
+    }
+    if (mayKeep && !missing.some((one) => old.prefixes.some((prefix) => prefix.startsWith(one)))) {
       if (missing.length > 0) await old.addPrefixes(missing);
       old.prefixes = [...old.prefixes, ...missing];
       return old.method;
     }
-    const active = await this.#subscribe(request);
+    const active = await this.#subscribe(request, needed);
     if (active === undefined) return undefined;
     // Changes from before the new subscription come only through the old one.
     if (old && (active.method === 'notifications' || !(await old.listener.isAlive()))) this.#end('starting');
@@ -198,12 +209,11 @@ export class ChangeStream {
     return active.method;
   }
 
-  async #subscribe(request: Request): Promise<ActiveSubscription | undefined> {
+  async #subscribe(request: Request, prefixes: readonly string[]): Promise<ActiveSubscription | undefined> {
     const all = [request, ...this.#followers];
     // A connection can have only one tracking.
     const taken = this.#subscription?.method === 'redirect' ? this.#subscription.host : undefined;
     const host = all.find(({ node }) => node !== taken)?.node ?? request.node;
-    const prefixes = joinPrefixes(all.flatMap((one) => one.prefixes));
     const connection = host.redis.connections();
     const releaseHost = host.redis.keepOpen();
     let subscription: Subscription | undefined;
@@ -361,4 +371,11 @@ class ServerCheck {
     const [reply] = (await node.ask([['INFO', section]])).replies;
     return Info.of(reply);
   }
+}
+
+/** Whether a subscription needlessly covers all keys, or has too many prefixes. Redis cannot remove a single one. */
+function isWasteful(subscribed: readonly string[], needed: readonly string[]): boolean {
+  return subscribed.includes('')
+    ? !needed.includes('')
+    : subscribed.length > Math.max(MAX_PREFIXES, needed.length);
 }

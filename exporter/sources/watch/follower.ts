@@ -15,6 +15,8 @@ export interface FollowerOptions {
   readonly lockKeys: LockKeys;
   /** One character for each byte. An empty prefix stands for all keys. */
   readonly prefixes: readonly string[];
+  /** Called for each changed key under the prefixes, lock or not. */
+  readonly onKeyChanged?: () => void;
   /** Whether only `--discover` has this key watched. Default: none. */
   readonly isFound?: (name: string) => boolean;
   /** The user says that notifications are on. Counts only where the server does not say. */
@@ -71,13 +73,14 @@ export class Follower {
   readonly stop: FollowerLink['stop'];
   readonly #options: FollowerOptions;
   readonly #hasKey: FollowerLink['hasKey'];
+  #formerPrefixes: readonly string[] = [];
   #channels: ReadonlySet<string> = new Set();
   readonly #rates: Readonly<Record<'locks' | 'keys', ChangeRate>>;
 
   constructor({ node, method, stream, disturbances, hasKey, stop }: FollowerLink, options: FollowerOptions) {
     const { clock, prefixes, limit = Number.POSITIVE_INFINITY } = options;
     this.node = node;
-    this.setPrefixes(prefixes);
+    this.#listenTo(prefixes);
     this.areNotificationsOn = options.areNotificationsOn;
     this.stop = stop;
     this.#options = options;
@@ -95,6 +98,7 @@ export class Follower {
       isNotified: method === 'notifications',
       isMixed: () => stream.isMixed,
       owns: (name) => this.owns(name),
+      wasAbandoned: (name) => this.#wasAbandoned(name),
       checkEvictions: () => stream.evictions.check(node),
       onUnreadEviction: () => this.missedEnds(),
       onRead: (costUs) => this.account.read(costUs),
@@ -104,6 +108,17 @@ export class Follower {
 
   /** Call it when Redis reports these prefixes. */
   setPrefixes(prefixes: readonly string[]): void {
+    this.#formerPrefixes = this.prefixes;
+    this.#listenTo(prefixes);
+    for (const key of this.#options.view.all())
+      if (this.#wasAbandoned(key.name) && this.#hasKey(key.name)) this.reader.abandon(key);
+  }
+
+  #wasAbandoned(name: string): boolean {
+    return !this.#hasPrefix(name) && this.#formerPrefixes.some((prefix) => name.startsWith(prefix));
+  }
+
+  #listenTo(prefixes: readonly string[]): void {
     const { db } = this.node;
     this.prefixes = prefixes;
     this.#channels = new Set([
@@ -167,6 +182,7 @@ export class Follower {
   #onChange(key: string, message: Message): void {
     const { lockKeys, view, isFound } = this.#options;
     const { reader, account } = this;
+    this.#options.onKeyChanged?.();
     // Found locks must not end the watch of those that the user selected.
     const isGiven = !isFound?.(key);
     if (isGiven) this.#rates.keys.add(1);

@@ -19,7 +19,14 @@ export interface WatchPort {
 export interface LiveWatchOptions
   extends Omit<
     NodeWatchOptions,
-    'prefixes' | 'isFound' | 'onChange' | 'onBlind' | 'onInterrupted' | 'hasKey' | 'formerMasters'
+    | 'prefixes'
+    | 'isFound'
+    | 'onKeyChanged'
+    | 'onChange'
+    | 'onBlind'
+    | 'onInterrupted'
+    | 'hasKey'
+    | 'formerMasters'
   > {
   readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   /** Patterns of lock keys, highest priority first. */
@@ -147,6 +154,10 @@ export class LiveWatch {
       () => void this.#refresh().catch(this.#options.onInternalError),
       MASTERS_REFRESH_MS,
     );
+    if (this.#prefixes.review(clock.monoMs())) {
+      this.#options.onUnwatched(this.#prefixes.unwatched);
+      this.#widen();
+    }
     // A master that has stopped answering may be replaced long before the next sweep.
     const mayBeReplaced = view.hasInterrupted || (this.#hasStarted && this.#published === 'starting');
     const set = await (mayBeReplaced ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
@@ -161,6 +172,7 @@ export class LiveWatch {
       prefixes: this.#prefixes.watched,
       formerMasters: this.#formerMasters,
       isFound: (name) => this.#prefixes.isFound(name),
+      onKeyChanged: () => this.#prefixes.countChange(),
       onChange: () => this.#publish(),
       onBlind: (sinceMs) => this.#options.port.watchWasBlind(sinceMs),
       onInterrupted: (heardMs) => {

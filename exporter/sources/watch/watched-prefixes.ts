@@ -1,7 +1,10 @@
 import { type KeyPattern, prefixOf, toRegExp } from '../../libraries/patterns.js';
+import { ChangeRate } from './budget.js';
 
 /** Redis compares every changed key with every prefix, so more would slow down all writes. */
 export const MAX_PREFIXES = 32;
+/** Found locks may have all keys watched up to this many changes a second. Beyond it, that is paused. */
+const ALL_KEYS = { maxRate: 10_000, pauseMs: 600_000 };
 
 /** Literal prefixes of lock keys, one character for each byte. */
 interface Prefixes {
@@ -26,12 +29,17 @@ interface OpenPattern {
 
 /**
  * The prefixes to watch: first the user's, then those that `--discover` found. For a pattern that begins with `*` it
- * learns them from the locks that sweeps find.
+ * learns them from the locks that sweeps find. If the found prefixes do not fit, all keys are watched while Redis is
+ * quiet enough.
  */
 export class WatchedPrefixes {
   readonly #given: KeyPattern[];
   #found: readonly KeyPattern[] = [];
-  readonly #learnedOfFound: KeyPattern[] = [];
+  #openFound: readonly OpenPattern[] = [];
+  /** All keys are watched only because the found prefixes do not fit. */
+  #isOverflowing = false;
+  #rate: ChangeRate | undefined;
+  #pausedUntilMs: number | undefined;
   #open: readonly OpenPattern[] = [];
   readonly #mayWatchAll: boolean;
   /** A pattern of the user begins with `*`, and no lock of such a pattern has been seen. */
@@ -76,7 +84,25 @@ export class WatchedPrefixes {
   /** Returns whether the watched prefixes have changed. */
   setFound(patterns: readonly KeyPattern[]): boolean {
     this.#found = patterns;
-    this.#open = [...openPatterns(this.#given, this.#given), ...openPatterns(patterns, this.#learnedOfFound)];
+    const learned = new Map(this.#openFound.map(({ pattern, learned }) => [pattern.join('*'), learned]));
+    this.#openFound = patterns.flatMap((one) => openPatterns([one], learned.get(one.join('*')) ?? []));
+    this.#open = [...openPatterns(this.#given, this.#given), ...this.#openFound];
+    return this.#choose();
+  }
+
+  /** Counts a changed key that Redis has reported. */
+  countChange(): void {
+    this.#rate?.add(1);
+  }
+
+  /** Pauses or resumes the watch of all keys for found locks. Returns whether the watched prefixes have changed. */
+  review(nowMs: number): boolean {
+    this.#rate = this.#isOverflowing ? (this.#rate ?? new ChangeRate(ALL_KEYS.maxRate, nowMs)) : undefined;
+    if (this.#rate?.isExceeded(nowMs, nowMs)) this.#pausedUntilMs = nowMs + ALL_KEYS.pauseMs;
+    else if (this.#pausedUntilMs !== undefined && nowMs >= this.#pausedUntilMs)
+      this.#pausedUntilMs = undefined;
+    else return false;
+    this.#rate = undefined;
     return this.#choose();
   }
 
@@ -97,11 +123,18 @@ export class WatchedPrefixes {
   #choose(): boolean {
     const before = this.watched;
     const given = choosePrefixes(this.#given);
-    const all = choosePrefixes([...this.#given, ...this.#found, ...this.#learnedOfFound]);
+    const all = choosePrefixes([
+      ...this.#given,
+      ...this.#found,
+      ...this.#openFound.flatMap(({ learned }) => learned),
+    ]);
     const widened = (chosen: Prefixes) =>
       this.#mayWatchAll && chosen.unwatched.length > 0 ? EVERY_KEY : chosen;
     this.#givenPrefixes = widened(given).watched;
-    this.#chosen = widened(all);
+    const mayOverflow =
+      !this.#mayWatchAll && this.#pausedUntilMs === undefined && !given.unwatched.some(Boolean);
+    this.#isOverflowing = mayOverflow && all.unwatched.some(Boolean);
+    this.#chosen = this.#isOverflowing ? EVERY_KEY : widened(all);
     return JSON.stringify(this.watched) !== JSON.stringify(before);
   }
 }

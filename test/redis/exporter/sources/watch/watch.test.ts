@@ -157,3 +157,24 @@ it.each([
   expect(seen.ends[0]).toMatchObject({ kind: 'release', key: 'lock:a', holdMs: expect.any(Number) });
   expect(seen.reasons.filter((reason) => reason !== 'starting')).toEqual(['ok']);
 });
+
+it('gives up the watch of all keys without a gap, and takes no unheard release for an expiry', async () => {
+  const later = Array.from({ length: 40 }, (_, at) => `p${at}:*`);
+  const { watch, seen, stop } = await startWatch(singleServer(connectNode(server.port)), { later });
+  ended.push(stop);
+  const find = async (patterns: readonly string[]) => {
+    const { sweeps } = seen;
+    watch.setFound(patterns.map(readPattern));
+    await waitFor(() => seen.sweeps > sweeps, { what: 'the new prefixes' });
+  };
+  await find(later);
+  await redis.set('p39:a', 'one', 'PX', 2000);
+  await redis.set('lock:a', 'two', 'PX', 4000);
+  await waitFor(() => seen.grants.length === 2, { what: 'the grants' });
+  await find(['p0:*']);
+  await redis.del('p39:a');
+  await waitFor(() => seen.ends.length > 0, { what: 'an end' });
+  expect(seen.ends).toMatchObject([{ kind: 'expired', key: 'lock:a' }]);
+  expect(await redis.info('stats')).toContain('tracking_total_prefixes:2');
+  expect(seen.reasons.filter((reason) => reason !== 'starting')).toEqual(['ok']);
+});

@@ -44,3 +44,26 @@ it('does not wait for locks of a library pattern that the application may never 
   expect(new WatchedPrefixes(patterns, false).coverage).toBe('partly');
   expect(new WatchedPrefixes(patterns, false, { mayBeUnused: true }).coverage).toBe('learned');
 });
+
+it('watches all keys for too many found prefixes, except while Redis is busy', () => {
+  const prefixes = new WatchedPrefixes([readPattern('lock:*')], false);
+  const after = (changes: number, nowMs: number) => {
+    for (let count = 0; count < changes; count += 1) prefixes.countChange();
+    prefixes.review(nowMs);
+    return [prefixes.watched, prefixes.coverage];
+  };
+  prefixes.setFound(numbered(40, '*').map(readPattern));
+  prefixes.review(0);
+  expect(after(90_000, 10_000)).toEqual([[''], 'ok']);
+  expect(after(110_000, 12_000)).toEqual([['lock:', ...numbered(31, '')], 'partly']);
+  expect(after(0, 600_000)[1]).toBe('partly');
+  expect(after(0, 612_000)).toEqual([[''], 'ok']);
+});
+
+it('forgets the learned prefixes of a found pattern with that pattern', () => {
+  const prefixes = new WatchedPrefixes([], false);
+  prefixes.setFound(['*:lock', '*:mutex'].map(readPattern));
+  prefixes.learn([{ name: 'a:lock' }, { name: 'b:mutex' }]);
+  prefixes.setFound([readPattern('*:mutex')]);
+  expect(prefixes.watched).toEqual(['b:']);
+});
