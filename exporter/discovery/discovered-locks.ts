@@ -1,5 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import { OTHER_RESOURCE } from '../../contract/resource.js';
+import { OTHER_RESOURCE, type ResourceRule } from '../../contract/resource.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, type ResourcePolicy } from '../config/policy.js';
 import { type Settings, selectionOf } from '../config/settings.js';
 import { libraryById } from '../libraries/all.js';
@@ -14,12 +14,21 @@ import { lockMatcher, matcherOf } from '../libraries/patterns.js';
 import { groupBy } from '../model/basics.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
 import { areNearlyAllReleased, isSureLock, mayBeMeantToExpire } from './confirmation.js';
-import { isDataUnderLockPattern, type Kind, kindOf } from './judge.js';
-import { chooseLocks, type Plan, withoutIgnored } from './plan.js';
-import { type Resource, resourceNameFor, stableRuleFor } from './resources.js';
+import { redundantLocks, resourcesOf, unusedLocks } from './eviction.js';
+import { type Kind, kindOf } from './judge.js';
+import {
+  type Choice,
+  chooseLocks,
+  MAX_PATTERNS,
+  type Plan,
+  TOO_MANY_PATTERNS,
+  withoutIgnored,
+} from './plan.js';
+import { type Resource, resourceNameFor, ruleOf, stableRuleFor } from './resources.js';
 import { type DiscoveredLock, restoreLock, type SavedDiscovery, saveLock } from './saved-discovery.js';
 import { type KeyFamily, KeyHistory, total } from './seen-keys.js';
-import { siblingRules } from './siblings.js';
+import { dataShapesUnder, forAllSiblings, prefixesUnder, sharedPatterns } from './shared-patterns.js';
+import { siblingRules, variantsOf } from './siblings.js';
 
 /**
  * A newly found lock that was not yet seen to be released or to expire gets the kind `mutex` only after this time,
@@ -88,8 +97,8 @@ export interface DiscoveredLocksContext {
 }
 
 /**
- * The locks that `--discover` has found in one database. They are kept while the exporter runs, even if they are
- * rarely used.
+ * The locks that `--discover` has found in one database. Even rarely used ones are kept, until a limit is reached and
+ * a new lock needs their entry.
  */
 export class DiscoveredLocks {
   selection: FoundSelection = NOTHING_FOUND;
@@ -126,19 +135,17 @@ export class DiscoveredLocks {
    */
   add(seen: readonly KeyFamily[], settings: Settings, nowMs: number): void {
     this.#forgetRefuted(seen);
-    const choice = chooseLocks(withoutIgnored(seen, settings.ignore), this.#merged(settings));
-    const dropped = choice.locks.filter((lock) => !this.#remember(lock, nowMs));
-    const live = this.#select(choice.selection.locksOf, settings);
-    const isFound = lockMatcher(live.foundPatterns);
-    const matched = new Set(choice.others.flatMap(({ name, family }) => (isFound(name) ? [family] : [])));
-    const locks = [...this.#locks.values()].map(({ family }) => family);
-    const dataShapes = [...matched]
-      .filter((family) => isDataUnderLockPattern(family, locks))
-      .map(({ shape }) => shape);
-    const besideLocks = choice.locks.flatMap(({ ignore = [] }) => ignore);
+    const families = withoutIgnored(seen, settings.ignore);
+    const first = this.#admit(families, settings, nowMs);
+    const hasFreedPatterns =
+      countWaiting(first.choice) > 0 && this.#merged(settings).keyPatterns.length < MAX_PATTERNS;
+    const { choice, dropped, live } = hasFreedPatterns ? this.#admit(families, settings, nowMs) : first;
+    const dataShapes = dataShapesUnder(lockMatcher(live.foundPatterns), this.#families(), choice.others);
+    const besideLocks = [...first.choice.locks, ...choice.locks].flatMap(({ ignore = [] }) => ignore);
     this.selection = { ...this.selection, ignore: this.#updateIgnored([...besideLocks, ...dataShapes]) };
-    this.#joinSiblings(live, settings);
     this.resources = this.#name(live, settings, nowMs);
+    const admitted = [...this.resources.values()].filter(({ example }) => !live.isGiven(example));
+    this.selection = { ...this.selection, admitted: admitted.map(({ name }) => name) };
     this.guesses = choice.guesses;
     const tooMany = dropped.filter(({ patterns }) => patterns.length > 0);
     const refused = [
@@ -227,6 +234,75 @@ export class DiscoveredLocks {
     };
   }
 
+  #families(): KeyFamily[] {
+    return [...this.#locks.values()].map(({ family }) => family);
+  }
+
+  /** Remembers and selects the locks of a sample. `dropped` are the new ones for which no entry could be freed. */
+  #admit(seen: readonly KeyFamily[], settings: Settings, nowMs: number) {
+    const choice = chooseLocks(seen, this.#merged(settings));
+    const select = () => this.#select(choice.selection.locksOf, settings);
+    for (const lock of choice.locks) this.#remember(lock, nowMs);
+    const live = select();
+    this.#joinSiblings(live, settings);
+    const hasShared = this.#sharePatterns(choice, live);
+    const { size } = this.#locks;
+    this.#evict(hasShared ? 0 : countWaiting(choice), live, settings, nowMs);
+    const dropped = [...this.#locks.values()].slice(MAX_LOCKS);
+    this.#drop(dropped);
+    return { choice, dropped, live: hasShared || this.#locks.size < size ? select() : live };
+  }
+
+  /** Replaces the key patterns of siblings with one that matches them all. Returns whether any was replaced. */
+  #sharePatterns({ others }: Choice, live: LiveSelection): boolean {
+    const shared = sharedPatterns(this.selection.keyPatterns, this.#families(), others);
+    for (const { shape, members } of shared) {
+      const locks = [...this.#locks.values()].filter(({ patterns }) =>
+        patterns.some((one) => members.includes(one)),
+      );
+      for (const lock of locks) {
+        const patterns = lock.patterns.map((one) => (members.includes(one) ? shape : one));
+        this.#locks.set(idOf(lock.family), { ...lock, patterns });
+      }
+      // Later siblings get no rule of their own, so they need one that gives them the same resource.
+      const [name, ...otherNames] = new Set(locks.flatMap((lock) => resourcesOf(lock, live)));
+      const { siblings } = this.selection;
+      if (
+        name &&
+        otherNames.length === 0 &&
+        locks.every(stableRuleFor) &&
+        !siblings.some((rule) => rule.name === name)
+      )
+        this.selection = { ...this.selection, siblings: [...siblings, ruleOf(shape, name)] };
+    }
+    return shared.length > 0;
+  }
+
+  /**
+   * Evicts redundant and unused entries, as far as the limits of entries, resources and patterns require.
+   * @param waiting number of new locks that need a key pattern
+   */
+  #evict(waiting: number, live: LiveSelection, { policies }: Settings, nowMs: number): void {
+    const all = () => [...this.#locks.values()];
+    if (this.#locks.size > MAX_LOCKS)
+      for (const { family } of redundantLocks(all(), live).slice(0, this.#locks.size - MAX_LOCKS))
+        this.#locks.delete(idOf(family));
+    const names = new Set(
+      all()
+        .flatMap((lock) => resourcesOf(lock, live))
+        .filter((name) => !policies.has(name)),
+    );
+    const excess = Math.max(0, this.#locks.size - MAX_LOCKS, names.size - MAX_FOUND_RESOURCES);
+    if (waiting + excess === 0) return;
+    const unused = unusedLocks(all(), { live, watched: this.#watched, countOpen: this.#countOpen, nowMs });
+    const withPatterns = unused.filter(({ patterns }) => patterns.length > 0);
+    this.#drop([...unused.slice(0, excess), ...withPatterns.slice(0, waiting)]);
+  }
+
+  #drop(locks: readonly DiscoveredLock[]): void {
+    for (const { family } of locks) if (this.#locks.delete(idOf(family))) this.#onDropped();
+  }
+
   /**
    * Rebuilds the key patterns and rules from the discovered locks, and forgets the locks that `--ignore` matches.
    * @param libraries ids of the lock libraries whose key patterns match no sampled non-lock key
@@ -236,12 +312,19 @@ export class DiscoveredLocks {
     for (const [id, { family }] of this.#locks)
       if (family.keys.every(({ name }) => isIgnored(name))) this.#locks.delete(id);
     const locks = [...this.#locks.values()];
+    const keyPatterns = [...new Set(locks.flatMap(({ patterns }) => patterns))];
+    // A sibling under a shared pattern keeps its own name if the user has a policy for that name.
+    const needsRule = ({ patterns, family }: DiscoveredLock) =>
+      patterns.length > 0 ||
+      (settings.policies.has(resourceNameFor(family)) &&
+        variantsOf(family.shape).some((one) => keyPatterns.includes(one)));
     this.selection = {
-      keyPatterns: [...new Set(locks.flatMap(({ patterns }) => patterns))],
+      keyPatterns,
+      prefixes: prefixesUnder([...settings.keyPatterns, ...keyPatterns], this.#families()),
       locksOf: libraries.filter((id) =>
         locks.some((lock) => lock.library?.id === id && mayNameLibrary(lock)),
       ),
-      resourceRules: rulesOf(locks, this.selection),
+      resourceRules: rulesOf(locks.filter(needsRule), this.selection),
       siblings: this.selection.siblings,
       ignore: [],
     };
@@ -284,20 +367,20 @@ export class DiscoveredLocks {
     }
     const rules = siblingRules(resources);
     const all = new Map([...this.selection.siblings, ...rules].map((rule) => [rule.pattern, rule]));
-    if (all.size === this.selection.siblings.length) return;
-    this.selection = { ...this.selection, siblings: this.#atMost(MAX_FOUND_RESOURCES, [...all.values()]) };
+    if (all.size === this.selection.siblings.length && all.size <= MAX_FOUND_RESOURCES) return;
+    const isInUse = ({ pattern }: ResourceRule) => found.some(matcherOf([pattern]));
+    this.selection = {
+      ...this.selection,
+      siblings: this.#atMost(MAX_FOUND_RESOURCES, [...all.values()], isInUse),
+    };
     live.setFound(this.selection);
   }
 
-  /** Adds or updates a lock. Returns false if the limit of locks is reached. */
-  #remember(lock: SelectedLock, nowMs: number): boolean {
+  /** Adds or updates a lock. */
+  #remember(lock: SelectedLock, nowMs: number): void {
     const { family } = lock;
     const id = idOf(family);
     const known = this.#locks.get(id);
-    if (known === undefined && this.#locks.size >= MAX_LOCKS) {
-      this.#onDropped();
-      return false;
-    }
     const foundMs = known?.foundMs ?? nowMs;
     const libraries = [lock.library, known?.library].filter((library) => library !== undefined);
     // Never revise the guess of a library that reuses tokens, because an earlier sample showed the reuse and a later
@@ -316,7 +399,6 @@ export class DiscoveredLocks {
       hasExpired: known?.hasExpired || total(family.keys, 'expired') > 0,
       isConfirmed: known?.isConfirmed || isSureLock(family),
     });
-    return true;
   }
 
   /**
@@ -325,22 +407,28 @@ export class DiscoveredLocks {
    */
   #updateIgnored(shapes: readonly string[]): readonly string[] {
     const names = [...this.#locks.values()].flatMap(({ family }) => family.keys.map(({ name }) => name));
-    const all = [...new Set([...this.#dataShapes, ...shapes])].filter(
-      (shape) => !names.some(matcherOf([shape])),
-    );
+    const hidesNoLock = (shape: string) => !names.some(matcherOf([shape]));
+    const widest = (shape: string) =>
+      [forAllSiblings(shape, this.selection.keyPatterns), shape].find(hidesNoLock) ?? [];
+    const sampled = new Set([...new Set(shapes)].flatMap(widest));
+    const all = [...new Set([...this.#dataShapes.flatMap(widest), ...sampled])];
     const matchers = all.slice(0, MAX_IGNORED).map((shape) => matcherOf([shape]));
     const isCovered = (shape: string, at: number) =>
       matchers.some((matches, other) => other < at && matches(shape));
     this.#dataShapes = this.#atMost(
       MAX_IGNORED,
       all.filter((shape, at) => !isCovered(shape, at)),
+      (shape) => sampled.has(shape) || shapes.some(matcherOf([shape])),
     );
     return this.#dataShapes;
   }
 
-  #atMost<T>(limit: number, items: readonly T[]): readonly T[] {
+  /** Beyond the limit, evicts the first items that are not in use, and then leaves out the last ones. */
+  #atMost<T>(limit: number, items: readonly T[], isInUse = (_: T) => true): readonly T[] {
+    if (items.length <= limit) return items;
     for (let excess = items.length - limit; excess > 0; excess -= 1) this.#onDropped();
-    return items.slice(0, limit);
+    const evicted = new Set(items.filter((item) => !isInUse(item)).slice(0, items.length - limit));
+    return items.filter((item) => !evicted.has(item)).slice(0, limit);
   }
 
   #name(live: LiveSelection, { policies }: Settings, nowMs: number): ReadonlyMap<string, DiscoveredResource> {
@@ -412,6 +500,10 @@ function mayNameLibrary({ isConfirmed, library }: DiscoveredLock): boolean {
   return isConfirmed || library?.keys.length !== 0;
 }
 
+function countWaiting({ guesses }: Choice): number {
+  return guesses.filter(({ obstacle }) => obstacle === TOO_MANY_PATTERNS).length;
+}
+
 function idOf({ library, category, shape }: KeyFamily): string {
   return `${library?.id ?? category} ${shape}`;
 }
@@ -424,7 +516,7 @@ function rulesOf(
   locks: readonly DiscoveredLock[],
   { resourceRules }: FoundSelection,
 ): FoundSelection['resourceRules'] {
-  const wanted = locks.flatMap((lock) => (lock.patterns.length > 0 && stableRuleFor(lock)) || []);
+  const wanted = locks.flatMap((lock) => stableRuleFor(lock) ?? []);
   const byPattern = new Map(wanted.map((rule) => [rule.pattern, rule]));
   for (const rule of resourceRules) if (byPattern.has(rule.pattern)) byPattern.set(rule.pattern, rule);
   return [...byPattern.values()].sort((a, b) => b.pattern.length - a.pattern.length);

@@ -12,7 +12,7 @@ import { mergeFamilies } from './merge-families.js';
 import { type Naming, nameResources } from './resources.js';
 import type { KeyFamily } from './seen-keys.js';
 
-interface Choice {
+export interface Choice {
   readonly selection: KeySelection;
   readonly locks: readonly SelectedLock[];
   readonly guesses: readonly LockCandidate[];
@@ -29,8 +29,9 @@ export interface Plan extends Naming, Teams, Omit<Choice, 'others'> {
 }
 
 /** Most key patterns that discovery creates. If it is ever reached, the user can replace several with a wider one. */
-const MAX_PATTERNS = 100;
-const MAX_IGNORED_EACH = 10;
+export const MAX_PATTERNS = 100;
+export const TOO_MANY_PATTERNS = 'there are too many patterns';
+export const MAX_IGNORED_EACH = 10;
 /** Groups of keys whose names differ in one segment are evaluated as one group if there are at least this many. */
 const LEAST_TO_JUDGE_TOGETHER = 5;
 
@@ -226,7 +227,7 @@ class Selector {
     const { shape } = family;
     if (!/[^*:/|#{}._\- ]/.test(shape))
       return { obstacle: 'their names have no fixed text to select them by' };
-    if (this.#keyPatterns.length >= MAX_PATTERNS) return { obstacle: 'there are too many patterns' };
+    if (this.#keyPatterns.length >= MAX_PATTERNS) return { obstacle: TOO_MANY_PATTERNS };
     // Fallback: one pattern for each first digit, which matches `order:17` but not `order:list`.
     const byDigit = [...'0123456789'].map((digit) => shape.replace('*', `${digit}*`));
     const patterns = [...libraryPatterns(family).map((pattern) => [pattern]), [shape], byDigit].find(

@@ -17,15 +17,24 @@ const MANY_SIBLINGS = 8;
  * @param resources resource names by shape: a key name with `*` for each id
  */
 export function siblingRules(resources: ReadonlyMap<string, string>): ResourceRule[] {
-  const variants = [...resources.keys()].flatMap((own) => variantsOf(own).map((shape) => ({ own, shape })));
+  return siblingGroups([...resources.keys()])
+    .filter(({ members }) => new Set(members.map((own) => resources.get(own))).size > 1)
+    .map(({ shape, name }) => ruleOf(shape, name));
+}
+
+/** Groups the shapes that differ in one word. A group's `shape` has `*` for that word, and `name` is its resource. */
+export function siblingGroups(
+  shapes: readonly string[],
+): { shape: string; name: string; members: string[] }[] {
+  const variants = shapes.flatMap((own) => variantsOf(own).map((shape) => ({ own, shape })));
   const groups = [...groupBy(variants, ({ shape }) => shape)].sort(([, a], [, b]) => b.length - a.length);
-  const left = new Set(resources.keys());
+  const left = new Set(shapes);
   return groups.flatMap(([shape, all]) => {
     const members = all.map(({ own }) => own).filter((own) => left.has(own));
     const name = members.length < MANY_SIBLINGS ? '' : steadyName(tidy(shape));
     if (name === '') return [];
     for (const own of members) left.delete(own);
-    return new Set(members.map((own) => resources.get(own))).size > 1 ? [ruleOf(shape, name)] : [];
+    return [{ shape, name, members }];
   });
 }
 
@@ -33,7 +42,7 @@ export function siblingRules(resources: ReadonlyMap<string, string>): ResourceRu
  * Variants of a key name pattern with `*` for one segment, or for all of a segment but its first or last word. The
  * widest come first.
  */
-function variantsOf(shape: string): string[] {
+export function variantsOf(shape: string): string[] {
   const parts = shape.split(SEGMENT_SEPARATOR);
   const variants = parts.flatMap((part, at) => {
     if (at % 2 === 1 || !hasText(part)) return [];

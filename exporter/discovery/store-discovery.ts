@@ -123,7 +123,8 @@ export class StoreDiscovery {
       db: this.#settings.redisUrl.db,
       written: (key, how) => this.#traced.written(key, how),
       proven: (hold) => {
-        if (this.#traced.proven(hold) && hold.expiredUs !== undefined) this.#judge();
+        if (this.#traced.proven(hold, this.#context.clock.monoMs()) && hold.expiredUs !== undefined)
+          this.#judge();
       },
     };
   }
@@ -198,7 +199,7 @@ export class StoreDiscovery {
       policies: JSON.stringify([...this.policies]),
     };
     const earlier = this.#discovered.resources;
-    this.#discovered.add(this.#traced.addTo(this.#seen), this.#settings, nowMs);
+    this.#discovered.add(this.#traced.addTo(this.#seen, nowMs), this.#settings, nowMs);
     this.policies = this.#policies();
     // Keep an example key of each resource that discovery no longer lists. With it the exporter finds the resource that
     // those keys belong to now, and removes the Prometheus series of the old one.

@@ -3,6 +3,8 @@ import type { KeyWrite, ProvenHold } from '../sources/trace/events.js';
 import { familyOfRelease, type KeyFamily } from './seen-keys.js';
 
 const MAX_SHAPES = { written: 5000, proven: 500 };
+/** A lock that only MONITOR has shown counts as sampled for this long after its last release. */
+const SAMPLED_MS = 86_400_000;
 
 /**
  * Evidence from MONITOR about the keys of each shape (a key name with `*` for each id). It is kept when discovery
@@ -13,44 +15,55 @@ export class TracedShapes {
    * How clients write the keys of each name pattern. One conditional write, such as SET NX, outweighs all unconditional
    * ones, because a lock's holder may renew with a plain SET.
    */
-  readonly #written = new Map<string, KeyWrite>();
-  readonly #proven = new Map<string, KeyFamily>();
+  readonly #written: Record<KeyWrite, Map<string, true>> = {
+    if_missing: new Map(),
+    unconditionally: new Map(),
+  };
+  readonly #proven = new Map<string, { readonly family: KeyFamily; readonly untilMs: number }>();
 
   written(key: string, how: KeyWrite): void {
     const shape = shapeOf(key);
-    const known = this.#written.get(shape);
-    const hasRoom = known !== undefined || this.#written.size < MAX_SHAPES.written;
-    if (hasRoom && known !== 'if_missing') this.#written.set(shape, how);
+    const { if_missing: conditional, unconditionally } = this.#written;
+    const isConditional = how === 'if_missing' || conditional.has(shape);
+    if (isConditional) unconditionally.delete(shape);
+    setLatest(isConditional ? conditional : unconditionally, shape, true, MAX_SHAPES.written);
   }
 
   /**
-   * Records that MONITOR showed a key being used as a lock. Returns true for the first such key of its name pattern.
+   * Records that MONITOR showed a key being used as a lock. Returns true unless a key of its name pattern was recently
+   * recorded.
    */
-  proven(hold: ProvenHold): boolean {
+  proven(hold: ProvenHold, nowMs: number): boolean {
     const shape = shapeOf(hold.key);
-    const family = this.#proven.has(shape) ? undefined : familyOfRelease(hold);
+    const known = this.#proven.get(shape);
+    const family = known?.family ?? familyOfRelease(hold);
     if (family === undefined) return false;
-    // Evict the oldest entry. That is safe, because `DiscoveredLocks` keeps a lock once it is found.
-    if (this.#proven.size >= MAX_SHAPES.proven) this.#proven.delete(this.#proven.keys().next().value ?? '');
-    this.#proven.set(shape, { ...family, traced: 'lock' });
-    return true;
+    // Eviction is safe, because `DiscoveredLocks` keeps a lock while it is in use.
+    setLatest(this.#proven, shape, { family, untilMs: nowMs + SAMPLED_MS }, MAX_SHAPES.proven);
+    return known === undefined || known.untilMs <= nowMs;
   }
 
   /** Marks groups of sampled keys with the evidence from MONITOR, and adds the locks that only MONITOR has shown. */
-  addTo(seen: readonly KeyFamily[]): readonly KeyFamily[] {
+  addTo(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
     const missing = new Map(this.#proven);
     const marked = seen.flatMap((family): KeyFamily[] => {
       const { shape, category } = family;
-      const proven = this.#proven.get(shape);
+      const proven = this.#proven.get(shape)?.family;
       if (proven === undefined)
-        return [
-          this.#written.get(shape) === 'unconditionally' ? { ...family, traced: 'overwritten' } : family,
-        ];
+        return [this.#written.unconditionally.has(shape) ? { ...family, traced: 'overwritten' } : family];
       if (category === 'brief') return [];
       if (category === 'data' && proven.category !== 'data') return [family];
       missing.delete(shape);
       return [{ ...family, traced: 'lock' }];
     });
-    return [...marked, ...missing.values()];
+    const recent = [...missing.values()].filter(({ untilMs }) => nowMs < untilMs);
+    return [...marked, ...recent.map(({ family }): KeyFamily => ({ ...family, traced: 'lock' }))];
   }
+}
+
+/** Sets an entry. Beyond the limit, evicts the entry that was set least recently. */
+function setLatest<T>(entries: Map<string, T>, shape: string, value: T, limit: number): void {
+  entries.delete(shape);
+  entries.set(shape, value);
+  if (entries.size > limit) entries.delete(entries.keys().next().value ?? '');
 }

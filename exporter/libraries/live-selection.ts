@@ -7,7 +7,7 @@ import {
   type ResourceRule,
 } from '../../contract/resource.js';
 import { shapeOf, steadyName, withoutIds } from './key-shape.js';
-import { type KeyPattern, type LockKeys, lockKeys, lockMatcher } from './patterns.js';
+import { type KeyPattern, type LockKeys, lockKeys, lockMatcher, prefixPattern } from './patterns.js';
 import { type KeyRecognizer, LockRecognizer } from './recognizer.js';
 import { createLockClassifier, type SelectionSettings, selectedPatterns } from './selection.js';
 
@@ -29,6 +29,10 @@ export interface FoundSelection {
   readonly siblings: readonly ResourceRule[];
   /** Keys that a found pattern matches, and that turned out to be no locks. */
   readonly ignore: readonly string[];
+  /** Key prefixes to watch for the patterns that begin with `*`. They select no keys. */
+  readonly prefixes?: readonly string[];
+  /** Resources that have priority within {@link MAX_FOUND_RESOURCES}. */
+  readonly admitted?: readonly string[];
 }
 
 export const NOTHING_FOUND: FoundSelection = {
@@ -56,7 +60,6 @@ export class LiveSelection {
   /** Whether the user selected this key, or gave a rule for it. */
   readonly isNamedByUser: (name: string) => boolean;
   readonly #givenKeys: LockKeys;
-  readonly #cap = new ResourceCap(MAX_FOUND_RESOURCES);
   #given: GivenSelection;
   #found = NOTHING_FOUND;
   #now: {
@@ -86,6 +89,11 @@ export class LiveSelection {
 
   get foundPatterns(): readonly KeyPattern[] {
     return selectedPatterns({ ...this.#found, keyPrefixes: [] });
+  }
+
+  /** The found patterns, followed by the known prefixes of those that begin with `*`. */
+  get foundToWatch(): readonly KeyPattern[] {
+    return [...this.foundPatterns, ...(this.#found.prefixes ?? []).map(prefixPattern)];
   }
 
   /** The user's patterns and the found ones. The list is replaced only when the settings change. */
@@ -140,6 +148,8 @@ export class LiveSelection {
     const byGiven = createLockClassifier(given);
     const byFound = createLockClassifier({ ...given, ...this.#found, locksOf });
     const safe = (resource: string) => (given.resources.includes(resource) ? resource : withoutIds(resource));
+    const cap = new ResourceCap(MAX_FOUND_RESOURCES);
+    for (const resource of this.#found.admitted ?? []) cap.admit(resource);
     return (key) => {
       const name = key.toString('latin1');
       if (this.isNamedByUser(name)) return byGiven(key);
@@ -147,11 +157,9 @@ export class LiveSelection {
       const found = safe(isGiven ? byGiven(key) : byFound(key));
       const joined = given.resources.includes(found) ? DEFAULT_RESOURCE : bySiblings(key);
       if (joined !== DEFAULT_RESOURCE) return joined;
-      if (isGiven) return found;
+      if (isGiven || (found !== DEFAULT_RESOURCE && given.resources.includes(found))) return found;
       // A queue may be named "default", or by an id alone.
-      return this.#cap.admit(
-        found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found,
-      );
+      return cap.admit(found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found);
     };
   }
 }

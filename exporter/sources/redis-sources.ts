@@ -184,7 +184,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       const selected = [...view.all()].filter(({ name }) => lockKeys.matches(name));
       selection.setFound(found);
       for (const { name } of selected) if (!lockKeys.matches(name)) view.vanish(name);
-      watch.setFound(selection.foundPatterns);
+      watch.setFound(selection.foundToWatch);
       if (sweep.sampler.state().status === 'ok') sweep.sampler.sampleSoon();
     },
     start: () => {

@@ -269,6 +269,115 @@ describe('siblings', () => {
   });
 });
 
+describe('limits', () => {
+  const DAY_MS = 86_400_000;
+  const word = (at: number) =>
+    `x${[...String(at).padStart(4, '0')].map((digit) => 'ghijmnpqrs'[Number(digit)]).join('')}`;
+  const keysOf = (form: string, count: number) => range(count).map((at) => form.replaceAll('NAME', word(at)));
+  const jobs = (keys: string[]) => (story: Story) => story.use(keys, () => `${UUID}:7`);
+
+  it.each([
+    ['NAME:import:17', '*:import:*', 'import'],
+    ['NAME:cart:lock', '*:cart:lock', 'cart'],
+    ['export:NAME:17', 'export:*:*', 'export'],
+    ['tenant:NAME:order:1', 'tenant:*:order:*', 'tenant:order'],
+  ])('tenants of %s that come one by one share the pattern %s', (form, pattern, name) => {
+    const { see, discovery, resourceOf } = start();
+    for (const key of keysOf(form, 12)) see(using(key));
+    expect(discovery.selection.keyPatterns).toEqual([pattern]);
+    expect([...discovery.policies.keys()]).toEqual([name]);
+    expect(resourceOf(form.replace('NAME', 'unseen'))).toBe(name);
+  });
+
+  it('600 tenants with data beside their locks fill no table, and give no name', () => {
+    const { see, discovery, resourceOf, coverage, state } = start();
+    see((story) => {
+      story.use([...keysOf('NAME:import:1', 600), 'zone:1']);
+      for (const key of keysOf('NAME:import:1:rows', 600)) story.set(key, '{}', null);
+    });
+    expect(['new:import:2', 'new:import:2:rows', 'zone:2'].map(resourceOf)).toEqual([
+      'import',
+      undefined,
+      'zone',
+    ]);
+    expect([...coverage.all.keys()]).toEqual(['import', 'zone']);
+    expect([discovery.selection.ignore, state.dropped]).toEqual([['*:import:*:*'], 0]);
+  });
+
+  it('tenants keep their prefixes and a listed name, also after a restart', () => {
+    const yaml = 'resources: { "late:import": { page: false } }';
+    const [first, next] = [start(yaml), start(yaml)];
+    first.see(using(...keysOf('NAME:import:1', 8)));
+    first.see(using('late:import:1'));
+    next.discovery.restore(savedDiscoverySchema.parse(first.discovery.save()));
+    expect(next.discovery.selection.prefixes).toEqual([...keysOf('NAME:import:', 8), 'late:import:']);
+    expect(['late:import:2', 'new:import:2'].map(next.resourceOf)).toEqual(['late:import', 'import']);
+  });
+
+  it('siblings share no prefix with other data', () => {
+    const { see, discovery } = start();
+    see((story) => {
+      story.use(keysOf('shop:NAME:1', 8));
+      story.set('shop:page:1', '{}', null);
+    });
+    expect(discovery.selection.keyPatterns).toHaveLength(8);
+  });
+
+  it('finished jobs whose ids are words make way at once', () => {
+    const { see, resourceOf, policyOf, state } = start();
+    const keys = keysOf('bull:mail:NAME:lock', 625);
+    for (const at of range(5)) see(jobs(keys.slice(at * 125, (at + 1) * 125)));
+    see(using('payout:1'));
+    expect([...new Set([...keys, 'payout:2'].map(resourceOf))]).toEqual(['mail', 'payout']);
+    expect([policyOf('payout')?.page, state.dropped]).toEqual([true, 0]);
+  });
+
+  it.each([
+    ['was used three nights ago stays', 3, 0, false],
+    ['is held stays', 30, 1, false],
+    ['is unused makes way', 5, 0, true],
+  ])('a pattern whose lock %s', (_, days, open, isEvicted) => {
+    const { see, prove, resourceOf, state, coverage } = start();
+    const keys = keysOf('NAME:1', 100);
+    for (const key of keys) prove(key);
+    see(() => {});
+    for (const key of keys) resourceOf(key);
+    Object.assign(state, { nowMs: days * DAY_MS, open });
+    coverage.of(word(0)).usedMs = state.nowMs - DAY_MS;
+    see(using('payout:1'));
+    expect(keys.filter((key) => !resourceOf(key))).toEqual(isEvicted ? [keys[1]] : []);
+    expect(resourceOf('payout:2')).toBe(isEvicted ? 'payout' : undefined);
+  });
+
+  it('an unused queue leaves its name to a new one', () => {
+    const { see, resourceOf, policyOf, state } = start();
+    see(jobs(keysOf('bull:NAME:1:lock', 100)));
+    expect(resourceOf('bull:mail:1:lock')).toBe('__other__');
+    state.nowMs += 5 * DAY_MS;
+    see(jobs(['bull:mail:1:lock']));
+    expect([resourceOf('bull:mail:1:lock'), policyOf('mail')?.page]).toEqual(['mail', true]);
+  });
+
+  it('shapes of data that is gone make way for new data', () => {
+    const { see, resourceOf } = start();
+    see(using('order:1'));
+    see((story) => {
+      for (const key of keysOf('order:1:NAME', 200)) story.set(key, '{}', null);
+    });
+    see((story) => story.set('order:1:total', '{}', null));
+    expect(resourceOf('order:2:total')).toBeUndefined();
+  });
+
+  it('the trace still tells data from locks after thousands of other shapes', () => {
+    const { see, discovery, resourceOf } = start();
+    discovery.uses.written('seat:1', 'if_missing');
+    for (const key of [...keysOf('NAME', 6000), 'version:1', 'seat:1'])
+      discovery.uses.written(key, 'unconditionally');
+    see(using('version:1', 'seat:1'));
+    expect(['version:1', 'seat:1'].map(resourceOf)).toEqual([undefined, 'seat']);
+  });
+});
+
 describe('data beside a lock', () => {
   it('is left out, also the parts that were not seen', () => {
     const { see, resourceOf, discovery } = start();
@@ -323,9 +432,9 @@ describe('settings by hand', () => {
     expect([...discovery.policies.keys()]).toEqual(['seat']);
   });
 
-  it('found prefixes get only the room that is left', () => {
+  it('found prefixes come after the given ones', () => {
     const prefixes = new WatchedPrefixes(['lock:', 'mine:'].map(prefixPattern), false);
-    prefixes.setFound(range(40).map((at) => prefixPattern(`found${at}:`)));
+    prefixes.setFound(range(30).map((at) => prefixPattern(`found${at}:`)));
     expect(prefixes.watched.slice(0, 2)).toEqual(['lock:', 'mine:']);
     expect(['mine:1', 'found1:1'].map((key) => prefixes.isFound(key))).toEqual([false, true]);
   });
