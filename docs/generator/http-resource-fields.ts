@@ -69,7 +69,7 @@ export const VERDICT_FIELDS: Fields<Verdict> = {
   troubles: ['list', 'What needs attention and is no loss, the most urgent first.'],
   warnings: [
     'list',
-    'Settings of Redis that can lose locks, and reasons why `--discover` may miss some. Each has `store`, `statement` and `advice`.',
+    'Settings of Redis that can lose locks, reasons why `--discover` may miss some, and risks of locks that may be intended. Each has `store`, `statement` and `advice`. A risk also has `resource`, and an old marker has `held`, as a trouble does.',
   ],
   resources: ['list', '`store`, `resource` and `answer` of each resource.'],
 };

@@ -78,7 +78,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: { ...HOLD_LIMIT, range: `${HOLD_LIMIT.range}; not with kind leader` },
     default: '–',
     description:
-      'A hold that lasts longer is trouble, and opens a ticket. Without it, the limit is ten times the longest released hold, and at least a minute.',
+      'A hold that lasts longer is trouble, and opens a ticket, even if the lock looks like a leader or a marker. Without it, the limit of a mutex is ten times the longest recent hold, and at least a minute.',
   },
   team: {
     type: TEAM,

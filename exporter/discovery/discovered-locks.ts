@@ -30,6 +30,8 @@ import { type KeyFamily, KeyHistory, total } from './seen-keys.js';
 import { dataShapesUnder, forAllSiblings, prefixesUnder, sharedPatterns } from './shared-patterns.js';
 import { siblingRules, variantsOf } from './siblings.js';
 
+/** The alerts remember a kind for half an hour, and then still look back on a quarter of an hour. */
+const KIND_MEMORY_MS = 45 * 60_000;
 /**
  * A newly found lock that was not yet seen to be released or to expire gets the kind `mutex` only after this time,
  * because the application may intend it to expire. The `discover` command observes keys for equally long.
@@ -54,10 +56,10 @@ export interface DiscoveredResource extends Resource {
    */
   readonly isConfirmed: boolean;
   /**
-   * The resource has had the kind `mutex`, which can page. The alert rules remember a past kind for a while, so an
+   * Until this time, the resource counts as a former `mutex`, which can page. The alert rules remember a past kind for a while, so an
    * expiry that made discovery change the kind can still page.
    */
-  readonly wasMutex: boolean;
+  readonly mutexUntilMs: number;
   /** One of the resource's keys, as a latin1 string. */
   readonly example: string;
   /** Monotonic time at which a key pattern was last added for this resource. */
@@ -454,7 +456,7 @@ export class DiscoveredLocks {
         ...{ name, locks, kind, isConfirmed, example: locks[0].example },
         selectedMs: Math.max(...locks.map(({ selectedMs }) => selectedMs)),
         isOfLibrary: locks.every(({ family }) => family.category === 'library'),
-        wasMutex: (kind === 'mutex' && isConfirmed) || this.resources.get(name)?.wasMutex === true,
+        mutexUntilMs: mutexUntilMs(kind === 'mutex' && isConfirmed, this.resources.get(name), nowMs),
       };
     });
     return new Map(resources.map((resource) => [resource.name, resource]));
@@ -498,6 +500,10 @@ export class DiscoveredLocks {
  */
 function mayNameLibrary({ isConfirmed, library }: DiscoveredLock): boolean {
   return isConfirmed || library?.keys.length !== 0;
+}
+
+function mutexUntilMs(isMutex: boolean, before: DiscoveredResource | undefined, nowMs: number): number {
+  return isMutex ? Infinity : Math.min(before?.mutexUntilMs ?? -Infinity, nowMs + KIND_MEMORY_MS);
 }
 
 function countWaiting({ guesses }: Choice): number {

@@ -151,7 +151,8 @@ export class StoreDiscovery {
   }
 
   wasMutex(resource: string): boolean {
-    return this.policies.has(resource) && this.#discovered.resources.get(resource)?.wasMutex === true;
+    const untilMs = this.#discovered.resources.get(resource)?.mutexUntilMs ?? -Infinity;
+    return this.policies.has(resource) && this.#context.clock.monoMs() < untilMs;
   }
 
   /**

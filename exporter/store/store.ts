@@ -377,6 +377,7 @@ export class Store implements ReportPort {
       isListed: this.settings.policies.has(resource) || isDiscovered,
       isFound: isDiscovered && this.settings.commonPolicy.page,
       isUnconfirmed: this.discovery.isUnconfirmed(resource),
+      isMarker: this.coverage.all.has(resource) && this.#uses.ofResource(resource).join() === 'marker',
       isGuessedToExpire: !this.settings.policies.has(resource) && this.#isGuessedToExpire(resource),
     };
   }

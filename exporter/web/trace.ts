@@ -35,6 +35,6 @@ function costText(stores: readonly StoreStatus[]): string {
   const mode = stores[0]?.trace.mode;
   if (most === undefined || mode === 'off') return '';
   const subject = mode === 'always' ? 'It' : 'While it is open, it';
-  const about = stores.length > 1 ? 'up to' : 'about';
-  return ` ${subject} costs Redis ${about} ${coreText(most.share)}, and reads ${sizeText(most.bytesPerS)} a second.`;
+  const each = stores.length > 1 ? ' for the busiest of these stores' : '';
+  return ` ${subject} costs Redis about ${coreText(most.share)}, and reads ${sizeText(most.bytesPerS)} a second${each}.`;
 }

@@ -131,7 +131,7 @@ export type TraceEvent = { readonly atUs: number } & (
     }
   // `command`: the name of the command that caused it.
   | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })
-  | (TracedKey & { readonly kind: 'failed_call'; readonly call: Call })
+  | (TracedKey & { readonly kind: 'failed_call'; readonly call: Call; readonly client: string })
   // Failed calls of this resource cannot be told from retries. Its earlier calls are void. Repeated while calls are left out.
   | (TracedKey & { readonly kind: 'calls_unknown' })
   // `detail`: a few words for people, such as "every 100 ms". It has no value of any key.

@@ -65,7 +65,9 @@ export function emitTraced(
       break;
     }
     case 'failed_call':
-      emit(callOf(event.call, 'refused', lockOf(event, atUs, origin)));
+      emit(
+        callOf(event.call, 'refused', Object.assign(lockOf(event, atUs, origin), { address: event.client })),
+      );
       break;
     case 'calls_unknown':
       emit({ kind: 'blind_spot', hides: 'calls', ...lockOf(event, atUs, origin) });

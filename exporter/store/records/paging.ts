@@ -25,6 +25,8 @@ export interface PolicyFacts {
   readonly isUnconfirmed?: boolean;
   /** The keys nearly always expire, and the settings do not say whether they should. They get few windows. */
   readonly isGuessedToExpire?: boolean;
+  /** Its keys only mark queued jobs, so no process holds them. */
+  readonly isMarker?: boolean;
   /**
    * `--discover` classed the resource as `mutex` until one of its keys expired, and as `unknown` since. The alert rules
    * look back half an hour for `kind="mutex"`, so this expiry can still page.
@@ -71,6 +73,7 @@ export function judgePaging(
   if (liveness.pages === 'yes') return liveness;
   if (token?.reason === 'unfollowed' && facts.isGuessedToExpire) return no('settings', NEVER_RELEASED);
   if (token) return token;
+  if (facts.isMarker) return no('settings', 'it marks a queued job, which no process holds');
   if (liveness.pages !== 'no') return liveness;
   return pagesOnExpiries(record, facts)
     ? { ...liveness, text: `only three expiries in 15 minutes do; ${liveness.text}` }

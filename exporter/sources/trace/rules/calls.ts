@@ -281,6 +281,7 @@ export class Calls {
       kind: 'failed_call',
       atUs,
       call: { waitMs, refusedAttempts },
+      client,
     });
   }
 

@@ -93,9 +93,9 @@ describe('a running hold', () => {
   it('has ten times the longest released hold, also after a restart', async () => {
     const first = await start();
     await first.usual();
-    await first.hold(90_000);
+    await first.hold(50_000);
     const { hang, clock, kinds } = await start('', first.end());
-    await hang(890_000);
+    await hang(490_000);
     expect(kinds()).toEqual([]);
     await clock.advance(20_000);
     expect(kinds()).toEqual(['overdue']);

@@ -52,6 +52,7 @@ it.each<[string, Case, string, RegExp]>([
     /40% of the time$/,
   ],
   ['no setting', { connections: undefined }, 'no needs_trace', /^add --watch-connections, or add --trace/],
+  ['a marker', { connections: undefined, isMarker: true }, 'no settings', /queued job/],
   ['too few releases', { isNormallyReleased: false }, 'no few_releases', /three releases/],
   ['a resource that is not listed', { isListed: false }, 'no settings', /name it/],
   [

@@ -24,7 +24,7 @@ const SUFFIX: Record<FamilySpec['unit'], RegExp> = {
   timestamp_seconds: /_timestamp_seconds$/,
   ratio: /_ratio$/,
   count: /^(?!.*_(seconds|ratio|bytes|info)$)/,
-  boolean: /(_up|_truncated|_incomplete|_watching|_tracing|_listed|_only|_successful|_would_page)$/,
+  boolean: /(_up|_truncated|_incomplete|_watching|_tracing|_listed|_only|_successful|_would_page|_expected)$/,
   info: /_info$/,
   bytes: /_bytes(_total)?$/,
 };
@@ -128,6 +128,7 @@ describe('the page and the catalogue agree', () => {
     metrics.publishStandings([{ resource: 'stock', unreported: 2, orphans: 1, reportingWithoutExpiry: 0 }]);
     const hot = { attempts: 12, holds: 4, contendedRatio: 0.5, busyRatio: 0.75, meanHoldMs: 1500 };
     metrics.publishSources([['stock', 'watch']], () => 'redisson');
+    metrics.publishExpectedRefusals([['stock', true]]);
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishSaving('ok');
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);

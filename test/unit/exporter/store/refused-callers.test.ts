@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import type { Use } from '../../../../exporter/model/figures.js';
+import type { CallEvent } from '../../../../exporter/model/traced-events.js';
+import { Habit } from '../../../../exporter/store/uses/habit.js';
+import { RefusedCallers } from '../../../../exporter/store/uses/refused-callers.js';
+
+/** For five minutes, a hold ends every `everyS`, and a caller is refused every second. */
+function play({ use = 'mutex', outcome = 'timeout', everyS = 10, holdMs = 2000, releasesUntilS = 300 }) {
+  const refused = new RefusedCallers();
+  const habit = new Habit();
+  const call = { key: 'job', resource: 'jobs', outcome } as CallEvent;
+  for (let second = 1; second <= 300; second += 1) {
+    const nowMs = second * 1000;
+    refused.refused(call, { use: use as Use, isKnown: false, habit }, nowMs);
+    if (second % everyS !== 0 || second > releasesUntilS) continue;
+    habit.released({ owner: undefined, heldMs: holdMs, leaseMs: 60_000, isRenewed: false }, nowMs);
+    refused.released('job', holdMs, nowMs);
+  }
+  return refused;
+}
+
+it.each([
+  ['the losers of a scheduled job', {}, false],
+  ['the standbys of a leader', { use: 'leader', releasesUntilS: 20 }, false],
+  ['the callers of a throttle', { use: 'expiring', releasesUntilS: 20 }, false],
+  ['a lock that was never released', { releasesUntilS: 0 }, false],
+  ['single tries at a busy lock', { outcome: 'contended', holdMs: 9900 }, false],
+  ['a mutex whose releases have stopped', { releasesUntilS: 100 }, true],
+  ['a mutex that is nearly always busy', { holdMs: 9900 }, true],
+])('decides whether work suffers for %s', (_, how, suffers) => {
+  expect(play(how).suffers('jobs', 300_000)).toBe(suffers);
+});
+
+it('forgets callers that have stopped', () => {
+  const refused = play({ holdMs: 9900 });
+  expect([refused.suffers('jobs', 500_000), refused.resources(500_000)]).toEqual([false, ['jobs']]);
+  expect(refused.resources(2_000_000)).toEqual([]);
+});
