@@ -21,11 +21,17 @@ const MAX_SWEEP_DELAY_MS = 300_000;
  * have delayed that write. Undefined if there was none.
  */
 export function disturbedBy(
-  { hold, firstSeen }: KnownKey,
+  { hold, firstSeen, heldSince, facts }: KnownKey,
   ended: Disturbances = {},
 ): Disturbance | undefined {
   const writtenMs = hold?.extendedMs ?? firstSeen.monoMs - MAX_SWEEP_DELAY_MS;
+  // A thread whose release was lost re-enters that hold at its next call, which looks like a renewal.
+  const mayReenter = facts.owner?.thread !== undefined;
+  const sinceMs = {
+    stall: writtenMs,
+    failover: mayReenter ? Math.min(writtenMs, heldSince.monoMs) : writtenMs,
+  };
   return (['failover', 'stall'] as const).find(
-    (kind) => writtenMs <= (ended[kind] ?? Number.NEGATIVE_INFINITY) + BACKLOG_MS,
+    (kind) => sinceMs[kind] <= (ended[kind] ?? Number.NEGATIVE_INFINITY) + BACKLOG_MS,
   );
 }

@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { disturbedBy } from '../../../../../exporter/sources/keys/disturbances.js';
+import type { KnownKey } from '../../../../../exporter/sources/keys/known-key.js';
+
+it.each([
+  ['a thread that may have re-entered after a lost release', { thread: '21' }, 5000, 'failover'],
+  ['a thread that took the lock after the failover', { thread: '21' }, 20_000, undefined],
+  ['a holder that cannot re-enter', undefined, 5000, undefined],
+])('judges a write long after a failover by %s', (_, owner, sinceMs, expected) => {
+  const key = { hold: { extendedMs: 40_000 }, heldSince: { monoMs: sinceMs }, facts: { owner } };
+  expect(disturbedBy(key as KnownKey, { failover: 10_000 })).toBe(expected);
+});
