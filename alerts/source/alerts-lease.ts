@@ -1,10 +1,12 @@
-import { RENEW_LATE } from '../../exporter/libraries/all.js';
+import { RENEW_LATE } from '../../exporter/model/late-renewals.js';
 import { notAcquired } from './not-acquired.js';
 import {
   bridged,
   counted,
   duration,
   increases,
+  indent,
+  lasting,
   policy,
   quantile,
   RESOURCE,
@@ -128,17 +130,20 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
     {
       ...common,
       // An open alert does not notify again when its value rises.
-      signal: 'event',
       labels: { sign: 'further_hold' },
-      expr: `max by (${RESOURCE}) (\n  ${hanging('')}\n  >\n  ${hanging(` offset ${duration(durations.troubleKeep)}`)}\n)\n${noLeader}`,
+      expr: `${furtherHangs(durations, job)}\n${noLeader}`,
       pending: durations.troubleFor,
-      says: 'one more lock hangs, beside those of the open ticket. Such locks: {{ $value | printf "%.0f" }}.',
+      says: 'one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}.',
     },
   ];
 }
 
-function hanging(offset: string): string {
-  return `sum by (${RESOURCE_AT}) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}${offset})`;
+/** The rise in the number of hanging locks, where some hung before. */
+function furtherHangs({ bridge, troubleKeep }: Thresholds['durations'], job: string): string {
+  const gauge = 'troubled_keys{reason=~"stuck|overdue|left_over"}';
+  const sum = (locks: string) => `sum by (${RESOURCE_AT}) (\n  ${indent(locks)}\n)`;
+  const before = `redis_lock_${gauge} offset ${duration(troubleKeep)}`;
+  return `max by (${RESOURCE}) (\n  ${indent(`${sum(lasting(gauge, bridge, job))}\n-\n${sum(before)}`)}\n) > 0`;
 }
 
 function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {

@@ -11,6 +11,8 @@ tests:
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x70 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockWatchdogRunaway
@@ -49,7 +51,7 @@ tests:
               sign: oldest_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2."
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -66,11 +68,11 @@ tests:
               severity: warning
               page: "false"
               subject: renewal
-              signal: event
+              signal: state
               sign: further_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): one more lock hangs, beside those of the open ticket. Such locks: 2. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: 1."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -88,7 +90,7 @@ tests:
               sign: oldest_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2."
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -97,11 +99,26 @@ tests:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 72m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
             value: 1
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 74m
         exp_samples: []
+  - name: "fires: a scrape fails, and that of another job does not"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1 stale 1x27 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="probe", instance="10.0.0.1:9722"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x70 stale 1x78
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
+            value: 1
   - name: "fires: a resource with an ordinary policy"
     interval: 1m
     input_series:
@@ -109,44 +126,46 @@ tests:
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x70 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 71m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
             value: 1
-  - name: fires after a scrape outage of ten minutes in which it happened
+  - name: fires across a failed scrape
     interval: 1m
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
-        values: 1x64 stale _x9 1x75
+        values: 1x68 stale 1x80
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
-        values: _x65 stale _x9 1x24 stale _x50
+        values: _x69 stale 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x68 stale 1x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
-        eval_time: 76m
+        eval_time: 71m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
             value: 1
-  - name: "silent: a restart long after"
+  - name: fires across a restart of the exporter
     interval: 1m
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
-        values: 1x114 stale 1x34
+        values: 1x68 stale 1x80
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
-        values: _x70 1x29 stale _x14 stale _x35
+        values: _x69 stale 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x68 stale 1x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
-        eval_time: 116m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
-        eval_time: 120m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
-        eval_time: 130m
-        exp_samples: []
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
+            value: 1
   - name: fires without a label cluster
     interval: 1m
     input_series:
@@ -154,12 +173,51 @@ tests:
         values: 1x150
       - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x70 1x29 stale _x50
+      - series: up{namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 71m
         exp_samples:
-          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="event", sign="further_hold"}
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
             value: 1
+  - name: "silent: the second hold ends within a minute"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1 stale _x79
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: the first hang"
     interval: 1m
     input_series:

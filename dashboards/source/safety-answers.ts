@@ -1,6 +1,6 @@
-import { RENEW_LATE } from '../../exporter/libraries/all.js';
 import { groupBy as groupItems } from '../../exporter/model/basics.js';
 import { COUNTS } from '../../exporter/model/counts.js';
+import { RENEW_LATE } from '../../exporter/model/late-renewals.js';
 import {
   TROUBLE_LIMITS,
   TROUBLES,

@@ -19,6 +19,3 @@ export function libraryById(id = ''): Library | undefined {
 export function worksWithoutExpiry(id?: string): boolean {
   return libraryById(id)?.hasNoExpiry ?? false;
 }
-
-/** Matches, in PromQL, the ids of the libraries whose default renewal comes near the end of the lease. */
-export const RENEW_LATE = LIBRARIES.flatMap(({ id, punctualUse }) => (punctualUse ? [id] : [])).join('|');

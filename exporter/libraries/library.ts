@@ -54,8 +54,6 @@ export interface Library {
   readonly markers?: RegExp;
   /** Matches the names that look as if they had an id, although each is another task. */
   readonly fixedNames?: RegExp;
-  /** Set if its default renewal comes late: the share of a lease up to which that is still punctual. */
-  readonly punctualUse?: number;
   /** The key has no TTL, and the lock ends with the last of its holders. Default false. */
   readonly endsWithHolders?: boolean;
   /** Its locks are fields of a hash that also holds other data, so a large hash may hide them. Default false. */

@@ -3,6 +3,7 @@ import { entryOfObserved } from '../findings/timeline.js';
 import { libraryById } from '../libraries/all.js';
 import { lateHolderSigns } from '../libraries/late-holder.js';
 import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '../model/events.js';
+import { PUNCTUAL_USE } from '../model/late-renewals.js';
 import type { CallEvent, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
 import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
@@ -134,8 +135,7 @@ export class ObservedHolds {
   #noteLeaseUse({ resource, library, renewals, peakUse = 0 }: ReleaseEvent): void {
     if (peakUse <= TROUBLE_LIMITS.nearLease) return;
     const record = this.#context.coverage.of(resource);
-    const isPunctual =
-      Boolean(renewals) && peakUse <= (libraryById(library ?? record.library)?.punctualUse ?? 0);
+    const isPunctual = Boolean(renewals) && peakUse <= (PUNCTUAL_USE.get(library ?? record.library) ?? 0);
     record.nearLeaseMs[isPunctual ? 'punctual' : 'other'] = this.#context.clock.monoMs();
   }
 

@@ -1,6 +1,5 @@
 import type { Party } from '../findings/finding.js';
 import { measuredTime, shortTime } from '../model/durations.js';
-import type { TroubledLock } from '../store/troubles.js';
 import { shortPartyText } from './names.js';
 import { countText, keyText, plainText, shellWord } from './plain.js';
 
@@ -35,11 +34,13 @@ export function usualText({ usualHoldMs }: { readonly usualHoldMs?: number | und
   return usualHoldMs ? `Other holds take at most ${measuredTime(usualHoldMs)}.` : '';
 }
 
+interface Blocking {
+  readonly leftMs?: number | null | undefined;
+  readonly refused?: { readonly calls: number; readonly address?: string | undefined } | undefined;
+}
+
 /** Sentences about how long a lock will stay, and whom it has refused; empty if neither is known. */
-export function blockingText(
-  { leftMs, refused }: Pick<TroubledLock, 'leftMs' | 'refused'>,
-  kind = '',
-): string {
+export function blockingText({ leftMs, refused }: Blocking, kind = ''): string {
   const left = leftMs && kind !== 'stuck' ? `It expires in ${shortTime(leftMs)}.` : '';
   const from = refused?.address ? `, the last from ${plainText(refused.address)}` : '';
   return [left, refused && `It has refused ${countText(refused.calls, 'call')}${from}.`]

@@ -66,7 +66,7 @@ function prefer(pid: number): void {
 
 /** Series whose value is a time, a measured duration, or a count of the exporter's own turns. */
 const MEASURED_SERIES =
-  /_(timestamp_seconds|sum|hold_seconds|duration_seconds|last_hold_lease_ratio|trace_open_seconds_total|trace_bytes_total|sample_skipped_total)\b/;
+  /_(timestamp_seconds|sum|hold_seconds|duration_seconds|last_hold_lease_ratio|trace_(open|cpu)_seconds_total|trace_bytes_total|sample_skipped_total)\b/;
 /** `steps` divides counts by the clock, and `vanished` depends on which sweep came last. */
 const MEASURED_FIELD = /(Us|Ms)$|^(time|uptimeS|leaseUseP99|steps|skippedTicks|vanished|epoch|version)$/;
 
@@ -76,6 +76,7 @@ export const REAL_TIME: Required<Mask> = {
   text: (text) =>
     text
       .replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:<port>')
+      .replace(/[\d.]+% of a core, and reads [\d.]+ \w+/g, '<cost>')
       .replace(/\b[0-9a-f]{40}\b/g, '<server>')
       .replace(/(\d{4}-\d\d-\d\d[ T])?\d\d:\d\d:\d\d(\.\d+)?Z?( +-?\d+\.\d{3}\b)?/g, '<time>')
       // A random id such as 4821d907315d is no number of days.

@@ -58,7 +58,7 @@ async function measure(name: string, value: Buffer, writesPerS: number): Promise
     return judge('trace', title, shares, isLasting ? 0.05 : 0.4, details, 'at_most');
   } finally {
     stopLoad();
-    await Promise.all(exporters.map(({ process }) => process.kill('SIGKILL')));
+    await Promise.all(exporters.map(({ process: child }) => child.kill('SIGKILL')));
     await Promise.all(servers.map((server) => server.stop()));
   }
 }

@@ -98,13 +98,11 @@ export function seriesName(metric: string, labels: Readonly<Record<string, strin
 
 function firing(proof: Proof, summary: string): object {
   const alertname = `RedisLock${proof.alert}`;
-  const { beside } = proof;
-  const besideAt = (minute: number): Proof[] =>
-    beside ? [{ ...proof, labels: beside.labels, says: minute < ONSET ? beside.before : beside.after }] : [];
+  const beside = proof.beside ? [{ ...proof, ...proof.beside }] : [];
   const at = (minute: number, own: Proof[]) => ({
     eval_time: `${minute}m`,
     alertname,
-    exp_alerts: [...own, ...besideAt(minute)].map((one) => ({
+    exp_alerts: [...own, ...beside].map((one) => ({
       exp_labels: labelsOf(one),
       exp_annotations: annotationsOf(one, summary),
     })),

@@ -28,8 +28,8 @@ export interface Proof {
   readonly says: string;
   /** The alert whose runbook it links to. Default: its own. */
   readonly runbook?: string;
-  /** Another sign of the same alert, which fires throughout: its labels, and its description before and after the onset. */
-  readonly beside?: { readonly labels: Proof['labels']; readonly before: string; readonly after: string };
+  /** Another sign of the same alert, which fires throughout. */
+  readonly beside?: Pick<Proof, 'labels' | 'says'>;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
   /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */

@@ -24,7 +24,6 @@ export const NODE: readonly Library[] = [
     traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: valueLike(new RegExp(`^${HEX_32}$`)),
-    punctualUse: 1,
     expiry: 'given by the caller; renewed shortly before its end with `using`',
     advice: {
       // The errors of redlock 5 and 4. redlock-universal only returns false.
@@ -52,7 +51,6 @@ export const NODE: readonly Library[] = [
     // A Mutex or Semaphore object keeps its identifier for all its holds.
     isTokenReused: true,
     shows: ['name', 'start'],
-    punctualUse: 0.9,
     expiry: '10 s, renewed at four fifths of it',
     advice: {
       logs: {

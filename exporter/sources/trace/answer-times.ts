@@ -11,7 +11,7 @@ export interface AnswerTimesOptions {
 
 /** Time between probes. Neither is a multiple of 100 ms, the period in which Linux applies a CPU limit. */
 const PROBE_MS = { calm: 1030, alert: 230 };
-/** Probes are frequent while the stream adds this share of a core. */
+/** From this share of a core on, the stream may be the cause of slow answers, and probes are frequent. */
 const ALERT_COST = 0.01;
 /** An answer is slow if it takes `factor` times the usual time, and `ms` more. */
 const SLOW = { factor: 1.5, ms: 25 };
@@ -80,8 +80,8 @@ export class AnswerTimes {
 
   #judge({ isSlow, limitMs }: { readonly isSlow: boolean; readonly limitMs: number }): void {
     const trial = this.#trial;
-    const isOpen = trial === undefined && this.#options.openCost() !== undefined;
-    this.#evidence = isOpen ? [...this.#evidence, isSlow].slice(-EVIDENCE.of) : [];
+    const isSuspect = trial === undefined && (this.#options.openCost() ?? 0) >= ALERT_COST;
+    this.#evidence = isSuspect ? [...this.#evidence, isSlow].slice(-EVIDENCE.of) : [];
     if (this.#evidence.filter(Boolean).length >= EVIDENCE.slow) this.#trial = { limitMs, probes: 0, slow: 0 };
     if (trial === undefined) return;
     trial.probes += 1;

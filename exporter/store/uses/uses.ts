@@ -72,7 +72,7 @@ export class Uses {
     const uses = groups.flatMap((group) => {
       const held = { resource, key: undefined, library, isRenewed: group.habit.counts.renewals > 0 };
       const { use, isKnown, habit } = this.#decide(held, group);
-      return use !== 'mutex' || isKnown || habit.counts.released > 0 ? [use] : [];
+      return isKnown || hasShown(use, group, habit) ? [use] : [];
     });
     return [...new Set(uses)].sort();
   }
@@ -137,6 +137,14 @@ export class Uses {
     if (group.use === 'marker') return known('marker');
     return learned(isRenewed && habit.isKept(key) ? 'leader' : 'mutex');
   }
+}
+
+/** A few renewals of a key with an id may be those of a first long job. */
+function hasShown(use: Use, { isFixed }: KeyGroup, { counts }: Habit): boolean {
+  if (use !== 'leader') return use !== 'mutex' || counts.released > 0;
+  return (
+    isFixed || counts.terms > 0 || counts.renewals > TROUBLE_LIMITS.stuckLeases * Math.max(1, counts.granted)
+  );
 }
 
 /** Markers with a lease are a group of their own, because a library's mode that lets them expire has the same names. */

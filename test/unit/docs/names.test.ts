@@ -17,6 +17,7 @@ const OTHERS = [
   '--max-semi-space-size',
   '--max-old-space-size',
   '--cluster',
+  '--bigkeys',
   '--minutes',
   '--rounds',
   '--turn-ms',

@@ -126,6 +126,15 @@ it('names a lock with a long lease that is older than the exporter', async () =>
   expect(answers().verdict().troubles).toMatchObject([{ kind: 'blocking', held: { key: KEY } }]);
 });
 
+it('names a further hang beside the oldest', async () => {
+  const { usual, keep, answers } = await start();
+  await usual();
+  for (const key of [KEY, 'lock:stock:2']) await keep(key, 70_000);
+  expect(answers().verdict().troubles).toMatchObject([
+    { held: { key: KEY }, others: [{ key: 'lock:stock:2' }] },
+  ]);
+});
+
 describe('what is learned', () => {
   it('accepts a hold that was reported only once it keeps ending well', async () => {
     const { usual, keep, troubles } = await start();

@@ -739,10 +739,16 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
-              >
-              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
-            )
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
+              -
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -754,10 +760,16 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"})
-              >
-              sum by (cluster, namespace, job, store, resource, instance) (redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m)
-            )
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
+              -
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -766,11 +778,11 @@ groups:
           severity: warning
           page: "false"
           subject: renewal
-          signal: event
+          signal: state
           sign: further_hold
         annotations:
           summary: A Redis lock is held far longer than usual
-          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): one more lock hangs, beside those of the open ticket. Such locks: {{ $value | printf \"%.0f\" }}.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}.'
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
