@@ -27,6 +27,8 @@ tests:
         values: 0+1.334x150
       - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0+1.334x150
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x150
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockLeaseNearlyUsedUp
@@ -77,6 +79,8 @@ tests:
         values: 0+1.334x150
       - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0+1.334x150
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
@@ -108,6 +112,8 @@ tests:
         values: 0+1.334x88 stale 120.06+1.334x60
       - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0+1.334x88 stale 120.06+1.334x60
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x88 stale 1x60
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
         eval_time: 102m
@@ -137,6 +143,8 @@ tests:
         values: 0+1.334x88 1.334+1.334x61
       - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0+1.334x88 1.334+1.334x61
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x88 stale 1x60
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
         eval_time: 102m
@@ -166,6 +174,8 @@ tests:
         values: 0+1.334x150
       - series: redis_lock_renewals_per_hold_count{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 0+1.334x150
+      - series: redis_lock_resource_library_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
         eval_time: 102m
@@ -195,6 +205,8 @@ tests:
         values: "0x150"
       - series: redis_lock_renewals_per_hold_count{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: "0x150"
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redisson"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLeaseNearlyUsedUp", alertstate="firing"}
         eval_time: 60m

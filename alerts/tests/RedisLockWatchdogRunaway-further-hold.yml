@@ -104,6 +104,21 @@ tests:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 74m
         exp_samples: []
+  - name: "fires: beside a lock that lacks an expiry"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="no_expiry"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+        values: _x70 1x29 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
+            value: 1
   - name: "fires: a scrape fails, and that of another job does not"
     interval: 1m
     input_series:
@@ -187,7 +202,7 @@ tests:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
-        values: _x70 1 stale _x79
+        values: _x89 1 stale _x60
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150
     promql_expr_test:
@@ -222,7 +237,42 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
-        values: _x70 1x29 stale _x50
+        values: _x89 1x10 stale _x50
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a second exporter shows the same hang"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.2:9722", store="main", resource="stock", reason="overdue"}
+        values: _x89 1x61
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 60m
@@ -257,7 +307,7 @@ tests:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="no_expiry"}
-        values: _x70 1x29 stale _x50
+        values: _x89 1x61
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 60m
@@ -292,7 +342,7 @@ tests:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
-        values: _x70 1x29 stale _x50
+        values: _x89 1x10 stale _x50
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="leader", page="true", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:

@@ -65,6 +65,10 @@ const LONG_HOLD: Proof = {
 
 const OLD_HANG = gauge('redis_lock_troubled_keys', { ...AT_RESOURCE, reason: 'overdue' }, () => 1);
 
+const OLD_ENDLESS = { ...OLD_HANG, labels: { ...OLD_HANG.labels, reason: 'no_expiry' } };
+/** The alert is brief, so a silent case begins just before a minute that is checked. */
+const later = (line: Line) => during(line, (now) => now >= 89);
+
 const FURTHER_HOLD: Proof = {
   alert: 'WatchdogRunaway',
   variant: 'further-hold',
@@ -77,13 +81,20 @@ const FURTHER_HOLD: Proof = {
   labels: { severity: 'warning', page: 'false', subject: 'renewal', signal: 'state', sign: 'further_hold' },
   scope: 'resource',
   says: 'one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: 1.',
-  alsoFires: unscraped(troubled('stuck'), ONSET + 1, withGap(OLD_HANG, ONSET + 1, 1)),
+  alsoFires: {
+    'beside a lock that lacks an expiry': [OLD_HANG, OLD_ENDLESS, troubled('stuck')],
+    ...unscraped(troubled('stuck'), ONSET + 1, withGap(OLD_HANG, ONSET + 1, 1)),
+  },
   beside: { labels: LONG_HOLD.labels, says: LONG_HOLD.says },
   silent: {
-    'the second hold ends within a minute': [OLD_HANG, troubled('stuck', ONSET + 1), UP],
-    'the first hang': [troubled('stuck')],
-    'a lock that only lacks an expiry': [OLD_HANG, troubled('no_expiry')],
-    'a leader': [OLD_HANG, troubled('stuck'), policyLine({ kind: 'leader' })],
+    'the second hold ends within a minute': [OLD_HANG, later(troubled('stuck', 90)), UP],
+    'the first hang': [later(troubled('stuck'))],
+    'a second exporter shows the same hang': [
+      OLD_HANG,
+      later({ ...OLD_HANG, labels: { ...OLD_HANG.labels, instance: '10.0.0.2:9722' } }),
+    ],
+    'a lock that only lacks an expiry': [OLD_HANG, later(OLD_ENDLESS)],
+    'a leader': [OLD_HANG, later(troubled('stuck')), policyLine({ kind: 'leader' })],
   },
   skip: ON_GAUGES,
 };

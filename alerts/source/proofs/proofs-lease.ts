@@ -109,7 +109,11 @@ export const LEASE_PROOFS: readonly Proof[] = [
   {
     alert: 'LeaseNearlyUsedUp',
     why: '20 renewed holds in 15 minutes are the floor; 2 % use between 0.8 and 0.9 of a lease before it is extended.',
-    lines: [...nearly(PEAK, AT_RESOURCE, 1.334, 0.02668), ...renewedHolds(1.334)],
+    lines: [
+      ...nearly(PEAK, AT_RESOURCE, 1.334, 0.02668),
+      ...renewedHolds(1.334),
+      gauge('redis_lock_resource_library_info', { ...AT_RESOURCE, library: 'redisson' }, () => 1),
+    ],
     notYet: 90,
     firesAt: 102,
     labels: { ...WARNING, subject: 'lease' },

@@ -170,7 +170,8 @@ describe('promtool proves that the team', () => {
           values: '1x4000',
         });
       }
-      expect(expected, name).toHaveLength(1);
+      // That proof also expects the open ticket, at each of its three times.
+      expect(expected, name).toHaveLength(name.includes('further-hold') ? 4 : 1);
       const test = JSON.stringify({
         ...file,
         tests: [{ interval, input_series: series, alert_rule_test: checks }],
