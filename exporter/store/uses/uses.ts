@@ -126,7 +126,10 @@ export class Uses {
   #decide({ resource, key, library, isRenewed }: UsedKey, group: KeyGroup): KeyUse {
     const { clock, coverage, ownPolicyOf } = this.#context;
     const { kind, holdLimitMs } = ownPolicyOf(resource);
-    const habit = coverage.of(resource).habits.of(group, clock.wallMs());
+    const { habits, hasClient } = coverage.of(resource);
+    const own = habits.of(group, clock.wallMs());
+    // A lock client reports every release, also those that Redis does not show, but without its key.
+    const habit = hasClient && !group.isFixed && own.usualMs === undefined ? habits.whole : own;
     const known = (use: Use) => ({ use, isKnown: true, habit });
     const learned = (use: Use) => ({ use, isKnown: false, habit });
     if (kind === 'leader') return known('leader');

@@ -182,6 +182,7 @@ describe('with --trace always', () => {
   };
   const failed: TraceEvent = {
     kind: 'failed_call',
+    client: '10.0.0.2:4000',
     ...KEY,
     call: { waitMs: 0, refusedAttempts: 1 },
     atUs: at(5),
