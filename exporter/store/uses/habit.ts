@@ -54,6 +54,8 @@ export interface EndedHold {
   readonly key?: string | undefined;
   readonly owner: string | undefined;
   readonly heldMs: number;
+  /** `heldMs` may include a time in which the key was not watched, such as a restart of the exporter. */
+  readonly isEstimated?: boolean;
   /** `null`: it had no expiry. */
   readonly leaseMs: number | null | undefined;
   readonly isRenewed: boolean;
@@ -221,6 +223,7 @@ export class Habit {
       this.#freedOwner = undefined;
       return;
     }
+    if (hold.isEstimated && this.usualMs && heldMs <= TROUBLE_LIMITS.longHoldMs) return;
     const isLongest = heldMs > before.period.ms;
     if (isLongest) this.#longest = { owner, before };
     const hadLimit = isRenewed

@@ -204,6 +204,7 @@ function endedOf({
     key,
     owner,
     heldMs,
+    isEstimated: holdMs === undefined && source === 'watch',
     leaseMs: leaseMs ?? (holdMs === undefined ? undefined : null),
     isRenewed: Boolean(renewals),
   };
