@@ -38,5 +38,5 @@ it.each([
   [{ stall: 7000 }, undefined],
   [{ stall: 30_000, failover: 20_000 }, 'failover'],
 ])('a hold that was last written at 10 s is touched by the disturbances %j: %s', (ended, cause) => {
-  expect(disturbedBy({ hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
+  expect(disturbedBy({ facts: {}, hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
 });
