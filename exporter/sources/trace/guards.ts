@@ -87,6 +87,8 @@ export class Guards {
   #wasBehind = false;
   /** A check has stopped the stream for lack of memory, and would have seen a large value. */
   #hasStopped = false;
+  /** The end of the last pause of this process that outlasted a lease. Redis took its input meanwhile without a stream. */
+  #resumedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: GuardOptions) {
     this.#options = options;
@@ -145,12 +147,15 @@ export class Guards {
     if (before?.serverId !== now.serverId || now.atMs - before.atMs > MAX_UNREAD_MS) return undefined;
     const usualBytes = (before.bytesPerS * (now.atMs - before.atMs)) / MS_PER_SECOND;
     const extraBytes = (now.inputBytes ?? 0) - (before.inputBytes ?? 0) - usualBytes;
-    const stop = this.#judge(now, Math.max(shownBytes, this.#hasStopped ? 0 : extraBytes));
+    const isExplained = this.#hasStopped || this.#resumedMs > before.atMs;
+    const stop = this.#judge(now, Math.max(shownBytes, isExplained ? 0 : extraBytes));
     return stop?.isLargeValue ? stop : undefined;
   }
 
   async #read(clientId?: string): Promise<Reading | Stopped> {
     const { node, clock, protection } = this.#options;
+    if (clock.monoMs() - (this.#readings.at(-1)?.atMs ?? Infinity) > LEASE_MS)
+      this.#resumedMs = clock.monoMs();
     const { id: serverId } = await node.readServerInfo();
     const needsKeyspace = this.#readings.length === 0 || this.evictionPolicy === 'volatile-lru';
     const list: BatchCommand[] = clientId === undefined ? [] : [['CLIENT', 'LIST', 'ID', clientId]];
