@@ -40,6 +40,8 @@ const PROJECTS: readonly Project[] = [
       'test/behaviour/watch-and-trace.test.ts',
       'test/e2e/{saved-findings,watched-libraries}.test.ts',
       'test/redis/exporter/sources/watch/watch.test.ts',
+      // Beside other tests, Redis answers so slowly that `auto` closes its stream.
+      'test/redis/exporter/sources/trace/modes.test.ts',
     ],
     maxWorkers: 1,
     isolate: false,

@@ -59,7 +59,7 @@ const READ_LIMITS: readonly BatchCommand[] = [
   ['CONFIG', 'GET', 'maxmemory-clients'],
 ];
 
-/** What one check has read. */
+/** The server's memory and traffic at one check. */
 interface Reading {
   readonly atMs: number;
   readonly serverId: string | null;

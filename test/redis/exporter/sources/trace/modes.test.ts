@@ -244,8 +244,7 @@ describe('auto', () => {
     await waitFor(() => store.seen.bytes > bytes + 5e6, { what: 'a window above the budget' });
     await late.release();
     expect(await store.untilEvent('lost', key)).toMatchObject({ streamMode: 'after-expiry', proof: 'token' });
-    // On a busy machine, Redis really answers more slowly beside this stream.
-    expect(store.warnings.filter((line) => !line.includes('answers got slower'))).toEqual([]);
+    expect(store.warnings).toEqual([]);
   });
 
   it('keeps to a budget that the user has set, and says which losses do not page', async () => {
