@@ -19,6 +19,8 @@ export const scenario: Scenario = {
     const { workers, monitor } = await startSite(lab);
     const [a, b] = [await workers.process('A'), await workers.client('B')];
 
+    // Without earlier holds, a renewed lock is taken for a leader's.
+    for (let hold = 0; hold < 3; hold += 1) await (await b.acquire(UNLIMITED, PATIENT)).release();
     await a.ask('acquire', { key: UNLIMITED, ...WATCHED, maxHoldMs: 1e10 });
     const stuck = await a.ask('acquire', { key: LIMITED, ...WATCHED });
     const next = await b.acquire(LIMITED, PATIENT);
