@@ -45,6 +45,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   ],
   renewals: [COUNT, 'Extensions of a lease.'],
   notOwned: [COUNT, 'Releases that found the lock gone: "unlock returned 0".'],
+  unmatched: [
+    'number, or absent',
+    'The part of `notOwned` that came from bugs of the application, and not after a loss.',
+  ],
   lost: [COUNT, 'Holds that lost their lock. Those given up at `maxHoldMs` do not count.'],
   overruns: [COUNT, 'Watched locks that expired while their holder was alive.'],
   expired: [COUNT, 'Watched locks that expired without a release.'],

@@ -172,6 +172,8 @@ interface TraceHints {
   readonly releasesByDelete?: boolean;
   /** Matches the keys that it releases with a plain DEL, although its other releases have a token. */
   readonly deletedKeys?: RegExp;
+  /** It sends a release after a refused attempt. Default false. */
+  readonly cleansUp?: boolean;
   /** Each retry of a call has a new token. Default false. */
   readonly hasTokenPerAttempt?: boolean;
   /** A second script sets the lease right after the grant, and is no renewal. Default false. */

@@ -4,6 +4,7 @@ import { type Teams, teamOf } from '../config/teams.js';
 import { groupBy, MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
+import type { UnmatchedCause } from '../model/traced-events.js';
 import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
 import {
   type CountOwn,
@@ -160,6 +161,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     /** @param name as `nameOf` gave it */
     countUnwatched: (name: string, ms: number) =>
       samples.unwatched_seconds_total.series(name).inc(ms / MS_PER_SECOND),
+    countUnmatched: (resource: string, cause: UnmatchedCause) =>
+      ledger.release_unmatched_total.series(names.shownAs(resource), cause).inc(),
     countLikelyLost: (resource: string) => ledger.likely_lost_total.series(names.shownAs(resource)).inc(),
     /** @param count 0 creates the series, for a resource whose overruns can be seen */
     countOverruns: (resource: string, count: number) =>

@@ -27,6 +27,8 @@ export const COUNTS = {
   },
   renewals: { metrics: ['renewals_total'], from: 'both' },
   notOwned: { metrics: ['release_not_owned_total'], from: 'both' },
+  /** Unlocks that returned 0 by a bug of the application, and not after a loss. */
+  unmatched: { metrics: ['release_unmatched_total'], from: 'redis' },
   /** A hold that ends at `maxHoldMs` is given up on purpose. */
   lost: { metrics: ['lost_total'], where: { label: 'detected_by', isNot: ['max_hold'] }, from: 'both' },
   givenUp: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'max_hold' }, from: 'client' },

@@ -43,6 +43,8 @@ export interface CountedFigures {
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
   readonly renewals: number | null;
   readonly notOwned: number | null;
+  /** The part of `notOwned` that came from bugs of the application, and not after a loss. Absent if 0. */
+  readonly unmatched?: number;
   readonly lost: number | null;
   readonly overruns: number | null;
   readonly expired: number | null;

@@ -46,6 +46,8 @@ export interface AfterEnd extends ObservedEnd {
 export type LateCommand = AfterEnd & {
   /** `connection`: the command has no token that identifies the holder, so another thread may have sent it. */
   readonly proof: 'token' | 'connection';
+  /** It came on the connection of the grant, where nothing else explains it. Default false. */
+  readonly isOnlySender?: boolean;
   /** The first grant to another since the end. */
   readonly next: ObservedGrant | undefined;
   /** Only a deposed master has the lock, and the command went to the new one. Default false. */
@@ -73,12 +75,29 @@ export type UnreleasedEvent =
 /** The way in which a resource is locked hides its calls, its losses or its whole holds from the trace. */
 type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls' | 'losses' | 'holds' };
 
+/**
+ * Why a release freed nothing although no lock was lost. `wrong_token`: it probably came from the holder, with a token that
+ * differs from the stored one. `not_holder`: its caller never had the lock, or had already released it.
+ */
+export type UnmatchedCause = 'wrong_token' | 'not_holder';
+
+/** Its `owner` is that of the hold that it was probably meant for. */
+export type UnmatchedRelease = OfLock & {
+  readonly kind: 'unmatched_release';
+  readonly cause: UnmatchedCause;
+};
+
 /** An event of the trace. It describes holds as the watch does, and calls and losses as clients do. */
-export type TracedEvent = { readonly streamMode: StreamMode } & (
-  | Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>
+export type TracedEvent = {
+  readonly streamMode: StreamMode;
+} & ( // `isKnownByConnection`, of a release: a late holder would be recognised without a random token.
+  | (Exclude<ObservedEvent, ExpiredEvent | DroppedEvent> & {
+      readonly isKnownByConnection?: boolean | undefined;
+    })
   | CallEvent
   | UnreleasedEvent
   | BlindSpot
+  | UnmatchedRelease
 );
 
 /** The trace's answer to an event of the watch or a sweep. */

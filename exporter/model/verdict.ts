@@ -182,6 +182,12 @@ export const TROUBLES = {
     advice:
       'New callers wait until each dead waiter has timed out. Delete the queue to end that now, and stop processes gracefully so that they leave it.',
   },
+  wrong_token: {
+    statement: 'unlocks return 0 because their token does not match, so locks stay until they expire',
+    brief: 'unlocks free nothing',
+    advice:
+      'The release sends another value than the lock has. Use the same token and the same serializer for both: a serializer often wraps the value of SET, but not the arguments of a script.',
+  },
   failing_calls: {
     statement: 'most calls to acquire a lock fail',
     brief: 'most calls fail',

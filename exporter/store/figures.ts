@@ -153,12 +153,14 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   // Report acquire calls as unknown if neither a lock client nor continuous MONITOR counts them now, and none has
   // failed. Showing the old count with 0 failures would suggest that none has failed since.
   const calls = seesCalls || sumOf(steps, 'failedCalls') > 0 ? count('calls', seesCalls) : null;
+  const unmatched = sumOf(steps, 'unmatched');
   return {
     calls,
     failedCalls: count('failedCalls', calls !== null),
     holds: count('holds', followsHolds(sources)),
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),
+    ...(unmatched > 0 && { unmatched, notOwned: unmatched + sumOf(steps, 'notOwned') }),
     lost: count('lost', has('client', 'trace')),
     overruns: count('overruns', exists('overruns') && has('watch')),
     expired: count('expired', has('watch')),

@@ -1,5 +1,6 @@
 import { worksWithoutExpiry } from '../libraries/all.js';
 import { groupBy } from '../model/basics.js';
+import { RECENT_MS } from '../model/figures.js';
 import { TROUBLES } from '../model/verdict.js';
 import type { KnownKey } from '../sources/keys/known-key.js';
 import { type SampledStore, showLock } from './troubles.js';
@@ -14,10 +15,15 @@ const WITHOUT_EXPIRY = {
   statement: 'locks are taken without an expiry, so one would stay forever if its holder died',
   advice: TROUBLES.no_expiry.advice,
 };
+const UNMATCHED = {
+  statement: 'unlocks return 0 because their caller does not have the lock, or sends another token',
+  advice:
+    'That is a bug of the application, and no lost lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
+};
 
 /** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */
 export function lockWarnings(sampled: SampledStore): Warning[] {
-  return [...oldMarkers(sampled), ...withoutExpiry(sampled)];
+  return [...oldMarkers(sampled), ...withoutExpiry(sampled), ...unmatched(sampled)];
 }
 
 function oldMarkers(sampled: SampledStore): Warning[] {
@@ -44,4 +50,11 @@ function withoutExpiry({ store, records, policyOf }: SampledStore): Warning[] {
       ? [{ store, resource, ...WITHOUT_EXPIRY }]
       : [];
   });
+}
+
+function unmatched({ store, records, wrongTokens, monoMs }: SampledStore): Warning[] {
+  const troubled = new Set(wrongTokens.recent(monoMs));
+  return [...records]
+    .filter(([resource, { unmatchedMs }]) => monoMs - unmatchedMs < RECENT_MS && !troubled.has(resource))
+    .map(([resource]) => ({ store, resource, ...UNMATCHED }));
 }

@@ -4,7 +4,13 @@ import { libraryById } from '../libraries/all.js';
 import { lateHolderSigns } from '../libraries/late-holder.js';
 import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '../model/events.js';
 import { PUNCTUAL_USE } from '../model/late-renewals.js';
-import type { CallEvent, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
+import type {
+  CallEvent,
+  TraceAnswer,
+  TracedEvent,
+  UnmatchedRelease,
+  UnreleasedEvent,
+} from '../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
 import type { ConnectionWatch } from '../sources/connections/connection-watch.js';
 import type { KnownKey } from '../sources/keys/known-key.js';
@@ -15,9 +21,10 @@ import { UnknownEnds, type UnknownEndsContext } from './unknown-ends.js';
 import { UnreleasedHolds, type UnreleasedHoldsContext } from './unreleased-holds.js';
 import type { RefusedCallers } from './uses/refused-callers.js';
 import type { Uses } from './uses/uses.js';
+import { WrongTokens } from './wrong-tokens.js';
 
 export interface ObservedHoldsContext
-  extends UnreleasedHoldsContext,
+  extends Omit<UnreleasedHoldsContext, 'isMutex' | 'onProven'>,
     Pick<UnknownEndsContext, 'tracedSinceUs'> {
   readonly store: string;
   readonly hotKeys: HotKeys;
@@ -37,12 +44,18 @@ export interface ObservedHoldsContext
 export class ObservedHolds {
   readonly #context: ObservedHoldsContext;
   readonly unreleased: UnreleasedHolds;
+  readonly wrongTokens = new WrongTokens();
   readonly #unknownEnds: UnknownEnds;
   #last: { readonly key: string; readonly lock: string } | undefined;
 
   constructor(context: ObservedHoldsContext) {
     this.#context = context;
-    this.unreleased = new UnreleasedHolds(context);
+    this.unreleased = new UnreleasedHolds({
+      ...context,
+      meaningOf: (expiry) => (this.#hadWrongToken(expiry) ? 'meant' : context.meaningOf(expiry)),
+      isMutex: (expiry) => this.#isMutex(expiry),
+      onProven: (resource) => context.reach.lost(resource),
+    });
     this.#unknownEnds = new UnknownEnds({
       ...context,
       count: context.metrics.countUnknownEnd,
@@ -71,7 +84,8 @@ export class ObservedHolds {
     // An unknown end has the time of the last reading, which may be from before the stream that shows the release.
     const change = (event.kind === 'unwatched' && event.early?.release) || event;
     const isTraced = reach.covers(change, trace.tracedSinceUs);
-    this.#context.uses.observed(event);
+    const hadWrongToken = event.kind === 'expired' && this.#hadWrongToken(event);
+    if (!hadWrongToken) this.#context.uses.observed(event);
     this.unreleased.changeRead(event);
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(event.resource, 0);
@@ -98,7 +112,7 @@ export class ObservedHolds {
         { ...trace, isFollowed: isTraced || trace.isFollowed },
         connections,
       );
-      if (!event.mayBeRelease && !event.disturbedBy) record.ended('expired');
+      if (!event.mayBeRelease && !event.disturbedBy && !hadWrongToken) record.ended('expired');
     } else if (!isTraced) this.#count(event);
   }
 
@@ -110,7 +124,11 @@ export class ObservedHolds {
     // A window does not count an eviction, which therefore stays an unknown end of the watch.
     if (event.kind === 'release' || (event.kind === 'ended' && !(isWindow && event.isEvicted)))
       this.#unknownEnds.traced(event);
+    if (event.kind === 'release' || event.kind === 'renew') this.wrongTokens.acquit(event);
+    if ('isKnownByConnection' in event && event.kind === 'release' && !isWindow)
+      reach.released(resource, () => event.isKnownByConnection === true && this.#isMutex(event));
     if ('end' in event) this.#afterEnd(event);
+    else if (event.kind === 'unmatched_release') this.#countUnmatched(event);
     else if (isWindow && event.kind === 'release') return;
     else if ('attempts' in event) {
       if (reach.knowsCalls(resource)) this.#countCall(event);
@@ -123,6 +141,25 @@ export class ObservedHolds {
       findings.holderSeen(event);
       if (!reach.isMisread(resource)) this.#count(event);
     } else if (event.kind !== 'unwatched' && !reach.isMisread(resource)) this.#count(event);
+  }
+
+  /** Whether a release on the connection of the grant may page. A holder of other keys need not be at work. */
+  #isMutex(end: ExpiredEvent | ReleaseEvent): boolean {
+    const { uses, kindOf } = this.#context;
+    return ['mutex', 'try'].includes(kindOf(end.resource)) && uses.ofEvent(end).use === 'mutex';
+  }
+
+  #hadWrongToken(expiry: ExpiredEvent): boolean {
+    return this.wrongTokens.expired(expiry, this.#context.clock.monoMs());
+  }
+
+  #countUnmatched(release: UnmatchedRelease): void {
+    const { metrics, reach, kindOf, coverage, clock } = this.#context;
+    const { resource, cause } = release;
+    if (reach.isMisread(resource)) return;
+    metrics.countUnmatched(resource, cause);
+    coverage.of(resource).unmatchedMs = clock.monoMs();
+    if (cause === 'wrong_token' && kindOf(resource) !== 'cron') this.wrongTokens.add(release);
   }
 
   #learn(release: ReleaseEvent): void {

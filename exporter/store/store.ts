@@ -424,6 +424,7 @@ export class Store implements ReportPort {
       policyOf: (resource) => this.policyOf(resource),
       uses: this.#uses,
       refused: this.#refused,
+      wrongTokens: this.#observed.wrongTokens,
       knowsCalls: (resource) => sources.tracing.state().mode === 'always' && this.#reach.knowsCalls(resource),
       hasReturned: (owner) => this.ledger.hasReturned(owner),
       monoMs: this.#context.clock.monoMs(),

@@ -30,6 +30,7 @@ function troubledKeys(sampled: SampledStore) {
   for (const { key } of held.slice(0, PREFETCHED_LOCKS)) partiesOf(key, sources, monoMs);
   const all = [
     ...held.map(({ kind, key }) => ({ kind, resource: key.resource })),
+    ...sampled.wrongTokens.recent(monoMs).map((resource) => ({ kind: 'wrong_token', resource })),
     ...sources.blocks
       .deadQueues()
       .map(({ key }) => ({ kind: 'dead_waiters', resource: sources.view.resourceOf(key) })),

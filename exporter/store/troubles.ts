@@ -15,6 +15,7 @@ import { leaseUseOf, type RecentCounts, sumOf } from './figures.js';
 import { heldMsOf, type LockParties, partiesOf } from './held-locks.js';
 import { usualHoldMs } from './hold-limits.js';
 import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';
+import type { WrongTokens } from './wrong-tokens.js';
 
 /** A problem that needs attention but is not a lost lock. `docs/reference/http-api.md` describes the fields. */
 export interface Trouble {
@@ -59,6 +60,7 @@ export interface TroubledLock extends ShownKey, LockParties {
 export interface SampledStore extends LockJudge {
   readonly store: string;
   readonly sources: LockJudge['sources'] & Pick<RedisSources, 'blocks'>;
+  readonly wrongTokens: Pick<WrongTokens, 'recent'>;
   /** Whether the trace shows the refused calls of a resource now. */
   readonly knowsCalls: (resource: string) => boolean;
 }
@@ -78,6 +80,9 @@ export function findTroubles(input: TroubleInput): Trouble[] {
   const { sampled } = input;
   const all = [
     ...(sampled ? [...heldTroubles(sampled), ...deadWaiters(sampled), ...refusals(sampled)] : []),
+    ...(sampled?.wrongTokens.recent(sampled.monoMs) ?? []).map((one) =>
+      troubleOf('wrong_token', input.store, one),
+    ),
     ...countedTroubles(input),
   ];
   const each = groupBy(all, ({ kind, resource, cause }) => JSON.stringify([kind, resource, cause]));

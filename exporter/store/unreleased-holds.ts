@@ -53,6 +53,9 @@ export interface UnreleasedHoldsContext {
   readonly leaseUse: Pick<LeaseUseLog, 'add'>;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   readonly meaningOf: (expiry: ExpiredEvent) => ExpiryMeaning;
+  readonly isMutex: (expiry: ExpiredEvent) => boolean;
+  /** Called when a late command has proven a loss. */
+  readonly onProven: (resource: string) => void;
   readonly onGuessedExpiry: (resource: string) => void;
   /** Whether this library is only guessed from the token format. */
   readonly isGuess: (library: string | undefined) => boolean;
@@ -88,7 +91,7 @@ interface UnreleasedHold {
   isExpiryCounted: boolean;
   /** The hold is already counted in `lost_total`. */
   isLost: boolean;
-  holder: 'unknown' | 'likely_alive' | 'run_alive' | 'token_seen';
+  holder: 'unknown' | 'likely_alive' | 'run_alive' | 'proven';
   /** Redis server time at which the holder's process was known to be alive after the expiry. Undefined until then. */
   aliveUs: number | undefined;
   length: 'pending' | 'withheld' | 'counted';
@@ -115,12 +118,7 @@ interface DropFacts {
 }
 
 /** Evidence about a holder, the weakest first. */
-const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
-  'unknown',
-  'likely_alive',
-  'run_alive',
-  'token_seen',
-];
+const HOLDER_STATES: readonly UnreleasedHold['holder'][] = ['unknown', 'likely_alive', 'run_alive', 'proven'];
 
 /**
  * Decides, for each hold that ended without a release, how it ended and whether its holder was still alive. Change
@@ -146,7 +144,8 @@ const HOLDER_STATES: readonly UnreleasedHold['holder'][] = [
  * - `run_alive`: its process used any lock after the expiry, or no connection to Redis closed. This counts as an
  *   overrun (work that outlasted its lease), and the finding says so. It is not checked if Redis stalled or failed over
  *   during the hold.
- * - `token_seen`: it sent a late command with its lock token. The finding becomes `lost`, whatever the end was.
+ * - `proven`: it sent a late command with its lock token, or one that nobody else can have sent. The finding
+ *   becomes `lost`, whatever the end was.
  * Each kind of evidence has a counter, which is incremented even if stronger evidence came first.
  *
  * `length` says whether the hold's duration is in the metrics:
@@ -432,27 +431,33 @@ export class UnreleasedHolds {
     } else this.#expire(hold, end);
   }
 
+  #proves({ meaning, failover }: UnreleasedHold, { proof, isOnlySender = false, end }: LateCommand): boolean {
+    if (proof === 'token') return true;
+    return isOnlySender && meaning === 'unreleased' && !failover && this.#context.isMutex(end);
+  }
+
   #lose(hold: UnreleasedHold, event: LateCommand & { readonly kind: 'lost' }): void {
     const { clock, metrics, findings, findingLog, note } = this.#context;
     const { by, serverUs, key, end, endedBy } = event;
-    const hasToken = event.proof === 'token';
-    if (mayBeMeant(hold) && hold.meaning !== 'meant' && !hasToken) return;
+    const isProven = this.#proves(hold, event);
+    if (mayBeMeant(hold) && hold.meaning !== 'meant' && !isProven) return;
+    if (isProven) this.#context.onProven(hold.resource);
     // The cause `stall` assumes that Redis answered so late that the caller gave up and never used the lock. This
     // holder has sent a command for the lock since, so clear the cause.
     if (hold.cause === 'stall') hold.cause = undefined;
-    if (hold.failover && (hasToken || hold.isLostUnlessTraced)) this.#countLost(hold);
-    else if (hasToken && !hold.isLost) metrics.tracedLosses.record(event);
+    if (hold.failover && (isProven || hold.isLostUnlessTraced)) this.#countLost(hold);
+    else if (isProven && !hold.isLost) metrics.tracedLosses.record(event);
     else if (!hold.isLost) metrics.countLikelyLost(hold.resource);
-    hold.isLost ||= hasToken;
+    hold.isLost ||= isProven;
     const certain = hold.isLost;
-    strengthenEvidence(hold, hasToken ? 'token_seen' : 'likely_alive');
+    strengthenEvidence(hold, isProven ? 'proven' : 'likely_alive');
     hold.trace = { holder: 'came_back', by, backUs: serverUs };
-    note(hold.lock, entryOfLate(event, clock.wallMs()), key);
+    note(hold.lock, entryOfLate(event, clock.wallMs(), { isProven }), key);
     const facts: Partial<ShownFinding> = {
       kind: certain ? 'lost' : 'likely_lost',
       certain,
       cause: endedBy === 'expired' ? causeOfExpiry(end) : 'deleted',
-      provenBy: hasToken ? by : null,
+      provenBy: isProven ? by : null,
       ...holderFacts(hold),
       ...lateFacts(event),
     };
@@ -495,18 +500,20 @@ export class UnreleasedHolds {
     event: TracedEvent & Exclude<LateCommand, { readonly kind: 'lost' }>,
   ): void {
     const { clock, metrics, note } = this.#context;
-    const hasToken = event.proof === 'token';
-    if (hasToken) metrics.tracedLosses.record(event);
-    note(hold.lock, entryOfLate(event, clock.wallMs()), event.key);
+    const isProven = this.#proves(hold, event);
+    // An earlier command has made the loss only likely.
+    if (isProven && hold.holder !== 'proven') this.#lose(hold, { ...event, kind: 'lost', by: event.kind });
+    if (isProven) metrics.tracedLosses.record(event);
+    note(hold.lock, entryOfLate(event, clock.wallMs(), { isProven }), event.key);
     hold.trace = { ...hold.trace, holder: 'came_back' };
     if (event.kind === 'release') {
       hold.trace = { ...hold.trace, releasedUs: event.serverUs };
       // Count the release only if MONITOR runs continuously. When it runs only after expiries, it sees the failed
       // releases but not the successful ones.
-      if (hasToken && event.streamMode === 'always') metrics.recordEvent({ ...event, holdMs: undefined });
-      // If the release has no lock token, measure the hold only up to its expiry: the release may be another thread's,
+      if (isProven && event.streamMode === 'always') metrics.recordEvent({ ...event, holdMs: undefined });
+      // Without proof, measure the hold only up to its expiry: the release may be another thread's,
       // and too long a hold time can trigger a page.
-      this.#countLength(hold, hasToken ? event : event.end);
+      this.#countLength(hold, isProven ? event : event.end);
     }
     this.#amend(hold, lateFacts(event));
   }
@@ -631,9 +638,13 @@ function lateFacts(event: LateCommand): Partial<ShownFinding> {
   return { ...(isRelease && { suspectUntilUs: event.serverUs }), ...(other && { other, others: [other] }) };
 }
 
-function entryOfLate(event: LateCommand, atMs: number): TimelineEntry {
+function entryOfLate(
+  event: LateCommand,
+  atMs: number,
+  { isProven }: { readonly isProven: boolean },
+): TimelineEntry {
   const { kind, source, serverUs, serverId, owner, ownerInfo, address, library: app, holdMs: spanMs } = event;
   const outcome = event.kind === 'lost' ? event.by : event.outcome;
-  const reason = kind === 'lost' && event.proof === 'connection' ? 'by_connection' : undefined;
+  const reason = kind === 'lost' && !isProven ? 'by_connection' : undefined;
   return { kind, source, outcome, reason, serverUs, serverId, atMs, spanMs, owner, app, address, ownerInfo };
 }

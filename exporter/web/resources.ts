@@ -224,7 +224,13 @@ function failedCell({ calls, failedCalls, sources }: ResourceFigures): Html | Un
   return figure(percentText((failedCalls ?? 0) / calls), `of ${amount(calls, 'call')}`);
 }
 
-function notOwnedCell({ notOwned, sources }: ResourceFigures): Html | Unmeasured {
+function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html | Unmeasured {
+  if (notOwned && unmatched)
+    return figure(
+      notOwned.toLocaleString('en'),
+      `${unmatched.toLocaleString('en')} without a loss`,
+      notOwned > unmatched ? 'bad' : 'warn',
+    );
   if (notOwned !== null) return figure(notOwned.toLocaleString('en'), undefined, notOwned > 0 && 'bad');
   if (sources.includes('trace')) return dash('not all followed');
   return lateCommands(sources);

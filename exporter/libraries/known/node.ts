@@ -48,6 +48,7 @@ export const NODE: readonly Library[] = [
     keys: ['mutex:*', 'semaphore:*'],
     name: /^(?:mutex|semaphore):(?<resource>[^:]+):/s,
     read: either(valueLike(SEMAPHORE_TOKEN), membersLike(SEMAPHORE_TOKEN, 'startedAtMs')),
+    trace: { cleansUp: true },
     // A Mutex or Semaphore object keeps its identifier for all its holds.
     isTokenReused: true,
     shows: ['name', 'start'],

@@ -24,6 +24,7 @@ export const OTHERS: readonly Library[] = [
     id: 'redsync',
     title: 'redsync',
     language: 'Go',
+    trace: { cleansUp: true },
     checked: { read: 'commit 5560bd2' },
     traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
@@ -114,7 +115,7 @@ export const OTHERS: readonly Library[] = [
     keys: ['redlock:*'],
     name: /^redlock:(?<resource>[^:]+):/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
-    trace: { retakesOnRenewal: true },
+    trace: { retakesOnRenewal: true, cleansUp: true },
     expiry: 'given by the caller, renewed at half of it',
     advice: {
       // Its renewal sets a missing key again.

@@ -77,6 +77,7 @@ function libraryOf(form: LockForm): Library {
     title: `The lock client of this package: ${form}`,
     read: isShared(form) ? membersLike(token, 'endsAtMs') : valueLike(token),
     companions: isQueued(form) ? [QUEUE] : [],
+    trace: { cleansUp: true },
     isOnManyMasters: form === 'redlock',
     note: NOTES[form],
     unlock: UNLOCKS[form],

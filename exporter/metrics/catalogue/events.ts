@@ -152,7 +152,7 @@ export const EVENT_FAMILIES = {
     ...OR_TRACED,
     labels: [...RESOURCE, 'cause'],
     seeds: NOT_OWNED_OUTCOMES.map((cause) => [cause]),
-    help: 'Releases that found the lock gone (expired) or another\'s (stolen): "unlock returned 0". A traced release counts only with its token.',
+    help: 'Releases that found the lock gone (expired) or another\'s (stolen): "unlock returned 0". A traced release counts only if it proves a loss; see also redis_lock_release_unmatched_total.',
     on: {
       release: ({ outcome }, series) => {
         if (outcome === 'expired' || outcome === 'stolen') series.get(outcome).inc();
@@ -177,7 +177,7 @@ export const EVENT_FAMILIES = {
     sources: ['client', 'trace', 'watch'],
     labels: [...RESOURCE, 'detected_by'],
     seeds: [...LOST_BY, 'sample'].map((by) => [by]),
-    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command with its token after the end of the lock. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. These two series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas.',
+    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command after the end of the lock, with its token or as the only possible sender. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. These two series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas.',
     on: {
       lost: ({ by }, series) => series.get(by).inc(),
       ghost_holder: (_, series) => series.get('sample').inc(),

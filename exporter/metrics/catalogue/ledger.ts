@@ -58,7 +58,14 @@ export const LEDGER_FAMILIES = {
     type: 'counter',
     ...LAZY,
     sources: ['trace', 'watch'],
-    help: 'Holds that were probably lost: they were open at a failover and missing on the new master, or their traced connection came back after their end with a command that has no token, such as a plain DEL. Neither is proof, so no alert pages on it. A hold whose loss is proven later also counts in redis_lock_lost_total.',
+    help: 'Holds that were probably lost: they were open at a failover and missing on the new master, or their traced connection came back after their end with a command that has no token, and that another caller may have sent. Neither is proof, so no alert pages on it. A hold whose loss is proven later also counts in redis_lock_lost_total.',
+  },
+  release_unmatched_total: {
+    type: 'counter',
+    ...LAZY,
+    sources: ['trace_always'],
+    labels: ['store', 'resource', 'cause'],
+    help: 'Traced releases that freed nothing although no lock was lost: "unlock returned 0" by a bug of the application. cause="wrong_token": the holder probably sent another token than it stored. cause="not_holder": the caller never had the lock, or had already released it. A library’s clean-up after a refusal does not count. No alert pages on it.',
   },
   orphan_keys: {
     ...GAUGE,

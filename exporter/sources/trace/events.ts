@@ -1,6 +1,6 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
-import type { TraceAnswer, TracedEvent } from '../../model/traced-events.js';
+import type { TraceAnswer, TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
 import type { LargeValues } from './large-values.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
@@ -68,8 +68,10 @@ export interface Lapse {
 export interface Comeback {
   readonly hold: TracedHold;
   readonly lapse: Lapse;
-  /** `connection`: the command has no token that identifies the holder, so this is only likely, and never pages. */
+  /** `connection`: the command has no token that identifies the holder. */
   readonly proof: 'token' | 'connection';
+  /** It came on the connection of the grant, where nothing else explains it. Default false. */
+  readonly isOnlySender?: boolean;
   /** The first hold that was granted to another since the lapse. */
   readonly next: TracedHold | undefined;
   /** Another holds the lock now. Default false. */
@@ -105,13 +107,21 @@ export type BlindSpot = 'unknown_command' | 'partial_script' | 'shared_address';
 /**
  * A conclusion from the stream, at `atUs` by Redis's clock. An event is final, so one that is in doubt comes a little
  * later. A hold begins with `granted`, unless it began before the stream, and has exactly one last event: `released`,
- * `late_release`, `silent` or `unfollowed`. Only with `waitForTokenMs` can a holder still come back after `silent`.
+ * `late_release`, `silent` or `unfollowed`. Only with `waitForTokenMs` can a holder still come back after `silent`,
+ * or after an unusual delete that was taken for its release.
  * Locks of our own client give no events unless the tracer is asked for them.
  */
 export type TraceEvent = { readonly atUs: number } & (
   | { readonly kind: 'granted'; readonly hold: TracedHold; readonly call: Call | undefined }
   | { readonly kind: 'renewed'; readonly hold: TracedHold; readonly leftMs: number | undefined }
-  | { readonly kind: 'released'; readonly hold: TracedHold }
+  // `isKnownByConnection`: a late holder of this resource would be recognised without a random token.
+  | { readonly kind: 'released'; readonly hold: TracedHold; readonly isKnownByConnection?: boolean }
+  // A release freed nothing, and is no late holder's. `owner`: the hold that it was probably meant for.
+  | (TracedKey & {
+      readonly kind: 'unmatched_release';
+      readonly cause: UnmatchedCause;
+      readonly owner: string | undefined;
+    })
   | { readonly kind: 'lapsed'; readonly hold: TracedHold; readonly lapse: Lapse }
   // Once for each hold, at the first sign of life after the lapse. `check`: any command but a release or a renewal.
   | (Comeback & { readonly kind: 'lost'; readonly by: 'release' | 'renew' | 'check' })

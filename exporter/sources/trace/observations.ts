@@ -3,7 +3,7 @@ import type { Observation, ObservedEnd, ObservedGrant } from '../../model/events
 import type { StreamMode, TracedEvent } from '../../model/traced-events.js';
 import type { Call, Comeback, Lapse, Mistake, TracedHold, TracedKey, TraceEvent } from './events.js';
 
-/** With these, a late holder cannot be recognised. */
+/** With these, no token identifies a late holder. */
 const TOKENLESS: ReadonlySet<Mistake> = new Set(['plain_del', 'get_then_del', 'constant_token']);
 
 export interface StreamOrigin {
@@ -40,8 +40,15 @@ export function emitTraced(
       break;
     case 'released':
       emit(
-        Object.assign(measure(event.hold, atUs, origin), { kind: 'release', outcome: 'released' } as const),
+        Object.assign(measure(event.hold, atUs, origin), {
+          kind: 'release',
+          outcome: 'released',
+          isKnownByConnection: event.isKnownByConnection,
+        } as const),
       );
+      break;
+    case 'unmatched_release':
+      emit({ kind: event.kind, cause: event.cause, ...lockOf(event, atUs, origin), owner: event.owner });
       break;
     case 'lapsed':
       emit({ kind: 'ended', ...afterEnd(event.hold, event.lapse, atUs, origin) });
@@ -166,12 +173,13 @@ function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOr
 }
 
 function lateCommandOf(
-  { hold, lapse, proof, next, isStranded }: Comeback,
+  { hold, lapse, proof, isOnlySender, next, isStranded }: Comeback,
   atUs: number,
   origin: StreamOrigin,
 ) {
   return {
     proof,
+    ...(isOnlySender && { isOnlySender }),
     ...(isStranded && { isStranded }),
     next: next && grantOf(next, next.grantedUs ?? atUs, origin),
     ...afterEnd(hold, lapse, atUs, origin),

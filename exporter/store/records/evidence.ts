@@ -47,22 +47,27 @@ export const FEW_RELEASES = no(
 );
 
 /**
- * Whether MONITOR would prove a lock lost, by showing its holder's token in a command after the expiry. Undefined if
- * MONITOR does not cover the resource, or its lock library sends no token.
+ * Whether MONITOR would prove a lock lost, by showing a command of its holder after the expiry. Undefined if MONITOR
+ * does not cover the resource, or would not recognise the holder.
  */
 export function tokenEvidence(
-  { sources = [], library }: ResourceRecord,
+  { sources = [], library, trace }: ResourceRecord,
   { isReplica, windowReach }: StoreFacts,
   { hasUnfollowed }: { readonly hasUnfollowed: boolean },
 ): Evidence | undefined {
-  if (!sources.includes('trace') || !lateHolderSigns(libraryById(library)).token) return undefined;
+  const isByConnection = trace?.isKnownByConnection && sources.includes('trace_always');
+  if (!sources.includes('trace') || !(isByConnection || lateHolderSigns(libraryById(library)).token))
+    return undefined;
   if (isReplica) return no('replica', 'a replica does not get the commands of a late holder; use the master');
   if (windowReach === 'no_cpu')
     return no('budget_spent', 'the trace has spent its budget of Redis’s CPU time on other expiries');
   if (windowReach === 'no_time')
     return no('budget_spent', 'the trace has spent --trace-share on other expiries; raise it');
   const within = windowReach === 'first' ? ' within 30 s; the trace has no budget for longer waits now' : '';
-  if (!hasUnfollowed) return yes(`when its holder comes back with its token${within}`);
+  const how = isByConnection
+    ? 'still releases it, on the connection of its grant'
+    : 'comes back with its token';
+  if (!hasUnfollowed) return yes(`when its holder ${how}${within}`);
   const text = 'the trace did not wait for every holder; the log or the ticket says why';
   return { ...no('unfollowed', text), pages: 'at_times' };
 }

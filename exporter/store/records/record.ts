@@ -23,8 +23,11 @@ export interface TraceRecord {
   missedGrants: number;
   missedSinceMs: number;
   hasGrant: boolean;
-  /** The last loss that a token proved. */
+  /** The last loss that the trace proved. */
   lossMs: number | undefined;
+  hasTokenProof?: boolean;
+  /** As of the last release, a late holder would page by the connection of its grant. */
+  isKnownByConnection?: boolean;
   callsUnknownUntilMs: number;
   tokenlessUntilMs: number;
   misreadUntilMs: number;
@@ -74,6 +77,8 @@ export class ResourceRecord {
   readonly habits = new ResourceHabits();
   /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
   guessedExpiryMs = NEVER;
+  /** When a release last freed nothing, although no lock was lost. */
+  unmatchedMs = NEVER;
   /** When a hold last used nearly all of its lease: by its library's punctual renewal, and otherwise. */
   readonly nearLeaseMs = { punctual: NEVER, other: NEVER };
   /** Undefined until the resource has had a hold that our lock client does not report. */

@@ -101,7 +101,17 @@ export class TraceReach {
     trace.missedGrants = 0;
   }
 
+  /** @param isKnownByConnection asked only where tokens do not suffice */
+  released(resource: string, isKnownByConnection: () => boolean): void {
+    const trace = this.#of(resource);
+    trace.isKnownByConnection = !this.#hasTokens(trace) && isKnownByConnection();
+  }
+
   lostWithToken(resource: string): void {
+    this.#of(resource).hasTokenProof = true;
+  }
+
+  lost(resource: string): void {
     this.#of(resource).lossMs = this.#context.monoMs();
   }
 
@@ -113,10 +123,7 @@ export class TraceReach {
   /** Whether MONITOR would identify, by its lock token, a holder of this resource that comes back after an expiry. */
   knowsTokens(resource: string): boolean {
     const trace = this.#of(resource);
-    return (
-      !this.#isMissed(trace) &&
-      (trace.lossMs !== undefined || this.#context.monoMs() >= trace.tokenlessUntilMs)
-    );
+    return !this.#isMissed(trace) && this.#hasTokens(trace);
   }
 
   /**
@@ -169,7 +176,7 @@ export class TraceReach {
     mode: TraceMode,
     { isWatched, isSpent }: { readonly isWatched: boolean; readonly isSpent: boolean },
   ): Source[] {
-    const { metrics, monoMs, coverage, needsNoWindow } = this.#context;
+    const { metrics, coverage, needsNoWindow } = this.#context;
     const { trace, hasClient } = coverage.of(resource);
     if (mode === 'off' || trace === undefined) return [];
     // Remove the series of acquire calls if we do not recognise successful ones in MONITOR, because the series would
@@ -180,10 +187,14 @@ export class TraceReach {
       mode === 'always'
         ? !this.#isMissed(trace)
         : isWatched && !needsNoWindow(resource) && !this.isMisread(resource);
-    const seesLosses = isLookedFor && (trace.lossMs !== undefined || monoMs() >= trace.tokenlessUntilMs);
+    const seesLosses = isLookedFor && (this.#hasTokens(trace) || (isAlways && trace.isKnownByConnection));
     if (seesLosses && !isSpent) metrics.tracedLosses.admit(resource);
     else if (!this.#hasOpenPage(trace) && !hasClient) metrics.tracedLosses.withdraw(resource);
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
+  }
+
+  #hasTokens({ hasTokenProof = false, tokenlessUntilMs }: TraceRecord): boolean {
+    return hasTokenProof || this.#context.monoMs() >= tokenlessUntilMs;
   }
 
   /** The series of a loss stay for as long as its alert needs them, even if no further loss could be seen. */

@@ -7,7 +7,9 @@ import type { KeyGroups } from './key-groups.js';
 import { setBounded } from './operations.js';
 import {
   copyOf,
+  type EndedToken,
   FOLLOW_UP_US,
+  hostOf,
   type Identity,
   type InferredHold,
   keyOf,
@@ -36,7 +38,7 @@ const REPEAT_US = 60_000_000;
 const MAX_SLEEPERS_EACH = 32;
 const MAX_CALLS_EACH = 1000;
 const MAX_ENDED_TOKENS = 16;
-const MAX_LISTENERS = 10_000;
+const MAX_CONNECTIONS = 10_000;
 
 /** A refused or granted attempt. */
 export interface Attempt extends Sighting {
@@ -52,6 +54,8 @@ export class Calls {
   readonly #options: TracerOptions;
   /** The process behind each subscribed connection, as the start of its tokens. */
   readonly #processes = new Map<string, string>();
+  /** Connections that have recently tried to take a lock. */
+  readonly #takers = new Map<string, true>();
 
   constructor(groups: KeyGroups, options: TracerOptions) {
     this.#groups = groups;
@@ -60,6 +64,10 @@ export class Calls {
 
   isMuted(token: string): boolean {
     return !this.#options.includesOwnClient && token.startsWith(REPORTING_MARK);
+  }
+
+  isTaker(client: string): boolean {
+    return this.#takers.has(client);
   }
 
   refuse(lock: Lock, attempt: Attempt, identify: () => Identity | undefined): void {
@@ -112,10 +120,9 @@ export class Calls {
     return { waitMs, refusedAttempts: call?.refusedAttempts ?? 0 };
   }
 
-  /** @param call undefined for the end of a hold */
-  noteEnded({ group }: Lock, token: string, client: string, call?: OpenCall): void {
+  noteEnded({ group }: Lock, token: string, ended: EndedToken): void {
     group.endedTokens.delete(token);
-    setBounded(group.endedTokens, token, { client, call }, MAX_ENDED_TOKENS);
+    setBounded(group.endedTokens, token, ended, MAX_ENDED_TOKENS);
   }
 
   subscribe(lock: Lock, { client, atUs }: Sighting): void {
@@ -125,7 +132,7 @@ export class Calls {
     lock.listeners ??= new Set();
     if (lock.listeners.size < MAX_CALLS_EACH) lock.listeners.add(copyOf(client));
     if (newest === undefined) return;
-    setBounded(this.#processes, copyOf(client), processOf(newest.token), MAX_LISTENERS);
+    setBounded(this.#processes, copyOf(client), processOf(newest.token), MAX_CONNECTIONS);
     newest.isListening = true;
     newest.hasBegunToWait = true;
     newest.endsUs = atUs + QUIET_US.listening;
@@ -175,6 +182,7 @@ export class Calls {
 
   #take(lock: Lock, { token, client, atUs }: Attempt): OpenCall | undefined {
     const { calls, group, listeners } = lock;
+    if (!this.isTaker(client)) setBounded(this.#takers, copyOf(client), true, MAX_CONNECTIONS);
     if (!calls?.size) return undefined;
     const byClient = calls.get(client);
     const call = calls.get(token) ?? calls.get('') ?? (byClient && !isRandom(token) ? byClient : undefined);
@@ -274,7 +282,8 @@ export class Calls {
     const { token, client, library, waitMs, refusedAttempts } = call;
     lock.calls?.delete(callerOf(call));
     this.#judge(lock, call, refusedAttempts);
-    this.noteEnded(lock, token, client, call);
+    this.noteEnded(lock, token, { client, call });
+    lock.group.failedCalls += 1;
     if (this.isMuted(token) || !this.#admit(lock, call, atUs)) return;
     this.#groups.emit(lock, {
       ...keyOf(lock, library),
@@ -347,8 +356,4 @@ function callerOf({ token, client, isRandom, library, firstUs }: OpenCall): stri
 
 function processOf(token: string): string {
   return token.split(':', 1)[0] ?? '';
-}
-
-function hostOf(client: string): string {
-  return client.slice(0, client.lastIndexOf(':'));
 }

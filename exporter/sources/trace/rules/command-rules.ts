@@ -1,9 +1,22 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import type { Mistake } from '../events.js';
 import { learn } from './habits.js';
-import { isGrantInDoubt, SET_UP_US } from './holds.js';
+import { isGrantInDoubt, mayBeRefused, SET_UP_US, wasGranted } from './holds.js';
+import { addRead, dropQuestion } from './lone-reads.js';
 import type { Operation, OperationOf } from './operations.js';
 import {
+  bareCommandOf,
+  isOnlyFrom,
+  isTrusted,
+  isUsual,
+  keepsConnections,
+  mayBeOfRefused,
+  noteSurplus,
+  takeRead,
+  UNIX_SOCKET,
+} from './release-styles.js';
+import {
+  type BareCommand,
   copyOf,
   EDGE_US,
   FOLLOW_UP_US,
@@ -24,6 +37,7 @@ import {
   type Step,
 } from './step.js';
 import { isRandom } from './tokens.js';
+import { applyUnmatched, emitUnmatched } from './unmatched-releases.js';
 
 /** Commands that are closer together were sent in one transaction, whose MULTI a filter may have removed. */
 const ATOMIC_US = 30;
@@ -31,8 +45,6 @@ const ATOMIC_US = 30;
 const SLOW_ATOMIC_US = 2000;
 /** Cuts explain only a few deletes without a GET. More come from a pool of connections. */
 const MAX_DOUBTED_DELETES = 4;
-/** MONITOR gives all clients of a unix socket the same name. */
-const UNIX_SOCKET = 'unix:';
 const COUNT = /^\d{1,3}$/;
 
 /** A command outside a script. */
@@ -46,6 +58,7 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
   switch (operation.does) {
     case 'take':
       if (follows(lock.get, step)) lock.get = undefined;
+      dropQuestion(step);
       attempt(step, operation);
       return;
     case 'write':
@@ -94,6 +107,7 @@ function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' |
   const { lock, holds } = step;
   const isGuarded = follows(lock.get, step) && lock.get.isWatched;
   lock.get = undefined;
+  takeRead(lock, step);
   if (isGuarded && COUNT.test(token)) {
     setCount(step, Number(token), leaseMs);
     return;
@@ -148,6 +162,7 @@ function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
   if (late) comeBackUnseen(step, late, operation.does === 'remove' ? 'release' : 'renew');
   else if (hold && operation.does === 'renewIf') holds.renew(lock, hold, operation.leaseMs, step, 'token');
   else if (hold) holds.release(lock, hold, step, 'token');
+  else if (operation.name.startsWith('del') && lock.isKnown) applyUnmatched(step, operation.token);
 }
 
 function addMember(step: Step, { token, mustExist }: OperationOf<'member'>): void {
@@ -215,11 +230,12 @@ function correctSetNx(step: Step): void {
 /** A delete without a token. Only the connection tells whose it is. */
 export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const { lock, holds, client } = step;
-  const { group, get, watch } = lock;
+  const { group, watch } = lock;
   const [holder] = lock.live;
   // Where the grant is in doubt, so is the refusal.
   if (holder && mayBeRefused(holder)) lock.refusal = undefined;
-  const isGuarded = get?.client === client && !isAfterRefusal(lock, get);
+  const command = bareCommandOf(step, 'del');
+  const isGuarded = followsRead(step, holder);
   const isSafe = source === 'script' || (watch?.client === client && step.atUs - watch.atUs < SET_UP_US);
   const mayLackGuard = holder !== undefined && mayFollowUnseenGuard(step, holder);
   if (mayLackGuard) group.doubtedDeletes = (group.doubtedDeletes ?? 0) + 1;
@@ -227,39 +243,98 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const unsafe = isGuarded || group.releasesBy === 'get' ? 'get_then_del' : 'plain_del';
   const mistake = isSafe || (mayLackGuard && !isRoutine) ? undefined : unsafe;
   // On a shared connection, a refusal shortly before is usually that of another thread.
-  const wasRefused = holder?.client === client ? isAfterRefusal(lock, step) : follows(lock.refusal, step);
+  const wasRefused =
+    holder?.client === client || group.swapsConnections
+      ? isAfterRefusal(lock, step)
+      : follows(lock.refusal, step);
   Object.assign(lock, { get: undefined, watch: undefined, isKnown: true, staysUntilUs: 0 });
-  if (holder && client.startsWith(UNIX_SOCKET) && (wasRefused || lateHolderOf(lock, client))) {
+  if (holder && client.startsWith(UNIX_SOCKET) && (wasRefused || lateHolderOf(step))) {
     if (mistake) holds.blame(lock, holder, mistake, step);
     step.groups.noteUse(lock, holder, 'connection', client);
     loseSight(step, [...lock.lapsed, ...lock.live], 'shared_address', 'del');
     return;
   }
-  if (holder && (isGuarded || (holder.client === client && !(wasRefused && holder.isRandom)))) {
+  // If this is a refused caller's, the release of the live holder will look like that of a late one.
+  if (!isGuarded && mayBeOfRefused(group, command))
+    for (const hold of lock.lapsed) hold.isAmbiguous ||= hold.client === client;
+  const isOfHolder = isGuarded || (holder?.client === client && !(wasRefused && holder.isRandom));
+  if (holder && source === 'command' && isUnusual(lock, holder, command, { isOfHolder })) {
+    takeRead(lock, step, holder);
+    holds.lapse(lock, holder, 'deleted', step.atUs);
+    holder.deletedBy = copyOf(client);
+    return;
+  }
+  if (holder && isOfHolder) {
     if (isGuarded) learn(group, 'releasesBy', 'get', step.atUs);
     group.releasesBy ??= 'del';
     releaseByDelete(step, holder, mistake);
     return;
   }
   // The holder may be a caller that our copy has refused, or one whose GET came before the excerpt.
-  const late = wasRefused ? undefined : lateHolderOf(lock, client);
+  const late = wasRefused ? undefined : lateHolderOf(step);
   if (holder && !late && (mayBeRefused(holder) || mayLackGuard) && mayReleaseByDelete(lock, holder)) {
     releaseByDelete(step, holder, group.releasesBy === 'get' ? undefined : mistake);
     return;
   }
   if (late && mistake) holds.blame(lock, late, mistake, step);
-  if (late) holds.comeBack(lock, late, 'release', step, 'connection');
+  if (late || holder === undefined) takeRead(lock, step);
+  if (late)
+    holds.comeBack(
+      lock,
+      late,
+      'release',
+      { ...command, isOnlySender: isOnlyFrom(lock, late, command) },
+      'connection',
+    );
+  else if (source === 'command' && (holder === undefined || wasRefused)) applySurplus(step, command);
   for (const hold of lock.live) {
     const mayBeRelease = !late && !wasRefused && mayReleaseByDelete(lock, hold);
     if (mayBeRelease && (group.releasesBy || !hold.isRandom || isDeletedByLibrary(lock, hold))) {
       releaseByDelete(step, hold, mistake);
       continue;
     }
+    // This may be its own release through a pool.
+    if (takeRead(lock, step, hold) || (mayBeRelease && command.isFromTaker)) hold.isAmbiguous = true;
     holds.lapse(lock, hold, 'deleted', step.atUs);
     hold.isDeletedByScript = source === 'script';
     if (mayBeRelease) hold.deletedBy = copyOf(client);
     else holds.blame(lock, hold, 'del_of_another', step);
   }
+}
+
+/** Whether a GET has prepared this delete. Spring sends the GET of a transaction on the connection of the grant. */
+function followsRead({ lock, client }: Step, holder: InferredHold | undefined): boolean {
+  const { group, get, reads = [] } = lock;
+  if (isUsual(group, 'read')) return reads.some((read) => read.client === client || read.holder === holder);
+  return (
+    get !== undefined &&
+    (get.client === client || get.client === holder?.client) &&
+    !isAfterRefusal(lock, get)
+  );
+}
+
+/** Whether a delete that looks like the holder's release differs from the usual ones, so that it may be a forced unlock. */
+function isUnusual(
+  lock: Lock,
+  holder: InferredHold,
+  { isFromTaker }: BareCommand,
+  { isOfHolder }: { readonly isOfHolder: boolean },
+): boolean {
+  const { group } = lock;
+  if (isDeletedByLibrary(lock, holder) || holder.isShared) return false;
+  if (group.releasesBy === 'token')
+    return isOfHolder && !isUsual(group, 'del') && (holder.isRandom || !isFromTaker);
+  return !isFromTaker && holder.client !== undefined && keepsConnections(group);
+}
+
+/** A DEL that belongs to no hold. */
+function applySurplus(step: Step, command: BareCommand): void {
+  const { group, live, lapsed } = step.lock;
+  if (lapsed.some(({ client }) => client === undefined)) return;
+  noteSurplus(group, command);
+  const isUnlock =
+    command.isSettled && command.isFromTaker && isUsual(group, 'del') && !group.isDeletedByLibrary;
+  if (isUnlock && live.length + lapsed.length === 0) emitUnmatched(step, 'not_holder');
 }
 
 /** Whether the GET or WATCH of this delete may have come before the excerpt, or before the first attempt on the key. */
@@ -270,6 +345,7 @@ function mayFollowUnseenGuard({ isExcerpt, streamAgeUs, client, atUs }: Step, ho
 }
 
 function releaseByDelete(step: Step, hold: InferredHold, mistake: Mistake | undefined): void {
+  step.lock.group.isDeletedByLibrary = isDeletedByLibrary(step.lock, hold) || hold.library?.hasUniqueNames;
   if (mistake) step.holds.blame(step.lock, hold, mistake, step);
   step.holds.release(step.lock, hold, step, 'connection');
 }
@@ -283,28 +359,20 @@ function isDeletedByLibrary({ key }: Lock, { library }: InferredHold): boolean {
 }
 
 /** With a pool of connections, a delete that finds no holder comes from the last one that lapsed. */
-function lateHolderOf(lock: Lock, client: string): InferredHold | undefined {
-  const waiting = lock.lapsed.filter(
-    (hold) =>
-      hold.deletedBy === undefined &&
-      !hold.isSilent &&
-      mayReleaseByDelete(lock, hold) &&
-      !mayHideSuccessor(hold) &&
-      wasGranted(lock, hold, client),
+function lateHolderOf({ lock, calls, client }: Step): InferredHold | undefined {
+  const { group, live, lapsed } = lock;
+  if (live.length > 0 && group.swapsConnections) return undefined;
+  const isBound = keepsConnections(group) && isTrusted(group, 'del');
+  const waiting = lapsed.filter(
+    (hold) => mayReleaseByDelete(lock, hold) && !mayHideSuccessor(hold) && wasGranted(lock, hold, client),
   );
+  const awaited = waiting.filter(({ deletedBy, isSilent }) => deletedBy === undefined && !isSilent);
+  // A deleter that has taken a lock since was only a new connection of a pool.
+  const others = isBound ? waiting.filter(({ deletedBy = '' }) => !calls.isTaker(deletedBy)) : [];
   return (
-    waiting.find((hold) => hold.client === client) ?? (lock.live.length === 0 ? waiting.at(-1) : undefined)
+    [...awaited, ...others].find((hold) => hold.client === client) ??
+    (live.length === 0 ? awaited.at(-1) : undefined)
   );
-}
-
-/** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
-function mayBeRefused(hold: InferredHold): boolean {
-  return isGrantInDoubt(hold) && hold.wasContended === true;
-}
-
-/** Whether a release by this connection can be that of the hold. A refused caller does not release after a whole lease. */
-function wasGranted({ group }: Lock, hold: InferredHold, client: string): boolean {
-  return !mayBeRefused(hold) || (hold.client === client && !hold.hasTriedAgain && !group.isPooled);
 }
 
 /** Another may have got the lock between the sample and the stream, and a delete may be that holder's release. */
@@ -323,25 +391,10 @@ function read(step: Step, { name, token }: OperationOf<'read'>): void {
     const late = named(lock.live, [token]) ? undefined : named(lock.lapsed, [token]);
     if (late) comeBackUnseen(step, late, 'check');
   } else if (name === 'get') {
-    judgeGet(step);
+    lock.get = undefined;
     // The holder's DEL may be cut off.
     if (step.isPartial && lock.live.length > 0) return;
     lock.get = { client: copyOf(client), atUs, isWatched: follows(lock.watch, step) };
+    addRead(step);
   }
-}
-
-/** Where holders read the value before they delete it, a GET with nothing after it has found the lock gone. */
-export function judgeGet({ lock, holds }: Pick<Step, 'lock' | 'holds'>): void {
-  const { get, group } = lock;
-  lock.get = undefined;
-  if (get === undefined || !(get.isWatched || group.releasesBy === 'get')) return;
-  if (isAfterRefusal(lock, get)) return;
-  const late = lock.lapsed.find(
-    (hold) =>
-      hold.client === get.client &&
-      !hold.isSilent &&
-      (hold.lapse?.atUs ?? 0) <= get.atUs &&
-      wasGranted(lock, hold, get.client),
-  );
-  if (late) holds.comeBack(lock, late, 'release', get, 'connection');
 }

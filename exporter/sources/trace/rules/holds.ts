@@ -13,6 +13,7 @@ import type {
 import type { Attempt, Calls } from './calls.js';
 import { ageHabits, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
+import { isUsual, knowsConnections, scoreRelease, takeRead, UNIX_SOCKET } from './release-styles.js';
 import {
   copyOf,
   EDGE_US,
@@ -43,6 +44,9 @@ const TIMESTAMP = /^\d{10,}/;
 export type Proof = Comeback['proof'];
 export type LateCommandKind = 'release' | 'renew' | 'check';
 
+/** `isOnlySender`: nobody but the late holder can have sent the command, although it has no random token. */
+type LateSighting = Sighting & { readonly isOnlySender?: boolean };
+
 export interface NewHold
   extends Attempt,
     Identity,
@@ -58,6 +62,8 @@ export class InferredHolds {
   readonly #options: TracerOptions;
   /** The oldest first. */
   readonly #silent = new Map<InferredHold, Lock>();
+  /** Some holders read their lock before they release it, so all reads of locks matter. */
+  followsReads = false;
 
   constructor(groups: KeyGroups, calls: Calls, options: TracerOptions) {
     this.#groups = groups;
@@ -69,6 +75,8 @@ export class InferredHolds {
   grant(lock: Lock, grant: NewHold): InferredHold {
     const { atUs, leaseMs, token } = grant;
     ageHabits(lock.group, atUs);
+    lock.group.firstGrantUs ??= atUs;
+    lock.group.leaseMs = leaseMs;
     this.supersede(lock, token, atUs);
     const hold = this.#add(lock, grant, atUs);
     hold.call = this.#calls.succeed(lock, grant);
@@ -177,6 +185,7 @@ export class InferredHolds {
       : undefined;
     this.announce(lock, hold);
     noteUse(hold, atUs);
+    takeRead(lock, now, hold);
     hold.renewals += 1;
     // Sessions and caches are prolonged without a token too.
     if (by === 'token' || lock.group.nameSays === 'lock') this.#groups.noteUse(lock, hold, by, client);
@@ -185,7 +194,9 @@ export class InferredHolds {
     this.#emit(lock, hold, { kind: 'renewed', atUs, hold: describe(lock, hold), leftMs });
   }
 
-  release(lock: Lock, hold: InferredHold, { atUs, client }: Sighting, by: Proof): void {
+  release(lock: Lock, hold: InferredHold, now: Sighting, by: Proof): void {
+    const { atUs, client } = now;
+    this.#learnStyle(lock, hold, now, by);
     this.announce(lock, hold);
     if (!isGrantInDoubt(hold) || hold.client === client) this.#judgeExpiry(lock, hold);
     noteUse(hold, atUs);
@@ -193,7 +204,8 @@ export class InferredHolds {
     lock.group.isPooled ||= hold.client !== client && !isGrantInDoubt(hold);
     this.#groups.noteUse(lock, hold, by, client);
     if (hold.client !== client) hold.client = copyOf(client);
-    this.#end(lock, hold, { kind: 'released', atUs, hold: describe(lock, hold) });
+    const isKnownByConnection = knowsConnections(lock.group) && !client.startsWith(UNIX_SOCKET);
+    this.#end(lock, hold, { kind: 'released', atUs, hold: describe(lock, hold), isKnownByConnection });
   }
 
   lapse(lock: Lock, hold: InferredHold, by: Lapse['by'], atUs: number): void {
@@ -222,14 +234,14 @@ export class InferredHolds {
     lock: Lock,
     hold: InferredHold,
     lateCommand: LateCommandKind,
-    { atUs, client }: Sighting,
+    { atUs, client, isOnlySender = false }: LateSighting,
     by: Proof,
   ): void {
     const { lapse } = hold;
     // A token with the id of a run is that of one process, also if it comes through several proxies.
     const isShared = hold.token === lock.group.sharedToken && !hold.library?.hasRunId;
     const proof = hold.isRandom && !isShared ? by : 'connection';
-    if (lapse === undefined || (hold.isSilent && proof !== 'token')) return;
+    if (lapse === undefined || (hold.isSilent && proof !== 'token' && !isOnlySender)) return;
     // A grant that is still in doubt counts too: if it was refused, then another had the lock.
     const doubted = lock.live.find(
       (other) => other.announceUs !== undefined && (other.grantedUs ?? 0) >= lapse.atUs,
@@ -241,7 +253,7 @@ export class InferredHolds {
     noteUse(hold, atUs);
     hold.client = copyOf(client);
     const isTaken = !hold.isShared && lock.live.length > 0;
-    const comeback = { atUs, hold: describe(lock, hold), lapse, proof, next, isTaken };
+    const comeback = { atUs, hold: describe(lock, hold), lapse, proof, isOnlySender, next, isTaken };
     if (!hold.isLost) this.#emit(lock, hold, { ...comeback, kind: 'lost', by: lateCommand });
     hold.isLost = true;
     if (lateCommand === 'renew') this.#emit(lock, hold, { ...comeback, kind: 'late_renewal' });
@@ -316,20 +328,46 @@ export class InferredHolds {
       if (hold.isSilent) {
         if (isDue(lapse.atUs + (this.#options.waitForTokenMs ?? 0) * US_PER_MS)) this.forget(lock, hold);
       } else if (hold.deletedBy !== undefined) {
-        if (isDue(lapse.atUs + Math.min(waitUs, DELETED_US))) this.#settleDeleted(lock, hold);
+        if (isDue(lapse.atUs + Math.min(waitUs, DELETED_US))) this.#endDoubt(lock, hold);
       } else if (isDue(lapse.atUs + waitUs)) this.#endWait(lock, hold, lapse, lapse.atUs + waitUs);
       else if (hold.basis !== 'sampled' && isDue(lapse.atUs + FOLLOW_UP_US)) this.#reportLapse(lock, hold);
     }
     return nextUs;
   }
 
+  #learnStyle(lock: Lock, hold: InferredHold, now: Sighting, by: Proof): void {
+    const { group } = lock;
+    const read = hold.lapse ? undefined : takeRead(lock, now, hold);
+    const isSame = hold.client === now.client;
+    const isOther = !isSame && hold.client !== undefined && !hold.isDoubtful;
+    if (isOther && this.#calls.isTaker(now.client)) learn(group, 'swapsConnections', true, now.atUs);
+    this.followsReads ||= read === true;
+    scoreRelease(group, {
+      read,
+      del: by === 'connection',
+      script: by === 'token',
+      same_connection: isOther ? false : (isSame && hold.grantedUs !== undefined) || undefined,
+    });
+  }
+
+  /** The delete counts as the release. Where it was no usual one, the holder can still prove that wrong. */
+  #endDoubt(lock: Lock, hold: InferredHold): void {
+    const { client } = hold;
+    this.#settleDeleted(lock, hold);
+    Object.assign(hold, { client, isLapseReported: true });
+    if (isUsual(lock.group, 'script') || knowsConnections(lock.group)) this.#awaitProof(lock, hold);
+  }
+
   #endWait(lock: Lock, hold: InferredHold, lapse: Lapse, atUs: number): void {
-    const { waitForHolderMs, waitForTokenMs = 0 } = this.#options;
     this.#reportLapse(lock, hold);
     this.#end(lock, hold, { kind: 'silent', atUs, hold: describe(lock, hold), lapse });
-    const mayHaveToken = hold.isRandom || hold.token === undefined;
-    const isCertain = lapse.by === 'expired' || lapse.by === 'evicted';
-    if (waitForTokenMs <= waitForHolderMs || !isCertain || !mayHaveToken) return;
+    if (lapse.by !== 'vanished' && lapse.by !== 'replaced') this.#awaitProof(lock, hold);
+  }
+
+  #awaitProof(lock: Lock, hold: InferredHold): void {
+    const { waitForHolderMs, waitForTokenMs = 0 } = this.#options;
+    const isRecognised = hold.isRandom || hold.token === undefined || knowsConnections(lock.group);
+    if (waitForTokenMs <= waitForHolderMs || !isRecognised) return;
     hold.isSilent = true;
     lock.lapsed = [hold, ...lock.lapsed];
     this.#silent.set(hold, lock);
@@ -356,6 +394,7 @@ export class InferredHolds {
       expiresUs: Infinity,
       renewals: 0,
       peakUse: undefined,
+      isDoubtful: grant.isInDoubt,
       isExpiryJudged: grantedUs === undefined,
       call: undefined,
       announceUs: undefined,
@@ -370,7 +409,10 @@ export class InferredHolds {
     const { deletedBy: client, lapse } = hold;
     if (client === undefined || lapse === undefined) return false;
     lock.group.releasesBy ??= 'del';
-    if (!hold.isDeletedByScript) this.blame(lock, hold, 'plain_del', { client, atUs: lapse.atUs });
+    // Where holders release by their token, another's delete does not hide their losses.
+    const isOfHolder = client === hold.client || lock.group.releasesBy !== 'token';
+    if (!hold.isDeletedByScript && isOfHolder)
+      this.blame(lock, hold, 'plain_del', { client, atUs: lapse.atUs });
     this.release(lock, hold, { client, atUs: lapse.atUs }, 'connection');
     return true;
   }
@@ -399,7 +441,7 @@ export class InferredHolds {
   #end(lock: Lock, hold: InferredHold, event: TraceEvent): void {
     this.forget(lock, hold);
     if (hold.token !== undefined && hold.client !== undefined && event.kind !== 'unfollowed')
-      this.#calls.noteEnded(lock, hold.token, hold.client);
+      this.#calls.noteEnded(lock, hold.token, { client: hold.client, wasLate: event.kind !== 'released' });
     this.#emit(lock, hold, event);
   }
 
@@ -416,6 +458,16 @@ export function isUnproven({ basis }: InferredHold): boolean {
 /** Whether an excerpt leaves it open that the hold's SET NX was refused. */
 export function isGrantInDoubt({ basis, wasInDoubt = false }: InferredHold): boolean {
   return basis === 'guessed' && wasInDoubt;
+}
+
+/** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
+export function mayBeRefused(hold: InferredHold): boolean {
+  return isGrantInDoubt(hold) && hold.wasContended === true;
+}
+
+/** Whether a release by this connection can be that of the hold. A refused caller does not release after a whole lease. */
+export function wasGranted({ group }: Lock, hold: InferredHold, client: string): boolean {
+  return !mayBeRefused(hold) || (hold.client === client && !hold.hasTriedAgain && !group.isPooled);
 }
 
 /** When a hold without a lease counts as a mistake. A refused SETNX has no EXPIRE either, so time alone proves nothing. */

@@ -154,6 +154,9 @@ function newGroup(resource: string): KeyGroup {
     nameSays: undefined,
     withheld: undefined,
     droppedEvents: 0,
+    scores: { read: 0, del: 0, script: 0, same_connection: 0 },
+    failedCalls: 0,
+    foreignCommands: 0,
     evidence: new Map(),
     endedTokens: new Map(),
   };

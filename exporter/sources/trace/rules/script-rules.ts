@@ -14,6 +14,7 @@ import {
   type Scripts,
   tokenOf,
 } from './operations.js';
+import { bareCommandOf, isOnlyFrom, keepsConnections, takeRead } from './release-styles.js';
 import { EDGE_US, FOLLOW_UP_US, type InferredHold } from './state.js';
 import {
   applyUnknown,
@@ -28,6 +29,7 @@ import {
   type Step,
 } from './step.js';
 import { BARE_UUID, isRandom } from './tokens.js';
+import { applyUnmatched, emitUnmatched, holderOfWrapped } from './unmatched-releases.js';
 
 /** A score further ahead is the end of the hold, and not its start by a fast clock. */
 const MIN_SCORE_LEASE_MS = 50;
@@ -271,12 +273,32 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
     return undefined;
   }
   if (isGuarded(step)) holds.confirm(lock, hold, atUs);
+  if (!hold.isRandom && applyLateConstant(step, hold)) return { role: 'release', token: hold.token };
   holds.release(lock, hold, step, 'token');
   if (hold.library?.channelsOf?.(lock.key).some((channel) => script.keys.includes(channel)))
     learn(lock.group, 'announcesReleases', true, atUs);
   if (find(step, 'delete')) for (const other of lock.live) holds.lapse(lock, other, 'vanished', atUs);
   shareLease(step, leaseOf(step));
   return { role: 'release', token: hold.token };
+}
+
+/** With a token that all callers share, a late release succeeds, and frees the next holder's lock. */
+function applyLateConstant(step: ScriptStep, holder: InferredHold): boolean {
+  const { lock, holds, client, atUs } = step;
+  const late = holder.client === client ? undefined : lapsedOf(step, [holder.token ?? '']);
+  if (late?.lapse?.by !== 'expired' || !keepsConnections(lock.group)) return false;
+  if (!isOnlyFrom(lock, late, bareCommandOf(step, 'script'))) return false;
+  holds.comeBack(lock, late, 'release', { client, atUs, isOnlySender: true }, 'token');
+  holds.lapse(lock, holder, 'deleted', atUs);
+  return true;
+}
+
+/** Of several lapsed holds with one token, that of this connection. */
+function lapsedOf(
+  { lock: { lapsed }, client }: ScriptStep,
+  args: readonly string[],
+): InferredHold | undefined {
+  return named(lapsed.filter((hold) => hold.client === client).reverse(), args) ?? named(lapsed, args);
 }
 
 function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: string): Outcome | undefined {
@@ -336,8 +358,9 @@ function applyFailure(step: ScriptStep): void {
   const { lock, holds, script, scripts, learnt, operations, atUs } = step;
   const args = namesOf(step);
   const live = named(lock.live, args);
-  const hold = live ?? named(lock.lapsed, args);
+  const hold = live ?? lapsedOf(step, args);
   const knownRole = learnt.role ?? scripts.knownRoleOf(script);
+  if (applyIfUnmatched(step, hold, knownRole)) return;
   if (hold === undefined && knownRole !== undefined && knownRole !== 'acquire') return;
   const token =
     (knownRole === 'acquire' ? undefined : hold?.token) ?? tokenOf(script, learnt, operations) ?? hold?.token;
@@ -350,9 +373,38 @@ function applyFailure(step: ScriptStep): void {
     step.refused.push(token);
     if (live?.basis === 'sampled') holds.drop(lock, live, atUs);
     refuse(step, token, undefined, typeOf(step));
+    if (lock.refusal)
+      lock.refusal.call.isLikeRedlock = operations[0]?.name === 'exists' && typeOf(step) === 'string';
     return;
   }
   if (hold) applyHoldersFailure(step, hold, role, knownRole === undefined ? 'guessed' : 'known');
+}
+
+/** Returns whether the script was a release that compared a token which no hold has. */
+function applyIfUnmatched(
+  step: ScriptStep,
+  hold: InferredHold | undefined,
+  knownRole: ScriptRole | undefined,
+): boolean {
+  const { lock, script, learnt, operations, isPartial } = step;
+  const [{ name = '' } = {}, ...more] = operations;
+  if (
+    isPartial ||
+    more.length > 0 ||
+    (name !== 'get' && name !== 'hexists') ||
+    (knownRole ?? 'release') !== 'release'
+  )
+    return false;
+  const token =
+    tokenOf(script, learnt, operations) ?? (script.args.length === 1 ? script.args[0] : undefined);
+  // A release that never succeeds is known only by its shape, which a check of the owner has too.
+  const isRelease = (token: string) =>
+    lock.group.releasesBy === undefined && roleOfShape(script, operations, token) === 'release';
+  if (token === undefined || !(knownRole || isRelease(token))) return false;
+  const holder = holderOfWrapped(step, token);
+  if (holder) emitUnmatched(step, 'wrong_token', holder);
+  else if (hold === undefined) applyUnmatched(step, token);
+  return holder !== undefined || hold === undefined;
 }
 
 function applyHoldersFailure(
@@ -382,7 +434,17 @@ function applyHoldersFailure(
     hold.library?.isTokenReused || lock.group.reusesTokens || BARE_UUID.test(hold.token ?? '');
   const mayBeAcquire = roleIs === 'guessed' && role !== 'release' && operations[0]?.name !== 'hexists';
   if (mayBeAcquire && mayBeReused && hold.basis === 'sampled') return;
-  if (hasFailed) holds.comeBack(lock, hold, mayBeAcquire && mayBeReused ? 'check' : role, step, 'token');
+  const command = bareCommandOf(step, 'script');
+  const isOnlySender = roleIs === 'known' && isOnlyFrom(lock, hold, command);
+  takeRead(lock, step);
+  if (hasFailed)
+    holds.comeBack(
+      lock,
+      hold,
+      mayBeAcquire && mayBeReused ? 'check' : role,
+      { ...command, isOnlySender },
+      'token',
+    );
   else comeBackUnseen(step, hold, 'check');
 }
 

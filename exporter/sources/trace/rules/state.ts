@@ -32,6 +32,44 @@ export interface Habits {
   /** A refused token was seen to try again. */
   hasRetries?: boolean | undefined;
   reusesTokens?: boolean | undefined;
+  /** A holder has released on a connection that takes other holds, as with a pool. */
+  swapsConnections?: boolean | undefined;
+  /** The keys are also read, or released without a random token, by code that does not hold them. */
+  hasOtherReads?: boolean | undefined;
+  hasOtherReleases?: boolean | undefined;
+  /** Refused callers send such a read or release. */
+  cleansUp?: boolean | undefined;
+  /** A refused token was released, and then tried again. Only a library does that. */
+  retriesAfterCleanUp?: boolean | undefined;
+}
+
+/** Traits of a release. `read`: a GET came just before it. `script`: it compared the value within Redis. */
+export type ReleaseStyle = 'read' | 'del' | 'script' | 'same_connection';
+
+/** A command without a random token, with the facts of its moment. */
+export interface BareCommand extends Sighting {
+  readonly style: Exclude<ReleaseStyle, 'same_connection'>;
+  /** The open call of its connection that was refused last, and the time since then; infinite without one. */
+  readonly refused: OpenCall | undefined;
+  readonly sinceRefusalUs: number;
+  /** All holds of the key are known, so that a command without one is a surplus. */
+  readonly isSettled: boolean;
+  /** Its connection has tried to take a lock, unlike that of a person or a clean-up job. */
+  readonly isFromTaker: boolean;
+}
+
+/** A GET that no release or renewal has followed so far. */
+export interface OpenRead extends BareCommand {
+  readonly isWatched: boolean;
+  readonly holder: InferredHold | undefined;
+}
+
+/** A token whose hold or call has ended. */
+export interface EndedToken {
+  readonly client: string;
+  /** Undefined for a hold. */
+  readonly call?: OpenCall;
+  readonly wasLate?: boolean;
 }
 
 /** Keys that are used alike: those of one resource or, without a selection, of one shape. */
@@ -50,6 +88,16 @@ export interface KeyGroup extends Habits {
   isPooled?: boolean;
   /** Deletes whose GET or WATCH may have been cut off. */
   doubtedDeletes?: number;
+  /** How usual each style is among the recent releases. */
+  readonly scores: Record<ReleaseStyle, number>;
+  /** Time of the first traced grant, and the lease of the last. */
+  firstGrantUs?: number;
+  leaseMs?: number | undefined;
+  /** The last plain DEL was a library's, which may also delete keys that are free. */
+  isDeletedByLibrary?: boolean | undefined;
+  failedCalls: number;
+  /** Reads and releases without a hold, from connections that take no locks. */
+  foreignCommands: number;
   readonly evidence: Map<keyof Habits, Evidence>;
   /** Set while calls cannot be told from retries. It ages by calls, because a leader's lock has few grants. */
   unknownCalls?: Evidence | undefined;
@@ -58,7 +106,7 @@ export interface KeyGroup extends Habits {
   /** A token that several callers use, however random it looks. */
   sharedToken?: string;
   /** The last tokens whose hold or call has ended. */
-  readonly endedTokens: Map<string, { readonly client: string; readonly call: OpenCall | undefined }>;
+  readonly endedTokens: Map<string, EndedToken>;
 }
 
 /** Facts that follow from a token and the name of its key. */
@@ -100,6 +148,10 @@ export interface InferredHold extends Identity {
   /** The `granted` event is held back until this time, because the grant is in doubt. */
   announceUs?: number | undefined;
   wasContended?: boolean;
+  /** It was granted at the edge of an expiry, or early in the stream, so another caller may have the lock instead. */
+  readonly isDoubtful?: boolean;
+  /** Our copy may have mistaken a command, so a later release on its connection may be another's. */
+  isAmbiguous?: boolean;
   /** An excerpt has not shown that the lock was free at its grant. */
   wasInDoubt?: boolean;
   /** Its connection has made another attempt since. Known only in an excerpt. */
@@ -111,11 +163,11 @@ export interface InferredHold extends Identity {
   isExpiryJudged?: boolean;
   lapse?: Lapse | undefined;
   isLapseReported?: boolean;
-  /** Another connection deleted the key. That was its release, unless the holder shows up with its token. */
+  /** The connection that deleted the key in an unusual way. That was its release, unless the holder shows up. */
   deletedBy?: string | undefined;
   isDeletedByScript?: boolean;
   isLost?: boolean;
-  /** The wait for its holder is over, and only its token still counts. */
+  /** The wait for its holder is over, and only proof still counts. */
   isSilent?: boolean;
   /** A script has removed the expired members of its sorted set since its lease ended. */
   isPurged?: boolean;
@@ -145,6 +197,10 @@ export interface OpenCall extends Call, Identity {
   isListening?: boolean;
   /** It was seen to subscribe, to block or to wake. `isListening` may also come from another caller's subscription. */
   hasBegunToWait?: boolean;
+  /** When it last sent a release, although it was refused. */
+  cleanedUpUs?: number;
+  /** Its script asks EXISTS of a string, as those of the Redlock libraries of Node.js and Ruby do. */
+  isLikeRedlock?: boolean;
 }
 
 /** A command without a token, whose meaning depends on the next one of its connection. */
@@ -173,6 +229,8 @@ export interface Lock extends Omit<TracedKey, 'library' | 'resource'> {
   keyExpiresUs?: number;
   refusal?: (Sighting & { readonly call: OpenCall }) | undefined;
   get?: (Sighting & { readonly isWatched: boolean }) | undefined;
+  /** The oldest first. */
+  reads?: OpenRead[];
   watch?: Sighting | undefined;
   /** The last command on the key; undefined if only a sample has shown it. */
   seenUs: number | undefined;
@@ -192,4 +250,8 @@ export function keyOf({ db, key, group }: Lock, library: Library | undefined): T
 /** A text of the stream may be a slice of a whole chunk, which V8 would retain with it. Joining makes a new string. */
 export function copyOf(text: string): string {
   return ` ${text}`.slice(1);
+}
+
+export function hostOf(client: string): string {
+  return client.slice(0, client.lastIndexOf(':'));
 }

@@ -5,6 +5,7 @@ import type { Calls } from './calls.js';
 import { type InferredHolds, isUnproven, type LateCommandKind, type NewHold } from './holds.js';
 import type { KeyGroups } from './key-groups.js';
 import type { Operation, OperationOf } from './operations.js';
+import { keepsConnections } from './release-styles.js';
 import { copyOf, EDGE_US, type InferredHold, type Lock, type Sighting } from './state.js';
 import { findByDigest, isPackedIn, isRandom } from './tokens.js';
 
@@ -115,7 +116,12 @@ export function attempt(
     const isRetry = holder.basis === 'guessed' || (isUnproven(holder) && holder.client === client);
     if (isRetry) holds.retract(lock, holder, atUs);
   }
-  if (holder && holder.expiresUs - atUs < EDGE_US) lock.isKnown = false;
+  const isAtEdge = holder !== undefined && holder.expiresUs - atUs < EDGE_US;
+  if (isAtEdge) lock.isKnown = false;
+  // The attempt may have been granted after all.
+  if (isAtEdge || holder?.isDoubtful)
+    for (const hold of [holder, ...lock.lapsed])
+      hold.isAmbiguous ||= hold.client === client || !keepsConnections(lock.group);
   refuse(step, token, leaseMs, type);
   return undefined;
 }

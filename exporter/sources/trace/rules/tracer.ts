@@ -10,11 +10,12 @@ import type {
   TracerOptions,
 } from '../events.js';
 import { Calls } from './calls.js';
-import { applyCommand, judgeGet } from './command-rules.js';
+import { applyCommand } from './command-rules.js';
 import { describe, InferredHolds } from './holds.js';
 import { KeyGroups, nameOf } from './key-groups.js';
 import { LockProofs } from './lock-proofs.js';
 import { LockTable, MAX_SLEEP_US } from './lock-table.js';
+import { judgeLastReads, judgeReads } from './lone-reads.js';
 import {
   type Operation,
   operationsByKey,
@@ -150,10 +151,7 @@ class StreamTracer implements Tracer {
   interrupt(): void {
     for (const lock of this.#table.all()) {
       this.#holds.advance(lock, this.#nowUs);
-      // The DEL after a holder's own GET may be just beyond the end.
-      const { get } = lock;
-      if (get?.isWatched && !lock.live.some(({ client }) => client === get.client))
-        judgeGet({ lock, holds: this.#holds });
+      judgeLastReads({ lock, holds: this.#holds }, this.#nowUs);
       this.#calls.advance(lock, this.#nowUs);
       this.#calls.finish(lock, this.#nowUs);
       this.#forget(lock);
@@ -204,12 +202,14 @@ class StreamTracer implements Tracer {
           : undefined;
     }
     const id = `${db} ${key}`;
-    const mayGrant =
-      does === 'take' ||
-      (this.#groups.hasSelection && does !== 'read' && does !== 'field' && does !== 'unknown');
+    const isIgnored =
+      does === 'read'
+        ? !(name === 'get' && this.#holds.followsReads)
+        : does === 'field' || does === 'unknown';
+    const isFollowed = does === 'take' || (this.#groups.hasSelection && !isIgnored);
     return isData(operation)
       ? undefined
-      : (this.#table.get(id) ?? (mayGrant ? this.#open(id, db, key) : undefined));
+      : (this.#table.get(id) ?? (isFollowed ? this.#open(id, db, key) : undefined));
   }
 
   #applyScript(command: ClientCommand, script: Script): void {
@@ -305,8 +305,9 @@ class StreamTracer implements Tracer {
   #visit(lock: Lock): void {
     const nowUs = this.#nowUs;
     const getUs = (lock.get?.atUs ?? Infinity) + FOLLOW_UP_US;
-    if (getUs <= nowUs) judgeGet({ lock, holds: this.#holds });
+    if (getUs <= nowUs) lock.get = undefined;
     const nextUs = Math.min(
+      judgeReads({ lock, holds: this.#holds }, nowUs),
       this.#holds.advance(lock, nowUs),
       this.#calls.advance(lock, nowUs),
       lock.get ? getUs : Infinity,

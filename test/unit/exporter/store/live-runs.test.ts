@@ -36,6 +36,8 @@ function makeOverruns(limits: UnreleasedLimits = {}) {
       leaseUse: store.leaseUse,
       kindOf: () => 'mutex',
       meaningOf: () => 'unreleased',
+      isMutex: () => true,
+      onProven: () => {},
       onGuessedExpiry: () => {},
       isGuess: () => false,
       note: () => {},

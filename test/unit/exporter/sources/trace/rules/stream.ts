@@ -47,5 +47,8 @@ export function tracing(options: Partial<TracerOptions> = {}) {
 function summaryOf(event: TraceEvent): string {
   if (event.kind === 'mistake') return event.mistake;
   if (event.kind === 'lapsed') return event.lapse.by;
+  if (event.kind === 'unmatched_release') return event.cause;
+  if (event.kind === 'lost' && event.proof === 'connection' && event.isOnlySender)
+    return `lost:${event.by}:only_sender`;
   return event.kind === 'lost' ? `lost:${event.by}:${event.proof}` : event.kind;
 }

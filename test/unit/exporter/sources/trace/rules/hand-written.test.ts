@@ -1,0 +1,147 @@
+import { describe, expect, it } from 'vitest';
+import { A, B, tracing } from './stream.js';
+
+type Release = (token: string) => string[];
+
+const take = (token: string) => `set k ${token} NX PX 1000`;
+const script = (token: string) => `evalsha r 1 k ${token} | get k | del k`;
+const vainScript = (token: string) => `evalsha r 1 k ${token} | get k`;
+const BY = {
+  del: () => ['del k'],
+  get: () => ['get k', 'del k'],
+  script: (token) => [script(token)],
+  session: (token) => ['get k', script(token)],
+} satisfies Record<string, Release>;
+const SHOWN = /^(lost|not_holder|wrong_token)/;
+
+/** Plays ten healthy holds on two connections, and then the lines. Returns the losses and the unmatched releases. */
+function play(release: Release, lines: readonly string[], { token = '', isPooled = false } = {}): string {
+  const history = Array.from({ length: 10 }, (_, n) => {
+    const [ms, value] = [(n - 10) * 2000, token || `${A}${n}`];
+    const releases = release(value).map((line) => `${ms + 100} ${1 + ((n + Number(isPooled)) % 2)} ${line}`);
+    return [`${ms} ${1 + (n % 2)} ${take(value)}`, ...releases];
+  });
+  const events = tracing({ waitForTokenMs: 3_600_000 }).finish([
+    ...history.flat(),
+    ...lines,
+    '999000 9 ping',
+  ]);
+  return events.filter((event) => SHOWN.test(event)).join(' ');
+}
+
+const PROVEN = 'lost:release:only_sender';
+const LIKELY = 'lost:release:connection';
+const GRANT = `0 1 ${take(A)}`;
+
+describe('a release without a token, after a lock has expired', () => {
+  it.each<[string, keyof typeof BY, string[], string]>([
+    ['a DEL on the connection of the grant', 'del', ['2000 1 del k'], PROVEN],
+    ['the same, minutes later', 'del', ['70000 9 ping', '300000 1 del k'], PROVEN],
+    [
+      'a DEL that hits the next holder',
+      'del',
+      [`1500 2 ${take(B)}`, '2000 1 del k', '2100 2 del k'],
+      `${PROVEN} ${PROVEN}`,
+    ],
+    ['a DEL on another connection', 'del', ['2000 2 del k'], LIKELY],
+    ['a DEL at the edge of the expiry', 'del', ['1001 1 del k'], LIKELY],
+    ['the release of a later hold', 'del', [`1500 1 ${take(B)}`, '2000 1 del k'], ''],
+    [
+      'one DEL more than the later holds',
+      'del',
+      [`1500 1 ${take(B)}`, '2000 1 del k', '3000 1 del k'],
+      PROVEN,
+    ],
+    [
+      'an attempt at the edge, which may have been granted',
+      'del',
+      [`1000 1 ${take(B)}`, '9000 1 del k'],
+      LIKELY,
+    ],
+    ['a DEL where releases have a token', 'script', ['2000 1 del k'], ''],
+    ['a GET where releases do not read', 'del', ['2000 1 get k'], ''],
+    ['a lone GET', 'get', ['2000 1 get k'], PROVEN],
+    ['a lone GET, and the next attempt at once', 'get', ['2000 1 get k', `2001 1 ${take(B)}`], PROVEN],
+    ['a lone GET after one by a person', 'get', ['500 9 get k', '2000 1 get k'], PROVEN],
+    ['a GET of code that asks whether the lock is taken', 'get', ['500 1 get k', '2000 1 get k'], LIKELY],
+    [
+      'a GET of a refused caller',
+      'get',
+      [`1500 2 ${take(B)}`, `2000 1 ${take(`${B}1`)}`, '2001 1 get k'],
+      '',
+    ],
+    [
+      'a later holder that pauses after its GET',
+      'get',
+      [`1500 1 ${take(B)}`, '1600 1 get k', '2000 9 ping', '2300 1 del k'],
+      '',
+    ],
+  ])('%s', (_, recipe, lines, expected) => {
+    expect(play(BY[recipe], [GRANT, ...lines])).toBe(expected);
+  });
+
+  it('is the live holder’s in a pool', () => {
+    expect(play(BY.del, [GRANT, `1500 2 ${take(B)}`, '2000 1 del k'], { token: '1', isPooled: true })).toBe(
+      '',
+    );
+  });
+
+  it('proves nothing where free locks are deleted too', () => {
+    expect(play(BY.del, ['-500 2 del k', GRANT, '2000 1 del k'])).toBe(`not_holder ${LIKELY}`);
+  });
+
+  it.each<[string, keyof typeof BY, string[], string]>([
+    ['its script', 'script', [`2000 1 ${vainScript('web-7')}`], PROVEN],
+    ['its script on another connection', 'script', [`2000 3 ${vainScript('web-7')}`], LIKELY],
+    [
+      'its script that frees the next holder',
+      'script',
+      [`1500 2 ${take('web-7')}`, `2000 1 ${script('web-7')}`],
+      PROVEN,
+    ],
+    ['the check of a PHP session', 'session', ['2000 1 get k'], 'lost:check:only_sender'],
+  ])('with a token that is not random: %s', (_, recipe, lines, expected) => {
+    expect(play(BY[recipe], [`0 1 ${take('web-7')}`, ...lines], { token: 'web-7' })).toBe(expected);
+  });
+});
+
+describe('a lock that somebody else deletes', () => {
+  const WAYS = [['100 9 get k', '101 9 del k'], ['100 1 del k'], ['100 9 del k']];
+
+  it.each(WAYS)('by "%s" is lost when its holder’s unlock returns 0, also much later', (...lines) => {
+    for (const ms of [500, 40_000, 300_000])
+      expect(play(BY.script, [GRANT, ...lines, `${ms} 1 ${vainScript(A)}`])).toBe('lost:release:token');
+    expect(play(BY.script, [GRANT, ...lines])).toBe('');
+  });
+
+  it.each(['del', 'get'] as const)('is lost when its holder sends its usual %s', (recipe) => {
+    expect(play(BY[recipe], [GRANT, '100 9 del k', `500 1 ${recipe} k`])).toBe(PROVEN);
+    expect(play(BY[recipe], [GRANT, '100 9 del k'])).toBe('');
+  });
+});
+
+describe('an unlock that returns 0 without a loss', () => {
+  const REDSYNC = 'q8Zk3v+9Lw0XbT7mN2cR1g==';
+
+  it.each<[string, string[], string]>([
+    ['a wrapped value', [`0 1 ${take(`"${A}"`)}`, `99 1 ${vainScript(A)}`], 'wrong_token'],
+    ['a wrapped argument', [GRANT, `99 1 ${vainScript(`"${A}"`)}`], 'wrong_token'],
+    ['a new token for the release', [GRANT, `99 1 ${vainScript(B)}`], 'wrong_token'],
+    ['a refused caller', [GRANT, `9 2 ${take(B)}`, `10 2 ${vainScript(B)}`], 'not_holder'],
+    ['a second release', [GRANT, `9 1 ${script(A)}`, `10 1 ${vainScript(A)}`], 'not_holder'],
+    [
+      'the clean-up of redlock',
+      [GRANT, `9 2 evalsha a 1 k ${B} 1000 | exists k`, `10 2 ${vainScript(B)}`],
+      '',
+    ],
+    ['the clean-up of redsync', [GRANT, `9 2 ${take(REDSYNC)}`, `10 2 ${vainScript(REDSYNC)}`], ''],
+    ['a script that asks for the owner', [GRANT, `9 2 evalsha c 1 k ${B} | get k`], ''],
+    [
+      'a late release that is repeated',
+      [GRANT, `2000 1 ${vainScript(A)}`, `2200 1 ${vainScript(A)}`],
+      'lost:release:token',
+    ],
+  ])('%s', (_, lines, expected) => {
+    expect(play(BY.script, lines)).toBe(expected);
+  });
+});
