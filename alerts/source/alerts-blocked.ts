@@ -29,6 +29,17 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
       summary: 'Most calls to acquire a Redis lock fail',
       says: 'a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out.',
     },
+    {
+      ...trouble,
+      name: 'LocksExpired',
+      needs: 'trace_always',
+      subject: 'foreign',
+      severity: 'warning',
+      labels: { sign: 'wrong_token' },
+      expr: troubled('wrong_token', bridge, job),
+      summary: 'Redis locks expired instead of being released',
+      says: 'unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost.',
+    },
     ...refusing(thresholds, job),
   ];
 }

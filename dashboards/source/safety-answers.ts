@@ -169,6 +169,7 @@ function troubles(): SafetyAnswer[] {
     answer('left_over', troubled('left_over')),
     answer('overdue', unlessPolicy(troubled('overdue'), 'kind="leader"')),
     answer('dead_waiters', troubled('dead_waiters')),
+    answer('wrong_token', troubled('wrong_token')),
     answer('no_expiry', unlessPolicy(troubled('no_expiry'), 'expiry="none"')),
     answer('near_lease', judged(nearLease())),
   ];

@@ -116,6 +116,23 @@ const DEAD_WAITERS: Proof = {
   skip: ON_GAUGES,
 };
 
+const WRONG_TOKEN: Proof = {
+  ...TIMES,
+  alert: 'LocksExpired',
+  variant: 'wrong-token',
+  why: 'A lock has expired after a release with a wrong token.',
+  lines: [troubled('wrong_token'), UP],
+  labels: { severity: 'warning', page: 'false', subject: 'foreign', signal: 'state', sign: 'wrong_token' },
+  scope: 'resource',
+  says: 'unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost.',
+  alsoFires: unscraped(troubled('wrong_token'), ONSET + 1),
+  silent: {
+    'it is over within a minute': [troubled('wrong_token', ONSET + 1), UP],
+    'another trouble': [troubled('stuck')],
+  },
+  skip: ON_GAUGES,
+};
+
 /** Redis is full from the onset on. @param risen seconds for which its refusals have risen without a grant */
 function full(risen: (minutes: number) => number, end = END): Line {
   const labels = { ...AT_STORE, reason: 'out_of_memory' };
@@ -174,5 +191,6 @@ export const BLOCKED_PROOFS: readonly Proof[] = [
   LONG_HOLD,
   FURTHER_HOLD,
   DEAD_WAITERS,
+  WRONG_TOKEN,
   ...REFUSING_PROOFS,
 ];

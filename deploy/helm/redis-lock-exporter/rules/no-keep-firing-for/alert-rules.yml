@@ -587,6 +587,42 @@ groups:
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockLocksExpired
+        expr: |-
+          (
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"wrong_token"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"wrong_token"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            max by (cluster, namespace, job, store, resource) (
+              redis_lock_troubled_keys{reason=~"wrong_token"}
+              or
+              (max_over_time(redis_lock_troubled_keys{reason=~"wrong_token"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+            ) > 0
+          )
+        for: 1m
+        labels:
+          severity: warning
+          page: "false"
+          subject: foreign
+          signal: state
+          sign: wrong_token
+        annotations:
+          summary: Redis locks expired instead of being released
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost."
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockForeignExpired
         expr: |-
           (
