@@ -112,6 +112,12 @@ export class ResourceCap {
     return OTHER_RESOURCE;
   }
 
+  /** Frees the name of `resource` for another one. */
+  release(resource: string): void {
+    this.#admitted.delete(resource);
+    this.#overflow.delete(resource);
+  }
+
   /** How many resources keep their own name. */
   get admitted(): number {
     return this.#admitted.size;

@@ -1,3 +1,4 @@
+import { OTHER_RESOURCE } from '../../contract/resource.js';
 import type { LiveSelection } from '../libraries/live-selection.js';
 import { matcherOf } from '../libraries/patterns.js';
 import { groupBy } from '../model/basics.js';
@@ -15,6 +16,16 @@ interface Usage {
 
 export function resourcesOf({ family }: DiscoveredLock, live: LiveSelection): string[] {
   return [...new Set(family.keys.map(({ name }) => live.classify(Buffer.from(name, 'latin1'))))];
+}
+
+/** Resources of the evicted entries that no kept entry has. */
+export function evictedResources(
+  evicted: readonly DiscoveredLock[],
+  kept: readonly DiscoveredLock[],
+  live: LiveSelection,
+): string[] {
+  const staying = new Set([OTHER_RESOURCE, ...kept.flatMap((lock) => resourcesOf(lock, live))]);
+  return evicted.flatMap((lock) => resourcesOf(lock, live)).filter((name) => !staying.has(name));
 }
 
 /**

@@ -192,6 +192,11 @@ export class ResourceNames {
     return this.#cap.admit(this.successorOf(resource).toWellFormed());
   }
 
+  /** Frees the name of a resource that has no series any more. */
+  release(resource: string): void {
+    this.#cap.release(resource.toWellFormed());
+  }
+
   successorOf(resource: string): string {
     return this.successors.get(resource) ?? resource;
   }

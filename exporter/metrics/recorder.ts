@@ -92,6 +92,13 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   };
   admitListed(policies);
 
+  const remove = (resource: string) => {
+    names.release(resource);
+    info.forget(resource);
+    for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls]) one.forget(resource);
+    for (const family of families) family.removeAll(resource);
+  };
+
   let mode: string | undefined;
   const showStore = () =>
     own.store_info.publish(mode ? [{ values: [mode, info.storeTeam ?? ''], value: 1 }] : []);
@@ -131,13 +138,12 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
     tracedLosses,
     tracedCalls,
-    /** Removes the series of a resource. Its further events count for the successor. */
+    /** Removes the series of a resource, and frees its name. */
+    remove,
+    /** Like `remove`, but the resource's further events count for the successor. */
     retire: (resource: string, successor: string) => {
       names.successors.set(resource, successor);
-      info.forget(resource);
-      for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls])
-        one.forget(resource);
-      for (const family of families) family.removeAll(resource);
+      remove(resource);
     },
     /** @param state undefined with `--trace off` */
     publishTracing: (state: { readonly mode: string; readonly reason: string } | undefined) => {

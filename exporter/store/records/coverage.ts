@@ -86,6 +86,10 @@ export class Coverage implements Reports {
     return record !== undefined && (record.hasClient || record.isMarked);
   }
 
+  remove(resource: string): void {
+    this.#records.delete(resource);
+  }
+
   /** Deletes a resource's record, and adds its counts of releases and expiries to the resource that replaces it. */
   retire(resource: string, successor: string): void {
     const { key, library, ends, habits } = this.of(resource);
