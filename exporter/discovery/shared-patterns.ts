@@ -1,9 +1,12 @@
-import { MAX_INNER_STARS, matcherOf, prefixOf } from '../libraries/patterns.js';
-import { joinPrefixes, MAX_PREFIXES } from '../sources/watch/watched-prefixes.js';
+import { LIBRARIES } from '../libraries/all.js';
+import { MAX_INNER_STARS, matcherOf, prefixOf, readPattern } from '../libraries/patterns.js';
+import { foundPrefix, joinPrefixes, MAX_PREFIXES } from '../sources/watch/watched-prefixes.js';
 import { isDataUnderLockPattern } from './judge.js';
 import { type Choice, MAX_IGNORED_EACH } from './plan.js';
 import type { KeyFamily } from './seen-keys.js';
 import { siblingGroups, variantsOf } from './siblings.js';
+
+const OPEN_LIBRARY_PATTERNS = LIBRARIES.flatMap(({ keys }) => keys.filter((key) => key.startsWith('*')));
 
 /**
  * Wider key patterns, each with the siblings that it can replace: `*:import:*` for `acme:import:*` and its like.
@@ -53,5 +56,12 @@ export function prefixesUnder(patterns: readonly string[], locks: readonly KeyFa
   const prefixes = locks
     .filter(({ keys }) => keys.some(({ name }) => isOpen(name)))
     .map(({ shape }) => prefixOf(shape.split('*')));
-  return joinPrefixes(prefixes.filter(Boolean)).slice(0, MAX_PREFIXES + 1);
+  // A library's prefix ends with its fixed text, so that all job classes share one.
+  const names = locks.flatMap(({ keys }) => keys[0]?.name ?? []);
+  const ofLibraries = OPEN_LIBRARY_PATTERNS.flatMap((pattern) =>
+    names
+      .filter(matcherOf([pattern]))
+      .map((name) => Buffer.from(foundPrefix(name, readPattern(pattern)), 'latin1').toString()),
+  );
+  return joinPrefixes([...ofLibraries, ...prefixes].filter(Boolean)).slice(0, MAX_PREFIXES + 1);
 }

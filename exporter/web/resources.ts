@@ -34,9 +34,11 @@ interface Unmeasured {
   readonly needs: string | undefined;
   /** Replaces `needs` where `--trace` is set already. */
   readonly ifTraced?: string;
+  /** Replaces `needs` where the sample mode is `watch` already. */
+  readonly ifWatched?: string;
 }
 
-const WATCH: Unmeasured = { needs: '--sample-mode watch' };
+const WATCH: Unmeasured = { needs: '--sample-mode watch', ifWatched: 'change notifications for these keys' };
 const CLIENT: Unmeasured = { needs: 'the lock client' };
 const FULL_TRACE: Unmeasured = {
   needs: '--trace auto',
@@ -73,10 +75,13 @@ export function resourcesSection(scene: Scene, view?: View): Html {
   const rows = rankedRows(scene);
   const limit = view?.all ? rows.length : SHOWN_RESOURCES;
   const isTraced = scene.stores.every(({ trace }) => trace.setting !== 'off');
+  const isWatched = isTraced || rows.some(({ sources }) => sources.includes('watch'));
   const numbers = NUMBERS.map((column) => {
     const needs = rows
       .map(column.cell)
-      .flatMap((one) => ('needs' in one ? [(isTraced && one.ifTraced) || one.needs] : []));
+      .flatMap((one) =>
+        'needs' in one ? [(isTraced && one.ifTraced) || (isWatched && one.ifWatched) || one.needs] : [],
+      );
     return { ...column, needs: needs.find(Boolean), isEmpty: needs.length === rows.length };
   });
   const list = table(

@@ -165,7 +165,7 @@ export function choosePrefixes(patterns: readonly KeyPattern[]): Prefixes {
  * The beginning that a lock probably shares with its like, and with few other keys: up to the pattern's first literal
  * text if the id follows that, else the first segment. It ends before anything that looks like an id.
  */
-function foundPrefix(name: string, [, literal = '', ...rest]: KeyPattern): string {
+export function foundPrefix(name: string, [, literal = '', ...rest]: KeyPattern): string {
   const firstSegment = /^:*[^:]+:/.exec(name)?.[0] ?? /^\D+/.exec(name)?.[0] ?? name;
   const head = rest.length > 0 ? name.slice(0, name.indexOf(literal) + literal.length) : firstSegment;
   return head.slice(0, ID_SEGMENT.exec(head)?.index);

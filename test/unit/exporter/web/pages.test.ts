@@ -114,6 +114,12 @@ it('what stands in a template is text, unless it is HTML already', () => {
   );
 });
 
+it('asks for the watch mode only where it is off', () => {
+  const swept: ResourceFigures = { ...WATCHED, resource: 'job', sources: ['sweep'], expired: null };
+  expect(pageOf({ resources: [swept] })).toMatch(/“Expired” needs .{0,10}--sample-mode/);
+  expect(pageOf({ resources: [swept, WATCHED] })).toContain('“Expired” needs change notifications');
+});
+
 describe('the verdict', () => {
   const only = (facts: Partial<ResourceFigures>): Scene => ({ resources: [{ ...WATCHED, ...facts }] });
   it.each<[string, string, Scene]>([
