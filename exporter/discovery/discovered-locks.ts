@@ -14,7 +14,7 @@ import { lockMatcher, matcherOf } from '../libraries/patterns.js';
 import { groupBy } from '../model/basics.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
 import { areNearlyAllReleased, isSureLock, mayBeMeantToExpire } from './confirmation.js';
-import { redundantLocks, resourcesOf, unusedLocks } from './eviction.js';
+import { evictedResources, redundantLocks, resourcesOf, unusedLocks } from './eviction.js';
 import { type Kind, kindOf } from './judge.js';
 import {
   type Choice,
@@ -108,6 +108,8 @@ export class DiscoveredLocks {
   resources: ReadonlyMap<string, DiscoveredResource> = new Map();
   guesses: readonly LockCandidate[] = [];
   unselected: readonly UnselectedLocks[] = [];
+  /** The unused resources that the last {@link add} evicted. */
+  evicted: readonly string[] = [];
   readonly #watched: WatchedResources;
   readonly #onDropped: () => void;
   readonly #countOpen: (resource: string) => number;
@@ -136,6 +138,7 @@ export class DiscoveredLocks {
    * @param nowMs monotonic time
    */
   add(seen: readonly KeyFamily[], settings: Settings, nowMs: number): void {
+    this.evicted = [];
     this.#forgetRefuted(seen);
     const families = withoutIgnored(seen, settings.ignore);
     const first = this.#admit(families, settings, nowMs);
@@ -298,7 +301,9 @@ export class DiscoveredLocks {
     if (waiting + excess === 0) return;
     const unused = unusedLocks(all(), { live, watched: this.#watched, countOpen: this.#countOpen, nowMs });
     const withPatterns = unused.filter(({ patterns }) => patterns.length > 0);
-    this.#drop([...unused.slice(0, excess), ...withPatterns.slice(0, waiting)]);
+    const evicted = [...unused.slice(0, excess), ...withPatterns.slice(0, waiting)];
+    this.#drop(evicted);
+    this.evicted = [...this.evicted, ...evictedResources(evicted, all(), live)];
   }
 
   #drop(locks: readonly DiscoveredLock[]): void {

@@ -69,6 +69,8 @@ interface StoreDiscoveryContext extends Omit<DiscoveredLocksContext, 'watched'> 
     setUnselected(all: readonly UnselectedLocks[], nowMs: number, isSettled: (name: string) => boolean): void;
   };
   readonly onSelection: (selection: FoundSelection) => void;
+  /** Called for each unused resource that has made way, before the new one gets its policy. */
+  readonly onEvicted: (resource: string) => void;
   readonly onPolicies: () => void;
   /** Called after each scan report was applied. */
   readonly onReport: () => void;
@@ -206,6 +208,7 @@ export class StoreDiscovery {
     // those keys belong to now, and removes the Prometheus series of the old one.
     for (const { name, example } of earlier.values())
       if (!this.#discovered.resources.has(name)) coverage.of(name).key ??= example;
+    for (const name of this.#discovered.evicted) if (!this.policies.has(name)) this.#context.onEvicted(name);
     for (const { name, selectedMs } of this.#discovered.resources.values())
       if (selectedMs === nowMs) coverage.widened(name);
     coverage.setUnselected(this.#discovered.unselected, nowMs, (name) => this.policies.has(name));

@@ -92,6 +92,10 @@ export class LeaseUseLog {
     step.evicted[answer].count += 1;
   }
 
+  remove(resource: string): void {
+    this.#rings.delete(resource);
+  }
+
   /** The longest hold of the last 15 minutes. */
   longest(resource: string, wallMs: number): LongestHold | null {
     const holds = this.#rings

@@ -147,7 +147,9 @@ export class Store implements ReportPort {
         usualHoldMs(coverage.all.get(resource)?.habits.whole, coverage.all.get(resource)),
       onEvicted: (kept) => {
         metrics.count('exporter_ledger_evicted_total', 1, 'findings');
-        this.leaseUse.evicted(kept.shown);
+        // The chart would take the name of a removed resource again.
+        if (coverage.all.has(metrics.names.successorOf(kept.shown.resource)))
+          this.leaseUse.evicted(kept.shown);
         this.stateFile?.evicted(kept);
       },
     });
@@ -181,6 +183,7 @@ export class Store implements ReportPort {
       onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
       onSelection: (found) => this.sampling?.setFound(found),
       kindOf: (resource) => (coverage.all.has(resource) ? this.#uses.kindOf(resource) : undefined),
+      onEvicted: (resource) => this.#removeEvicted(resource),
       onPolicies: () => this.#publishPolicies(),
       countOpen: (resource) =>
         sumBy([...(this.sampling?.view.all() ?? [])], (key) => Number(key.resource === resource)),
@@ -466,6 +469,12 @@ export class Store implements ReportPort {
       metrics.retire(resource, joined);
       this.coverage.retire(resource, joined);
     }
+  }
+
+  /** Frees the name, series and record of a resource that `--discover` has evicted. Its findings stay. */
+  #removeEvicted(resource: string): void {
+    if (this.settings.policies.has(resource) || this.coverage.hasClient(resource)) return;
+    for (const table of [this.#context.metrics, this.coverage, this.leaseUse]) table.remove(resource);
   }
 
   #connect(): void {

@@ -25,6 +25,7 @@ function start(yaml = '', wallMs = 1_796_000_000_000) {
     coverage,
     onDropped: () => void state.dropped++,
     onSelection: (found) => selection.setFound(found),
+    onEvicted: () => {},
     onPolicies: () => {},
     onReport: () => {},
     countOpen: () => state.open,
@@ -313,6 +314,19 @@ describe('limits', () => {
     expect(next.discovery.selection.prefixes).toEqual([...keysOf('NAME:import:', 8), 'late:import:']);
     expect(['late:import:2', 'new:import:2'].map(next.resourceOf)).toEqual(['late:import', 'import']);
   });
+
+  it.each(['shop', 'café'])(
+    'the job classes of the Laravel app %s share one watched prefix, also after a restart',
+    (app) => {
+      const prefix = `${app}_database_laravel_cache:laravel-queue-overlap:`;
+      const [first, next] = [start(), start()];
+      first.see((story) =>
+        story.use(keysOf(`${prefix}App\\Jobs\\NAME:1`, 40), () => story.token().slice(0, 16)),
+      );
+      next.discovery.restore(savedDiscoverySchema.parse(first.discovery.save()));
+      for (const { discovery } of [first, next]) expect(discovery.selection.prefixes).toEqual([prefix]);
+    },
+  );
 
   it('siblings share no prefix with other data', () => {
     const { see, discovery } = start();

@@ -26,6 +26,7 @@ export interface TestStoreOptions {
   clock?: FakeClock;
   seed?: number;
   firstIncrementHoldMs?: number;
+  resourceCap?: number;
   memory?: MemoryLimits;
   sampledKeys?: () => SweptKey[];
   onInternalError?: (error: unknown) => void;
@@ -55,6 +56,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     clock,
     store: 'orders',
     firstIncrementHoldMs: options.firstIncrementHoldMs ?? 0,
+    ...(options.resourceCap !== undefined && { resourceCap: options.resourceCap }),
   });
   const lines: Record<string, unknown>[] = [];
   const redis = { isWatched: true, status: 'ok' };
@@ -92,7 +94,8 @@ export function makeStore(options: TestStoreOptions = {}) {
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         selects: () => true,
-        view: { restore() {}, values: () => [], find() {} },
+        view: { restore() {}, all: () => [], values: () => [], find() {} },
+        setFound() {},
         watchedSinceMs: () => 0,
         isNamedByUser: () => true,
         start() {},
