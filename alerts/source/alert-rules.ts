@@ -122,7 +122,7 @@ const SUBJECTS: Readonly<Record<Scope, string>> = {
 /** Sets `$own` to the matchers of the alert's series. A label that is missing is an empty one to PromQL. */
 const OWN = `{{ $own := printf "cluster=%q,namespace=%q,job=%q,store=%q,resource=%q" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}`;
 
-const LIBRARY = `${OWN}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ . | first | label "library" }}.{{ end }}`;
+const LIBRARY = `${OWN}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ if . | first | label "guessed" }}perhaps {{ end }}{{ . | first | label "library" }}.{{ end }}`;
 
 const VARIABLES =
   'var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}';

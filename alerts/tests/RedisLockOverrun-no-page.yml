@@ -11,7 +11,7 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
-      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py", guessed="true"}
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
@@ -37,7 +37,7 @@ tests:
               page: "false"
             exp_annotations:
               summary: A Redis lock was lost while its work went on
-              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: redis-py. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: perhaps redis-py. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -126,7 +126,7 @@ tests:
         values: 0x64 stale _x9 1x75
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x64 stale _x9 1x75
-      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py", guessed="true"}
         values: 1x64 stale _x9 1x75
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x64 stale _x9 1x75
@@ -143,7 +143,7 @@ tests:
         values: 0x69 1x55 0x24
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x125 stale 1x23
-      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py", guessed="true"}
         values: 1x125 stale 1x23
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x125 stale 1x23
@@ -164,7 +164,7 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_listed{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
-      - series: redis_lock_resource_library_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+      - series: redis_lock_resource_library_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py", guessed="true"}
         values: 1x150
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
@@ -181,7 +181,7 @@ tests:
         values: "0x150"
       - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
         values: 1x150
-      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py"}
+      - series: redis_lock_resource_library_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", library="redis-py", guessed="true"}
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150

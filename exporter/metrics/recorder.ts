@@ -174,12 +174,15 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     publishSources: (
       all: readonly (readonly [resource: string, source: Source])[],
       libraryOf: (resource: string) => string | undefined = () => undefined,
+      isGuess: (library: string) => boolean = () => false,
     ) => {
       policy.resource_source_info.publish(all.map((values) => ({ values, value: 1 })));
       const reported = new Set(all.filter(([, source]) => source === 'client').map(([resource]) => resource));
       const libraries = [...new Set(all.map(([resource]) => resource))].flatMap((resource) => {
         const library = reported.has(resource) ? undefined : libraryOf(resource);
-        return library === undefined ? [] : [{ values: [resource, library], value: 1 }];
+        return library === undefined
+          ? []
+          : [{ values: [resource, library, isGuess(library) ? 'true' : ''], value: 1 }];
       });
       policy.resource_library_info.publish(libraries);
     },

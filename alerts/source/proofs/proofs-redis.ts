@@ -27,6 +27,11 @@ const SELF_REPORTED = gauge(
   () => 1,
 );
 const LIBRARY = gauge('redis_lock_resource_library_info', { ...AT_RESOURCE, library: 'redis-py' }, () => 1);
+const GUESSED = gauge(
+  'redis_lock_resource_library_info',
+  { ...AT_RESOURCE, library: 'redis-py', guessed: 'true' },
+  () => 1,
+);
 const WATCHED = gauge('redis_lock_resource_source_info', { ...AT_RESOURCE, source: 'watch' }, () => 1);
 const OVERRUN = counter('redis_lock_overruns_total', AT_RESOURCE, once(1, 100));
 export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
@@ -483,7 +488,7 @@ function overrun(): Proof[] {
   const proof = (page: 'true' | 'false'): Proof => ({
     alert: 'Overrun',
     why: `One lock of a listed mutex with page: ${page} expired in minute 70, and its holder was alive.`,
-    lines: [overruns(1), LISTED, LIBRARY, policyLine({ page })],
+    lines: [overruns(1), LISTED, page === 'true' ? LIBRARY : GUESSED, policyLine({ page })],
     runbook: 'Lost',
     notYet: 69,
     firesAt: 71,
@@ -491,7 +496,7 @@ function overrun(): Proof[] {
     goneAt: ONSET + 56,
     labels: { severity: 'critical', signal: 'event', subject: 'foreign', page },
     scope: 'resource',
-    says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: redis-py.',
+    says: `a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: ${page === 'true' ? '' : 'perhaps '}redis-py.`,
     alsoFires: {
       'with page-on: overruns': [overruns(1), LISTED, OVERRUNS_ONLY, policyLine({ page })],
       'the loss is reported a minute later': [overruns(1), loss(ONSET + 1), LISTED, policyLine({ page })],

@@ -207,8 +207,8 @@ export const POLICY_FAMILIES = {
     ...POLICY,
     created: 'lazy',
     unit: 'info',
-    labels: [...RESOURCE, 'library'],
-    help: 'Always 1; names the library of the last lock of a resource, for the texts of alerts. Absent if the library is not known, or a lock client reports the resource.',
+    labels: [...RESOURCE, 'library', 'guessed'],
+    help: 'Always 1; names the library of the last lock of a resource, for the texts of alerts. "guessed" is "true" if only the form of its tokens suggests the library. Absent if the library is not known, or a lock client reports the resource.',
   },
   resource_listed: {
     ...POLICY,
