@@ -668,6 +668,7 @@ export class Store implements ReportPort {
     this.#context.metrics.publishSources(
       coverage.shown().flatMap(([name, { sources = [] }]) => sources.map((one) => [name, one] as const)),
       (resource) => coverage.of(resource).library,
+      (library) => isGuess(library, this.settings.locksOf),
     );
     this.history.tick(nowMs);
     this.#paging.tick(nowMs);

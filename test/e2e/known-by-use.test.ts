@@ -65,6 +65,11 @@ it('the trace pages for a lock whose first use is a loss, and calls its library 
     paging: { pages: true },
   });
   expect(await exporter.value('redis_lock_lost_total', { resource: 'digest' })).toBe(1);
+  await expect
+    .poll(() => exporter.value('redis_lock_resource_library_info', { resource: 'digest', guessed: 'true' }), {
+      timeout: 10_000,
+    })
+    .toBe(1);
   expect((await get('verdict')).reasons[0].advice).toMatch(
     /^The lease was 200 ?ms, and the hold took .* If this is redis-py/,
   );

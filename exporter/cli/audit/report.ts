@@ -147,6 +147,7 @@ function resourceRow(resource: string, tally: ResourceTally, { isWhole }: { read
 
 function lostLock({ first, last: { next }, releasedUs }: Loss) {
   const { hold, lapse } = first;
+  const renewals = hold.renewals + Number(first.by === 'renew');
   return {
     ...keyOf(hold),
     ...holderOf(hold),
@@ -159,6 +160,6 @@ function lostLock({ first, last: { next }, releasedUs }: Loss) {
     cameBackAt: timeOf(first.atUs),
     releasedAt: knownTime(releasedUs),
     grantedToAnother: next === undefined ? null : holderOf(next),
-    advice: lapse.by === 'expired' ? (libraryAdvice(hold.library, hold) ?? null) : null,
+    advice: lapse.by === 'expired' ? (libraryAdvice(hold.library, { renewals }) ?? null) : null,
   };
 }

@@ -116,7 +116,8 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   if (cut === 0 || long > (holds.lostWhileAlive ?? 0) || !isRare || counted.sum('renewals_total') > 0)
     return undefined;
   if (counted.has('resource_info', { kind: 'cron' })) return undefined;
-  const what = long === cut ? 'hung or never unlocked' : 'died or hung';
+  const ifAlive = holds.lateReleases || counted.largest('lost') ? 'may have hung' : 'hung or never unlocked';
+  const what = long === cut ? ifAlive : 'died or hung';
   return [
     `no suggestion: ${countText(cut, 'holder')} ${what}, while all others used at most a quarter of the lease`,
   ];

@@ -76,6 +76,12 @@ describe('lease advice', () => {
       '2 holders hung or never unlocked',
     ],
     [
+      'does not doubt the unlock of a holder that came back',
+      [...held([500, 0.5, 20], [2, 20, 20]), expired(2), one('lost_total', 2)],
+      null,
+      '2 holders may have hung,',
+    ],
+    [
       'does not doubt that a holder was alive',
       [...held([500, 3, 5], [1, 5, 5]), expired(1), one('overruns_total', 1)],
       10_000,
