@@ -6,7 +6,7 @@ interface CauseRow {
   readonly summary?: string;
   /** In the line of a timeline. */
   readonly explanation: string;
-  /** The end of a finding's advice. */
+  /** Part of a finding's advice. {@link LONGER_LEASE} is replaced by the advice for the hold and its library. */
   readonly fix: string;
 }
 
@@ -18,7 +18,7 @@ export const CAUSES = {
     meaning: 'The whole process stood still: its event loop was blocked for at least half of the lease.',
     summary: 'the process stood still',
     explanation: 'probably a pause: the whole process stood still',
-    fix: 'Find out why the process stood still: garbage collection, a blocked event loop or a CPU limit.',
+    fix: 'Find out why the process stood still: garbage collection, a blocked event loop or a CPU limit. If that cannot be avoided, raise `leaseMs`.',
   },
   slow_work: {
     meaning:
@@ -32,7 +32,7 @@ export const CAUSES = {
       'The process ran, and a watchdog was to renew the lease, but no renewal was confirmed in time: the network between that instance and Redis, or Redis itself.',
     summary: 'renewals failed',
     explanation: 'probably renewals that failed: the process ran, no renewal was confirmed in time',
-    fix: 'Check the connection between the holder and Redis.',
+    fix: 'Check the connection between the holder and Redis. Raise `leaseMs` to outlast short outages.',
   },
   server_changed: {
     meaning: 'Another server answered than the one that had granted: failover or restart.',
@@ -45,7 +45,7 @@ export const CAUSES = {
       'The key was gone or replaced before its lease ended: DEL, eviction, FLUSHALL, or a write of another value; the exporter cannot tell which.',
     summary: 'the key was deleted or evicted',
     explanation: 'the key was deleted, evicted or replaced before its lease ended',
-    fix: 'Find out who deleted the key, and whether Redis evicts keys.',
+    fix: 'Find out who deleted or overwrote the key, and whether Redis evicts keys.',
   },
   flush: {
     meaning: 'Redis dropped the lock by FLUSHDB or FLUSHALL.',

@@ -264,6 +264,8 @@ export interface TraceFacts {
   readonly backUs?: number;
   /** Redis's clock at its release, which found the lock gone. */
   readonly releasedUs?: number;
+  /** That release deleted the key without comparing its value. */
+  readonly isPlainDelete?: true;
   /** Redis's clock until which it was waited for in vain. */
   readonly untilUs?: number;
 }

@@ -1,9 +1,6 @@
-import { libraryAdvice, logAdvice } from '../libraries/advice.js';
-import { libraryById } from '../libraries/all.js';
-import { US_PER_MS } from '../model/basics.js';
-import { leaseTime, measuredTime } from '../model/durations.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
+import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock } from './lease-advice.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -21,7 +18,7 @@ export interface KindRow extends Judgement {
   readonly severity: Severity;
   /** Left out if nobody must act on it. */
   readonly log?: { readonly level: 'warn' | 'info'; readonly msg: string };
-  /** The advice goes on with the fix for the finding's probable cause. */
+  /** The advice includes the fix for the finding's probable cause. */
   readonly advisesByCause?: true;
 }
 
@@ -40,9 +37,8 @@ export const SEVERITIES = {
 type Severity = keyof typeof SEVERITIES;
 
 const CHECK_WRITES = 'Check what the holder wrote after its lock had ended.';
-/** Holds that use more than this share of their lease are creeping towards it. */
-const FAR_BELOW_LEASE = 1 / 3;
-const WAS_KILLED = 'Find out whether the holder was killed, as in a deploy.';
+const WAS_KILLED = 'Find out whether the holder was killed, as in a deploy. If it was alive:';
+const BY_TOKEN = 'Release locks by their token, because a plain DEL can remove the next holder’s lock.';
 
 /** Every kind of finding, the gravest first. `meaning` is its text in the reference of the HTTP API. */
 export const FINDING_KINDS = {
@@ -108,7 +104,8 @@ export const FINDING_KINDS = {
     log: { level: 'info', msg: 'likely lost: the connection of an expired lock came back for it' },
     answer: 'unknown',
     statement: 'a holder probably lost its lock before it was done',
-    advice: `${CHECK_WRITES} Release locks by their token, because a plain DEL can remove the next holder’s lock.`,
+    advice: CHECK_WRITES,
+    advisesByCause: true,
   },
   abandoned: {
     title: 'Holder fell silent',
@@ -138,7 +135,8 @@ export const FINDING_KINDS = {
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
     statement: 'a lock expired, and its holder may have kept working',
-    advice: `${WAS_KILLED} If it was alive, check its writes and lengthen the lease.`,
+    advice: CHECK_WRITES,
+    advisesByCause: true,
   },
 } as const satisfies Readonly<Record<string, KindRow & { readonly meaning: string }>>;
 
@@ -151,7 +149,8 @@ const OVERRUN: KindRow = {
   log: { level: 'warn', msg: 'overrun: a lock expired while its holder was alive' },
   answer: 'unsafe',
   statement: 'a lock expired while its holder was alive',
-  advice: `${CHECK_WRITES} ${LONGER_LEASE} Release it on every path.`,
+  advice: CHECK_WRITES,
+  advisesByCause: true,
 };
 
 /** An expiry that may have been a release, because the lease ended in a gap of the watch. Its kind stays `expired`. */
@@ -175,8 +174,6 @@ const DROPPED: Readonly<Record<string, KindRow>> = {
     title: 'Probably lost by Redis',
     log: { level: 'info', msg: 'likely lost: Redis dropped a lock that was held' },
     statement: 'Redis probably dropped a lock that was held',
-    advice: CHECK_WRITES,
-    advisesByCause: true,
   },
 };
 
@@ -209,24 +206,12 @@ const TOUCHED_EXPIRIES: Readonly<Record<string, KindRow>> = Object.fromEntries(
 );
 
 /** The fields of a finding that decide how it is shown and judged. */
-interface JudgedFacts {
+interface JudgedFacts extends LeaseFacts {
   readonly kind: string;
   readonly holderSeenAlive?: true;
   readonly certain?: boolean | null;
   readonly cause?: string | null;
   readonly failover?: FailoverEffect | undefined;
-  readonly trace?: object;
-  readonly library?: string | null;
-  readonly isLibraryGuessed?: true;
-  readonly hold?: {
-    readonly renewals: number | null;
-    readonly leaseMs?: number | null;
-    readonly sinceUs?: number;
-  } | null;
-  readonly suspectUntilUs?: number | null;
-  readonly loss?: { readonly leaseMs: number } | null;
-  readonly usualHoldMs?: number;
-  readonly shortenedToMs?: number;
 }
 
 /** The row of a kind. A command or a state file may bring kinds of a newer exporter, which count as losses. */
@@ -278,56 +263,22 @@ export function judgeFinding(finding: JudgedFacts): Judgement {
   return { answer, statement, advice };
 }
 
-/** Where the lease ran out, advice from the resource's holds and its library replaces the general one. */
+/** Each sentence appears only if the finding has the fact that it rests on. */
 function adviceOf(row: KindRow, finding: JudgedFacts): string {
-  const { cause, trace } = finding;
-  const byCause = (causeRow(cause) ?? CAUSES.unknown).fix;
-  const own = byCause === LONGER_LEASE ? (otherThanLease(finding) ?? leaseAdvice(finding)) : undefined;
-  if (row === FINDING_KINDS.expired) {
-    const advice = own ? `${WAS_KILLED} If it was alive: ${own}` : row.advice;
-    return trace ? advice : `${advice} --trace auto shows whether a holder comes back.`;
-  }
-  if (own && (row === OVERRUN || row === FINDING_KINDS.lost)) return `${own} ${CHECK_WRITES}`;
-  if (own && row === FINDING_KINDS.likely_lost) return `${own} ${row.advice}`;
-  return row.advisesByCause ? `${row.advice} ${own ?? byCause}` : row.advice;
-}
-
-/** The advice for a hold that a longer lease would not have saved. */
-function otherThanLease({ library, isLibraryGuessed, hold, loss, usualHoldMs, shortenedToMs }: JudgedFacts) {
-  const logs = isLibraryGuessed ? [] : (logAdvice(library) ?? []);
-  if (shortenedToMs !== undefined)
-    return [
-      `A renewal shortened the lease to ${leaseTime(shortenedToMs)}.`,
-      'It replaces the time that is left and does not add to it, so check its value and its unit.',
-      logs,
-    ]
-      .flat()
-      .join(' ');
-  const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
-  if (!usualHoldMs || !leaseMs || hold?.renewals || usualHoldMs > FAR_BELOW_LEASE * leaseMs) return undefined;
+  const { cause, trace, library, isLibraryGuessed } = finding;
+  const { fix } = causeRow(cause) ?? CAUSES.unknown;
+  const steps = fix === LONGER_LEASE ? [leaseAdvice(finding), row.advice] : [row.advice, fix];
+  const isExpiry = row === FINDING_KINDS.expired || row === UNSEEN_EXPIRY;
+  const isSilent = fix === LONGER_LEASE && mayHaveSkippedUnlock(finding);
   return [
-    `This holder hung or never unlocked: other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}.`,
-    'Look for a second lock that it waited for, as in a deadlock, a call without a timeout, a pause of the process, or a path that skips the unlock.',
-    logs,
+    isExpiry && isSilent && WAS_KILLED,
+    ...(row.advisesByCause ? steps : [row.advice]),
+    row === OVERRUN && isSilent && 'Make sure that every path releases the lock.',
+    trace?.isPlainDelete && (!library || isLibraryGuessed) && BY_TOKEN,
+    row === FINDING_KINDS.expired && !trace && '--trace auto shows whether a holder comes back.',
   ]
-    .flat()
+    .filter(Boolean)
     .join(' ');
-}
-
-/** The application may use another library with such tokens, or a wrapper with other settings. So measurements come first. */
-function leaseAdvice({ library, isLibraryGuessed, hold, suspectUntilUs }: JudgedFacts): string | undefined {
-  const own = libraryAdvice(library, hold);
-  if (!isLibraryGuessed) return own;
-  const { leaseMs, sinceUs } = hold ?? {};
-  const work =
-    suspectUntilUs && sinceUs
-      ? `took ${measuredTime((suspectUntilUs - sinceUs) / US_PER_MS)}`
-      : 'outlasted it';
-  const measured = leaseMs ? [`The lease was ${leaseTime(leaseMs)}, and the hold ${work}.`] : [];
-  const guessed = own
-    ? [`If this is ${libraryById(library ?? undefined)?.title}, used directly: ${own}`]
-    : [];
-  return [...measured, LONGER_LEASE, ...guessed].join(' ');
 }
 
 function isKnown(kind: string): kind is FindingKind {

@@ -2,7 +2,7 @@ import { libraryById } from './all.js';
 
 /**
  * What to change after a lock of this library expired under its holder, and what to search the logs for. One or two
- * sentences, with code in backticks. Undefined for a library without advice of its own.
+ * sentences, with code in backticks. Undefined for a library that is not known.
  * @param hold `renewals` is `null` or left out if it is not known
  */
 export function libraryAdvice(
@@ -15,9 +15,16 @@ export function libraryAdvice(
   return [hold?.renewals ? fixIfRenewed : fix, logAdvice(library)].filter(Boolean).join(' ');
 }
 
+/** Advice for the session locks of phpredis, which are known only by the default prefix in their resource's name. */
+export function sessionAdvice(resource = ''): string | undefined {
+  return resource.includes('PHPREDIS_SESSION')
+    ? 'Raise `redis.session.lock_expire` above the slowest request, or call `session_write_close()` before slow work.'
+    : undefined;
+}
+
 /** The sentence that names the errors of a late holder. Undefined for a library without any. */
-export function logAdvice(library: string | null | undefined): string | undefined {
-  const logs = libraryById(library ?? undefined)?.advice?.logs;
+function logAdvice(library: string | null | undefined): string | undefined {
+  const logs = libraryById(library ?? undefined)?.advice.logs;
   if (logs === undefined) return undefined;
   const search = (errors: readonly string[]) => `for ${errors.map((error) => `\`${error}\``).join(' or ')}`;
   const start = 'Search the application’s logs';

@@ -72,8 +72,8 @@ export interface Library {
   readonly shows?: readonly (HolderText | 'start')[];
   /** How long its locks live, and who renews them. For the docs. */
   readonly expiry: string;
-  /** Advice for a lock that expired while its holder was working. The default fits any library. */
-  readonly advice?: Advice;
+  /** Advice for a lock that expired while its holder was working. */
+  readonly advice: Advice;
   /** The field of a hash beside the lock that has a readable name for the holder's `process`. */
   readonly processName?: { readonly keyOf: (lockKey: string) => string; readonly field: string };
   /** The version that this row was compared with: `run` with the real library, or only `read` in its source. */

@@ -36,6 +36,7 @@ export const OTHERS: readonly Library[] = [
         from: 'Unlock',
       },
       fix: 'Raise `WithExpiry` above the slowest work, or call `Extend` during the work.',
+      fixIfRenewed: 'Call `Extend` more often, or raise `WithExpiry`.',
     },
     unlock: PLAIN,
   },
@@ -54,6 +55,7 @@ export const OTHERS: readonly Library[] = [
     advice: {
       logs: { goneOrTaken: ['redislock: lock not held'] },
       fix: 'Raise the `ttl` of `Obtain` above the slowest work, or call `Refresh` during the work.',
+      fixIfRenewed: 'Call `Refresh` more often, or raise the `ttl` of `Obtain` and `Refresh`.',
     },
     note: 'The holder has a name when the application gives metadata.',
     unlock: { ...PLAIN, ranWith: '0.10.0' },
@@ -71,6 +73,9 @@ export const OTHERS: readonly Library[] = [
     read: valueLike(/^/),
     mainKeyOf: (key) => key.replace(/(?<=rueidislock\}?:)\d+:/, '0:'),
     expiry: '5 s, renewed every 2.5 s',
+    advice: {
+      fix: 'Raise `KeyValidity` of the `LockerOption` above the longest pause of the process or its connection.',
+    },
     note: 'A lock is several keys with a number each. They count as one lock, if the prefix ends in `rueidislock`.',
     unlock: {
       does: 'Deletes each numbered key that has the same token, one after the other.',
@@ -139,6 +144,9 @@ export const OTHERS: readonly Library[] = [
     helpers: [{ name: /\.writer$/s, value: /_WRITERWAITING$/ }],
     shows: ['host', 'process'],
     expiry: '30 s, renewed every 9 s',
+    advice: {
+      fix: 'Raise `Expiry` in the options of the lock above the longest pause of the process or its connection.',
+    },
     unlock: { does: 'Deletes the key, or removes one reader or permit.', writes: removeHolder },
   },
   {
@@ -156,6 +164,9 @@ export const OTHERS: readonly Library[] = [
     read: valueLike(/^[A-Za-z0-9]{16}$/),
     hasNoOwnConnection: true,
     expiry: 'given by the caller; none when it is 0',
+    advice: {
+      fix: 'Raise the expiry above the slowest work: the seconds of `Cache::lock`, `expireAfter` of the `WithoutOverlapping` middleware, the minutes of a task’s `withoutOverlapping`, or `uniqueFor` of a unique job, which includes its time in the queue.',
+    },
     note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`. The resource of a job is its class, or `laravel` if the key has only a hash of its name.',
     discover: {
       fits: ({ shape }) => /laravel|[_-](?:database|cache)/.test(shape),

@@ -14,6 +14,11 @@ const COMMON = {
   isDistinct: true,
   isOwnClient: true,
   expiry: 'given by the caller; renewed at each third of it with `watchdog`',
+  advice: {
+    fix: 'Raise `leaseMs` above the slowest work, or `maxHoldMs` if the lock has a `watchdog`.',
+    fixIfRenewed:
+      'The renewals stopped or came late, so raise `maxHoldMs` if the hold reached it, and otherwise `leaseMs`.',
+  },
 } as const;
 
 /** A missing queue does not mean zero waiters, because it has another name under an ioredis `keyPrefix`. */

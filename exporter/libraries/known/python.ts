@@ -32,6 +32,7 @@ export const PYTHON: readonly Library[] = [
     advice: {
       logs: { goneOrTaken: ['LockNotOwnedError', 'no longer owned'] },
       fix: 'Raise `timeout` of the lock above the slowest work, or call `reacquire()` during the work.',
+      fixIfRenewed: 'Renew the lock more often, or raise its `timeout`.',
     },
     note: 'django-redis puts its key prefix and a version before the name, such as `:1:report`.',
     // A UUID of version 1, without dashes.
@@ -75,7 +76,7 @@ export const PYTHON: readonly Library[] = [
       logs: { goneOrTaken: ['is not acquired or it already expired'] },
       fix: 'Raise `expire` of the lock above the slowest work, or set `auto_renewal=True`.',
       fixIfRenewed:
-        'The renewals stopped, so look for a pause of the process or a lost connection, and raise `expire` of the lock.',
+        'The renewals stopped or came late, so look for a pause of the process or a lost connection, and raise `expire` of the lock.',
     },
     note: 'The holder has a name when the application gives an id.',
     unlock: {
@@ -127,6 +128,9 @@ export const PYTHON: readonly Library[] = [
     trace: { triesOnce: true, releasesByDelete: true },
     hasNoOwnConnection: true,
     expiry: 'one hour, never renewed',
+    advice: {
+      fix: 'Raise `timeout` in the task’s `once` options, or `default_timeout`, above the longest time from enqueueing to the end of the work.',
+    },
     note: 'The resource is the task up to its first underscore, because arguments follow it without a mark.',
     unlock: { ...PLAIN, ranWith: '3.0.1' },
   },
@@ -145,6 +149,9 @@ export const PYTHON: readonly Library[] = [
     hasNoExpiry: true,
     hasNoOwnConnection: true,
     expiry: 'none by default',
+    advice: {
+      fix: 'Raise `lock_expiry` of the task above the longest time from enqueueing to the end of the work.',
+    },
     unlock: { ...PLAIN, ranWith: '0.3.1' },
   },
   {
@@ -159,6 +166,9 @@ export const PYTHON: readonly Library[] = [
     read: redisPyToken,
     helpers: [{ name: /^(?:unacked(?:_index)?$|_kombu\.binding|celery-task(?:set)?-meta-)/s }],
     expiry: '300 s, never renewed',
+    advice: {
+      fix: 'Raise `unacked_mutex_expire` in the transport options above the time that restoring messages takes.',
+    },
     note: 'A worker holds it for a moment, while it restores messages that were not acknowledged.',
     unlock: { ...PLAIN, ranWith: '5.7.0' },
   },
@@ -174,6 +184,7 @@ export const PYTHON: readonly Library[] = [
     // Messages, acknowledgements and heartbeats of the broker.
     helpers: [{ name: /^dramatiq:(?:__|.*\.(?:msgs|DQ|XQ)$)/s }],
     expiry: '15 minutes, from the last acquire or release',
+    advice: { fix: 'Raise `ttl` of the `ConcurrentRateLimiter` above the slowest work.' },
     note: 'The value counts the holders, and 0 is free. `distributed-mutex` is the name in its cookbook; select other names with `--key-pattern`.',
     unlock: {
       does: 'Lowers the count from 1 to 0. Refuses any other count.',
@@ -207,6 +218,7 @@ export const PYTHON: readonly Library[] = [
     shows: ['job'],
     hasNoExpiry: true,
     expiry: 'none, unless ttl is given',
+    advice: { fix: 'Raise `ttl` of `lock_task` above the slowest work.' },
     note: 'The locks of an application are fields of one hash, which counts as one key and expires with its last lock. Beside about a thousand stored results, or large ones, the hash is shown as too large to read.',
     unlock: {
       does: 'Removes the field of the lock, or its key. Results and other locks stay.',
@@ -235,6 +247,9 @@ export const PYTHON: readonly Library[] = [
     isTokenReused: true,
     shows: ['process'],
     expiry: 'its interval and 60 s, renewed at each interval',
+    advice: {
+      fix: 'Find what stalled the scheduler for over a minute, because its lease is always the `interval` of `RQScheduler` plus 60 s.',
+    },
     note: 'One scheduler holds it for good. The process is a pid, or since RQ 3 the name of the scheduler.',
     discover: { isLeader: true },
     unlock: { ...PLAIN, ranWith: '3.1.0' },

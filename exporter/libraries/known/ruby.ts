@@ -43,6 +43,9 @@ export const RUBY: readonly Library[] = [
     hasNoExpiry: true,
     hasNoOwnConnection: true,
     expiry: 'none unless lock_ttl is given',
+    advice: {
+      fix: 'Raise `lock_ttl` in the job’s `sidekiq_options` above the longest time from enqueueing to the end of the work.',
+    },
     note: 'The lock ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
     unlock: {
       does: 'Removes the job, the keys beside the lock and its entry in `uniquejobs:digests`, and wakes a waiter.',
@@ -97,6 +100,7 @@ export const RUBY: readonly Library[] = [
     ],
     shows: ['process', 'thread', 'start'],
     expiry: 'given by the caller',
+    advice: { fix: 'Raise `ttl` of `lock` above the slowest work.' },
     unlock: {
       does: 'Deletes the lock and its queue, as `unlock` does.',
       isHeld: async ({ key, token, read }) => (await read('HGET', key, 'acq_id'))[0] === token,
@@ -118,6 +122,7 @@ export const RUBY: readonly Library[] = [
     keys: [],
     read: valueLike(new RegExp(`^${UUID}$`)),
     expiry: 'given by the caller, extended by hand',
+    advice: { fix: 'Raise `ttl` of `lock` above the slowest work.' },
     // Too many others write a plain UUID.
     discover: { fits: () => false },
     unlock: PLAIN,
@@ -132,6 +137,7 @@ export const RUBY: readonly Library[] = [
     name: /^gitlab:exclusive_lease:(?<resource>[^:]+)/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
     expiry: 'given by the caller, renewed by hand',
+    advice: { fix: 'Raise `timeout` of the `ExclusiveLease` above the slowest work.' },
     note: 'GitLab also throttles with it: then nobody releases the key.',
     unlock: PLAIN,
   },
@@ -154,6 +160,7 @@ export const RUBY: readonly Library[] = [
     ],
     shows: ['host', 'process'],
     expiry: 'kept in a key of its own, which other callers check',
+    advice: { fix: 'Raise `life` of the lock above the slowest work.' },
     unlock: {
       does: 'Deletes the key of the owner and the key of the expiry.',
       lease: (held) => [...leaseByType(held), ['GETRANGE', expiryKey(held), '0', '63']],

@@ -59,7 +59,7 @@ describe('advice in the words of a library', () => {
     expect(libraryAdvice('redisson', { renewals: null })).toContain('leaseTime');
   });
 
-  it.each([null, undefined, 'huey', 'of-a-newer-exporter'])('is left out for %s', (library) => {
+  it.each([null, undefined, 'of-a-newer-exporter'])('is left out for %s', (library) => {
     expect(libraryAdvice(library)).toBeUndefined();
   });
 });

@@ -153,20 +153,21 @@ describe('the advice for an expired lock', () => {
       .findings.map((finding) => judgeFinding(finding).advice)
       .join();
 
-  it('says that the holder hung where others are far below the lease', async () => {
+  it('says that the holder may have hung where others are far below the lease', async () => {
     const world = await start();
     await world.usual(20, 500, 20_000);
     await world.hang(22_000, 20_000);
     expect(adviceOf(world)).toMatch(
-      /hung or never unlocked: other holds take at most 50\dms, and the lease was 20s/,
+      /may have hung or never unlocked: other holds take at most 50\dms, and the lease was 20s/,
     );
-    expect(adviceOf(world)).not.toMatch(/lengthen|longer|Raise/);
+    expect(adviceOf(world)).toContain('lengthen the lease');
   });
 
   it('is a longer lease where holds creep towards it', async () => {
     const world = await start();
     await world.usual(20, 12_000, 20_000);
     await world.hang(22_000, 20_000);
+    expect(adviceOf(world)).not.toContain('hung');
     expect(adviceOf(world)).toContain('lengthen the lease');
   });
 

@@ -1,0 +1,77 @@
+import { libraryAdvice, sessionAdvice } from '../libraries/advice.js';
+import { libraryById } from '../libraries/all.js';
+import { US_PER_MS } from '../model/basics.js';
+import { leaseTime, measuredTime } from '../model/durations.js';
+import { LONGER_LEASE } from './causes.js';
+import type { TraceFacts } from './finding.js';
+
+/** Holds that use more than this share of their lease are creeping towards it. */
+const FAR_BELOW_LEASE = 1 / 3;
+const LATE_RENEWALS =
+  'The renewals stopped or came late, so look for a pause or a lost connection, and make the lease longer than that.';
+
+/** The fields of a finding that the advice on its lease follows from. */
+export interface LeaseFacts {
+  readonly source?: string;
+  readonly resource?: string;
+  readonly trace?: TraceFacts;
+  readonly library?: string | null;
+  readonly isLibraryGuessed?: true;
+  readonly hold?: {
+    readonly renewals: number | null;
+    readonly leaseMs?: number | null;
+    readonly sinceUs?: number;
+  } | null;
+  readonly suspectUntilUs?: number | null;
+  readonly loss?: { readonly leaseMs: number } | null;
+  readonly usualHoldMs?: number;
+  readonly shortenedToMs?: number;
+}
+
+/** Advice for a hold whose lease ran out: the setting to change, and any sign that the lease was not at fault. */
+export function leaseAdvice(finding: LeaseFacts): string {
+  const { hold, trace, shortenedToMs } = finding;
+  if (shortenedToMs !== undefined)
+    return `A renewal shortened the lease to ${leaseTime(shortenedToMs)}. It replaces the time that is left and does not add to it, so check its value and its unit. If both are right: ${fixOf(finding, 1)}`;
+  const renewals = (hold?.renewals ?? 0) + Number(trace?.by === 'renew');
+  return [fixOf(finding, renewals), !hold?.renewals && hangAdvice(finding)].filter(Boolean).join(' ');
+}
+
+/** Whether nothing shows that the holder went on to unlock. A late GET may be an unlock that then skips its DEL. */
+export function mayHaveSkippedUnlock({ source, trace }: LeaseFacts): boolean {
+  return source !== 'client' && trace?.holder !== 'came_back';
+}
+
+function fixOf(finding: LeaseFacts, renewals: number): string {
+  const { source, resource, library, isLibraryGuessed } = finding;
+  const own = libraryAdvice(library ?? (source === 'client' ? 'redis-lock-exporter' : null), { renewals });
+  const general = renewals > 0 ? LATE_RENEWALS : LONGER_LEASE;
+  if (own === undefined)
+    return (
+      sessionAdvice(resource) ??
+      `${general} To lengthen the lease, raise the expiry that your code gives the key, such as \`PX\` of \`SET\`.`
+    );
+  if (!isLibraryGuessed) return own;
+  // The application may use another library with such tokens, or a wrapper with other settings.
+  const title = libraryById(library ?? undefined)?.title;
+  const first = renewals > 0 ? 'Make the lease longer than the longest gap between renewals.' : general;
+  return [measured(finding), first, `If this is ${title}, used directly: ${own}`].filter(Boolean).join(' ');
+}
+
+function measured({ hold, suspectUntilUs }: LeaseFacts): string | undefined {
+  if (!hold?.leaseMs) return undefined;
+  const work =
+    suspectUntilUs && hold.sinceUs
+      ? `took ${measuredTime((suspectUntilUs - hold.sinceUs) / US_PER_MS)}`
+      : 'outlasted it';
+  return `The lease was ${leaseTime(hold.leaseMs)}, and the hold ${work}.`;
+}
+
+/** One large job looks the same as a hang, so this never replaces the setting. */
+function hangAdvice(finding: LeaseFacts): string | undefined {
+  const { hold, loss, usualHoldMs } = finding;
+  const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
+  if (!usualHoldMs || !leaseMs || usualHoldMs > FAR_BELOW_LEASE * leaseMs) return undefined;
+  const what = mayHaveSkippedUnlock(finding) ? 'hung or never unlocked' : 'hung';
+  return `The holder may have ${what}: other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}. Look for a deadlock, a call without a timeout, or a pause of the process.`;
+}

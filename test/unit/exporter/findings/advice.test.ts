@@ -1,0 +1,97 @@
+import { describe, expect, it } from 'vitest';
+import { CAUSES } from '../../../../exporter/findings/causes.js';
+import { FINDING_KINDS, judgeFinding } from '../../../../exporter/findings/kinds.js';
+import { LIBRARIES } from '../../../../exporter/libraries/all.js';
+
+type Facts = Parameters<typeof judgeFinding>[0];
+
+const HOLD = { renewals: 0, leaseMs: 6000 };
+const BACK = { holder: 'came_back' } as const;
+const OFFERS_RENEWAL = /during the work|leave it out|setRenewalTaskScheduler|auto_renewal/;
+const DIMENSIONS: Partial<Facts>[][] = [
+  [null, ...Object.keys(CAUSES)].map((cause) => ({ cause })),
+  [{}, { holderSeenAlive: true }, { certain: false }, { failover: 'expired' }, { failover: 'missing' }],
+  [
+    {},
+    { trace: { holder: 'not_seen' } },
+    ...(['release', 'renew', 'check'] as const).map((by) => ({ trace: { ...BACK, by } })),
+    { trace: { ...BACK, by: 'release', isPlainDelete: true } },
+  ],
+  [{}, { hold: { ...HOLD, renewals: 2 } }, { shortenedToMs: 3000 }],
+  [{ usualHoldMs: 300 }, { usualHoldMs: 4000 }],
+  [{}, { library: 'redis-py' }, { library: 'redis-py', isLibraryGuessed: true }],
+];
+
+const adviceOf = (facts: Partial<Facts>) => judgeFinding({ kind: 'lost', hold: HOLD, ...facts }).advice;
+const cameBack = ({ trace }: Facts) => trace?.holder === 'came_back';
+const renews = ({ hold, trace, shortenedToMs }: Facts) =>
+  hold?.renewals || trace?.by === 'renew' || shortenedToMs;
+const ranOut = ({ kind, cause }: Facts) =>
+  ['lost', 'likely_lost', 'expired', 'overlap', 'ghost_holder'].includes(kind) &&
+  [null, 'slow_work', 'unknown'].includes(cause ?? null);
+const looksHung = ({ usualHoldMs, hold, shortenedToMs }: Facts) =>
+  usualHoldMs === 300 && !hold?.renewals && !shortenedToMs;
+
+describe('the advice for every kind, cause and fact', () => {
+  const all = DIMENSIONS.reduce<Facts[]>(
+    (some, choices) => some.flatMap((one) => choices.map((choice) => ({ ...one, ...choice }))),
+    Object.keys(FINDING_KINDS).map((kind) => ({ kind, hold: HOLD })),
+  ).map((facts) => ({ ...facts, advice: adviceOf(facts) }));
+  type Rule = [name: string, applies: (facts: Facts) => unknown, text: RegExp];
+
+  it.each<Rule>([
+    ['names the library’s setting', (one) => ranOut(one) && one.library, /`timeout`/],
+    ['names the expiry of a hand-written lock', (one) => ranOut(one) && !one.library, /`PX`/],
+    ['marks a guess', (one) => ranOut(one) && one.isLibraryGuessed, /If this is redis-py/],
+    ['suspects a hang far above the other holds', (one) => ranOut(one) && looksHung(one), /may have hung/],
+    [
+      'warns of a plain DEL that may be hand-written',
+      (one) => one.trace?.isPlainDelete && (!one.library || one.isLibraryGuessed),
+      /by their token/,
+    ],
+  ])('%s', (_, applies, text) => {
+    expect(all.some(applies)).toBe(true);
+    expect(all.filter(applies).find(({ advice }) => !text.test(advice))).toBeUndefined();
+  });
+
+  it.each<Rule>([
+    ['doubts no holder that came back', cameBack, /never unlocked|every path|was killed/],
+    ['blames no DEL that was not sent', ({ trace }) => !trace?.isPlainDelete, /DEL|token/],
+    ['blames no renewal that was not sent', (one) => !renews(one), /renewals stopped|renewal shortened/],
+    ['offers no renewal to a holder that renews', renews, OFFERS_RENEWAL],
+    ['suspects no hang without a sign', (one) => !looksHung(one), /hung/],
+    [
+      'blames no lease for a removed key',
+      ({ cause }) => cause === 'deleted' || cause === 'flush',
+      /\blease\b/,
+    ],
+  ])('%s', (_, applies, text) => {
+    expect(all.filter(applies).find(({ advice }) => text.test(advice))).toBeUndefined();
+  });
+});
+
+it.each(LIBRARIES.map(({ id }) => id))(
+  'the advice for %s names a setting, and no second renewal',
+  (library) => {
+    const renewed = adviceOf({ library, hold: { ...HOLD, renewals: 2 } });
+    for (const advice of [adviceOf({ library }), renewed])
+      expect(advice.split('Search the')[0]).toMatch(/`.+`/);
+    expect(renewed).not.toMatch(OFFERS_RENEWAL);
+  },
+);
+
+it.each<[string, Partial<Facts>]>([
+  ['uniqueFor', { library: 'laravel' }],
+  ['lock_ttl', { library: 'sidekiq-unique-jobs' }],
+  ['redis.session.lock_expire', { resource: 'PHPREDIS_SESSION' }],
+  ['maxHoldMs', { source: 'client', cause: 'slow_work' }],
+  ['leaseMs', { source: 'client', cause: 'pause' }],
+  ['leaseMs', { source: 'client', cause: 'renewal_failed' }],
+])('the advice names %s for %o', (setting, facts) => {
+  expect(adviceOf(facts)).toContain(`\`${setting}\``);
+  expect(adviceOf(facts)).not.toMatch(OFFERS_RENEWAL);
+});
+
+it('the advice does not blame the user for the plain DEL of a library', () => {
+  expect(adviceOf({ library: 'shedlock', trace: { ...BACK, isPlainDelete: true } })).not.toContain('DEL');
+});
