@@ -93,6 +93,13 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   };
   admitListed(policies);
 
+  const remove = (resource: string) => {
+    names.release(resource);
+    info.forget(resource);
+    for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls]) one.forget(resource);
+    for (const family of families) family.removeAll(resource);
+  };
+
   let mode: string | undefined;
   const showStore = () =>
     own.store_info.publish(mode ? [{ values: [mode, info.storeTeam ?? ''], value: 1 }] : []);
@@ -132,13 +139,12 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
     tracedLosses,
     tracedCalls,
-    /** Removes the series of a resource. Its further events count for the successor. */
+    /** Removes the series of a resource, and frees its name. */
+    remove,
+    /** Like `remove`, but the resource's further events count for the successor. */
     retire: (resource: string, successor: string) => {
       names.successors.set(resource, successor);
-      info.forget(resource);
-      for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls])
-        one.forget(resource);
-      for (const family of families) family.removeAll(resource);
+      remove(resource);
     },
     /** @param state undefined with `--trace off` */
     publishTracing: (state: { readonly mode: string; readonly reason: string } | undefined) => {
@@ -171,12 +177,15 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     publishSources: (
       all: readonly (readonly [resource: string, source: Source])[],
       libraryOf: (resource: string) => string | undefined = () => undefined,
+      isGuess: (library: string) => boolean = () => false,
     ) => {
       policy.resource_source_info.publish(all.map((values) => ({ values, value: 1 })));
       const reported = new Set(all.filter(([, source]) => source === 'client').map(([resource]) => resource));
       const libraries = [...new Set(all.map(([resource]) => resource))].flatMap((resource) => {
         const library = reported.has(resource) ? undefined : libraryOf(resource);
-        return library === undefined ? [] : [{ values: [resource, library], value: 1 }];
+        return library === undefined
+          ? []
+          : [{ values: [resource, library, isGuess(library) ? 'true' : ''], value: 1 }];
       });
       policy.resource_library_info.publish(libraries);
     },
