@@ -137,7 +137,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   trace: [
     'object or absent',
-    'With `--trace`. `holder`: `awaited`, `came_back`, `not_seen` (within `--trace-window`) or `unfollowed` (it got no window, or a shorter one). `by` (`release`, `renew` or `check`) and `backUs`: its first command after the end of the lock. `releasedUs`: its release, which found the lock gone. `untilUs`: until when it was waited for in vain. Absent: the trace did not look for the holder.',
+    'With `--trace`. `holder`: `awaited`, `came_back`, `not_seen` (within `--trace-window`) or `unfollowed` (it got no window, or a shorter one). `by` (`release`, `renew` or `check`) and `backUs`: its first command after the end of the lock. `releasedUs`: its release, which found the lock gone. `isPlainDelete`: that was a DEL which compared nothing. `untilUs`: until when it was waited for in vain. Absent: the trace did not look for the holder.',
   ],
   traceUrl: ['text or absent', 'With `--trace-link`: the link to the holder’s `traceId`.'],
   takenOver: [
@@ -225,7 +225,7 @@ export const ENTRY_FIELDS: Fields<TimelineEntry> = {
   cause: ['word', 'For a finding: its [cause](#causes).'],
   reason: [
     'word',
-    'For an event: its reason; `by_connection` for a traced loss without a token. For an overlap’s end: `approximate` where its length is. For a split brain: `proven` or `likely`. For an abandoned hold: `taken_over` when another was granted the lock; `perhaps_released` where `certain` is false.',
+    'For an event: its reason; `by_connection` for a traced loss that is only likely. For an overlap’s end: `approximate` where its length is. For a split brain: `proven` or `likely`. For an abandoned hold: `taken_over` when another was granted the lock; `perhaps_released` where `certain` is false.',
   ],
   serverUs: [
     'Redis time',
