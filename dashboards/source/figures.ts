@@ -2,7 +2,7 @@ import { FAILED } from './common-queries.js';
 import { type By, groupBy, increaseShown, maxBy, rate, sampledOnce, share, sumBy } from './expressions.js';
 import type { Words } from './meaning.js';
 import { type FamilyName, family } from './metrics.js';
-import { expired, holdAgainstLease, losses, notOwned, overlaps, some } from './safety-queries.js';
+import { expired, holdAgainstLease, losses, overlaps, returnedZero, some } from './safety-queries.js';
 import { except, KNOWS, ONE_RESOURCE, resourcesWith, seenResources, within } from './sources.js';
 
 /** A number of the chosen resources, or of each one. Where it is not measured, words say why. */
@@ -93,7 +93,7 @@ const NEEDS_WATCH = 'Only scanned';
 export const FIGURES = {
   overlaps: count(overlaps, resourcesWith(KNOWS.overlaps), 'Needs the lock client'),
   losses: lossCount(losses),
-  notOwned: lossCount(notOwned),
+  notOwned: lossCount(returnedZero),
   expired: count(expired, resourcesWith(KNOWS.holds), NEEDS_WATCH),
   failures: level(failureRatio, counting(KNOWS.calls, 'acquire_total'), {
     harmless: 0.01,

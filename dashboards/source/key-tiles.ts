@@ -73,7 +73,7 @@ export function figureTiles(): PanelSource[] {
       ...tile,
       title: 'Unlock = 0',
       description:
-        'Good: 0. Releases that found the lock gone or another’s: the work took longer than the lease. Give the lock a longer lease or a watchdog, or make the work shorter. Needs the lock client, counters of the application, or --trace with releases that carry a token.',
+        'Good: 0. Releases that found the lock gone or another’s: the work took longer than the lease. Give the lock a longer lease or a watchdog, or make the work shorter. Without a lost lock, it is a bug of the application that the web UI names. Needs the lock client, counters of the application, or --trace.',
       steps: ANY('stolen'),
       ...showing(FIGURES.notOwned),
     }),

@@ -34,6 +34,11 @@ export function notOwned(by: By = []): string {
   return counted('notOwned', by);
 }
 
+/** All unlocks that returned 0, also those that are bugs of the application and no loss. */
+export function returnedZero(by: By = []): string {
+  return sumBy(by, `${notOwned(by)} or label_replace(${counted('unmatched', by)}, "cause", "bug", "", "")`);
+}
+
 /** Locks of other libraries that ended at their expiry, and were not meant to, in the time shown. */
 export function expired(by: By = []): string {
   return sumBy(by, judged(counted('expired', ['store', 'resource'])));

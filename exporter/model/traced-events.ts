@@ -48,6 +48,8 @@ export type LateCommand = AfterEnd & {
   readonly proof: 'token' | 'connection';
   /** It came on the connection of the grant, where nothing else explains it. Default false. */
   readonly isOnlySender?: boolean;
+  /** It is a DEL that compared nothing. Default false. */
+  readonly isPlainDelete?: boolean;
   /** The first grant to another since the end. */
   readonly next: ObservedGrant | undefined;
   /** Only a deposed master has the lock, and the command went to the new one. Default false. */

@@ -507,7 +507,11 @@ export class UnreleasedHolds {
     note(hold.lock, entryOfLate(event, clock.wallMs(), { isProven }), event.key);
     hold.trace = { ...hold.trace, holder: 'came_back' };
     if (event.kind === 'release') {
-      hold.trace = { ...hold.trace, releasedUs: event.serverUs };
+      hold.trace = {
+        ...hold.trace,
+        releasedUs: event.serverUs,
+        ...(event.isPlainDelete && { isPlainDelete: true }),
+      };
       // Count the release only if MONITOR runs continuously. When it runs only after expiries, it sees the failed
       // releases but not the successful ones.
       if (isProven && event.streamMode === 'always') metrics.recordEvent({ ...event, holdMs: undefined });

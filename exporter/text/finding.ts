@@ -96,7 +96,10 @@ function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): s
   const late = (us: number) => `${measuredTime(Math.max(0, us - goneUs) / US_PER_MS)} too late`;
   const first = `${late(backUs)}, ${COMEBACKS[by] ?? plainText(by)}`;
   if (releasedUs === undefined) return first;
-  return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: unlock returned 0`;
+  const result = trace?.isPlainDelete
+    ? 'a plain DEL, which also frees the lock of any next holder'
+    : 'unlock returned 0';
+  return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: ${result}`;
 }
 
 const FAILOVERS: Readonly<Record<FailoverEffect, string>> = {
@@ -129,7 +132,7 @@ function meaningText(finding: ShownFinding): string {
   if (kind === 'expired' && finding.certain === false)
     return 'its lease ended while it was not monitored; it had outlasted every hold that was seen released, but may still have been released';
   if (kind === 'likely_lost')
-    return 'the holder’s connection came back for the lock, but without a token, so it may have been another thread';
+    return 'the holder’s connection came back for the lock, but without a random token, so it may have been another thread';
   if (kind === 'lost' && other)
     return 'granted to another before the release; Redis does not show when the work ended, so an overlap is not proven';
   if (kind === 'lost') return 'the holder was alive without the lock; nobody else was granted it meanwhile';

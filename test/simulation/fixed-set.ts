@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, SECOND } from './clock.js';
 import { PAIR_WORLDS, scenario } from './pair-worlds.js';
-import type { Scenario, World } from './scenario.js';
+import { LISTS, type Scenario, type World } from './scenario.js';
 
 function world(
   name: string,
@@ -63,8 +63,20 @@ const HOURS_LATER = world('hours-later', 150, [
   scenario(['nightly', 'token', 'per-process', 'restart'], 35 * MINUTE, 2 * HOUR),
 ]);
 
+/** Each recipe without a random token on each kind of connection, with killed holders that must not page, or late ones. */
+const HAND_WRITTEN = (['killed', 'late'] as const).map((incident) =>
+  world(
+    `hand-written-${incident}`,
+    14,
+    (['host-pid', 'get-del', 'plain-del'] as const).flatMap((recipe) =>
+      LISTS.connections.map((kind) => scenario(['try-lock', recipe, kind, incident], ...minutes(6, 10, 2))),
+    ),
+    { hasNeighbour: true },
+  ),
+);
+
 /** The worlds that CI plays. */
-export const FIXED_SET: readonly World[] = [...PAIR_WORLDS, ...SEEN_ON_REDIS, HOURS_LATER];
+export const FIXED_SET: readonly World[] = [...PAIR_WORLDS, ...SEEN_ON_REDIS, ...HAND_WRITTEN, HOURS_LATER];
 
 /** Six hours with twelve killed and twelve late holders in each, beside a throttle. */
 const KILLED_FOR_HOURS = [

@@ -72,6 +72,8 @@ export interface Comeback {
   readonly proof: 'token' | 'connection';
   /** It came on the connection of the grant, where nothing else explains it. Default false. */
   readonly isOnlySender?: boolean;
+  /** It is a DEL that compared nothing. Default false. */
+  readonly isPlainDelete?: boolean;
   /** The first hold that was granted to another since the lapse. */
   readonly next: TracedHold | undefined;
   /** Another holds the lock now. Default false. */

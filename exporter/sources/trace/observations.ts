@@ -173,12 +173,13 @@ function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOr
 }
 
 function lateCommandOf(
-  { hold, lapse, proof, isOnlySender, next, isStranded }: Comeback,
+  { hold, lapse, proof, isOnlySender, isPlainDelete, next, isStranded }: Comeback,
   atUs: number,
   origin: StreamOrigin,
 ) {
   return {
     proof,
+    ...(isPlainDelete && { isPlainDelete }),
     ...(isOnlySender && { isOnlySender }),
     ...(isStranded && { isStranded }),
     next: next && grantOf(next, next.grantedUs ?? atUs, origin),

@@ -74,6 +74,9 @@ export function judgePaging(
   if (token?.reason === 'unfollowed' && facts.isGuessedToExpire) return no('settings', NEVER_RELEASED);
   if (token) return token;
   if (facts.isMarker) return no('settings', 'it marks a queued job, which no process holds');
+  // No setting of the application changes that, so a ticket would stay open forever.
+  if (liveness.reason === 'no_evidence' && libraryById(record.library)?.trace?.deletedKeys)
+    return no('settings', 'its framework releases it without a token, from any process');
   if (liveness.pages !== 'no') return liveness;
   return pagesOnExpiries(record, facts)
     ? { ...liveness, text: `only three expiries in 15 minutes do; ${liveness.text}` }

@@ -278,15 +278,10 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   }
   if (late && mistake) holds.blame(lock, late, mistake, step);
   if (late || holder === undefined) takeRead(lock, step);
-  if (late)
-    holds.comeBack(
-      lock,
-      late,
-      'release',
-      { ...command, isOnlySender: isOnlyFrom(lock, late, command) },
-      'connection',
-    );
-  else if (source === 'command' && (holder === undefined || wasRefused)) applySurplus(step, command);
+  if (late) {
+    const facts = { isOnlySender: isOnlyFrom(lock, late, command), isPlainDelete: mistake === 'plain_del' };
+    holds.comeBack(lock, late, 'release', { ...command, ...facts }, 'connection');
+  } else if (source === 'command' && (holder === undefined || wasRefused)) applySurplus(step, command);
   for (const hold of lock.live) {
     const mayBeRelease = !late && !wasRefused && mayReleaseByDelete(lock, hold);
     if (mayBeRelease && (group.releasesBy || !hold.isRandom || isDeletedByLibrary(lock, hold))) {

@@ -44,8 +44,7 @@ const TIMESTAMP = /^\d{10,}/;
 export type Proof = Comeback['proof'];
 export type LateCommandKind = 'release' | 'renew' | 'check';
 
-/** `isOnlySender`: nobody but the late holder can have sent the command, although it has no random token. */
-type LateSighting = Sighting & { readonly isOnlySender?: boolean };
+type LateSighting = Sighting & Pick<Comeback, 'isOnlySender' | 'isPlainDelete'>;
 
 export interface NewHold
   extends Attempt,
@@ -234,7 +233,7 @@ export class InferredHolds {
     lock: Lock,
     hold: InferredHold,
     lateCommand: LateCommandKind,
-    { atUs, client, isOnlySender = false }: LateSighting,
+    { atUs, client, isOnlySender = false, isPlainDelete = false }: LateSighting,
     by: Proof,
   ): void {
     const { lapse } = hold;
@@ -253,7 +252,16 @@ export class InferredHolds {
     noteUse(hold, atUs);
     hold.client = copyOf(client);
     const isTaken = !hold.isShared && lock.live.length > 0;
-    const comeback = { atUs, hold: describe(lock, hold), lapse, proof, isOnlySender, next, isTaken };
+    const comeback = {
+      atUs,
+      hold: describe(lock, hold),
+      lapse,
+      proof,
+      isOnlySender,
+      isPlainDelete,
+      next,
+      isTaken,
+    };
     if (!hold.isLost) this.#emit(lock, hold, { ...comeback, kind: 'lost', by: lateCommand });
     hold.isLost = true;
     if (lateCommand === 'renew') this.#emit(lock, hold, { ...comeback, kind: 'late_renewal' });

@@ -33,6 +33,8 @@ import { applyUnmatched, emitUnmatched, holderOfWrapped } from './unmatched-rele
 
 /** A score further ahead is the end of the hold, and not its start by a fast clock. */
 const MIN_SCORE_LEASE_MS = 50;
+/** Reads by which no script compares a token. */
+const BLIND_READS = /^(?:type|p?ttl|exists|getrange)$/;
 
 /** One run of a script, with its commands on one lock. */
 export interface ScriptStep extends Step {
@@ -377,7 +379,10 @@ function applyFailure(step: ScriptStep): void {
       lock.refusal.call.isLikeRedlock = operations[0]?.name === 'exists' && typeOf(step) === 'string';
     return;
   }
-  if (hold) applyHoldersFailure(step, hold, role, knownRole === undefined ? 'guessed' : 'known');
+  // Any script may have an argument such as "1", also the exporter's own.
+  const mayCompare = hold?.isRandom || operations.some(({ name }) => !BLIND_READS.test(name));
+  if (hold && mayCompare)
+    applyHoldersFailure(step, hold, role, knownRole === undefined ? 'guessed' : 'known');
 }
 
 /** Returns whether the script was a release that compared a token which no hold has. */

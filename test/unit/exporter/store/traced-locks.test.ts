@@ -327,3 +327,38 @@ describe('with --trace always', () => {
     expect(await total('lost_total')).toBeUndefined();
   });
 });
+
+describe('a release that only its holder can have sent, without a token', () => {
+  const BY_CONNECTION = { proof: 'connection', isOnlySender: true, isPlainDelete: true };
+
+  it.each([
+    ['a mutex', 0, 1],
+    ['a leader', 40, undefined],
+  ])('is a loss only for a mutex: %s', async (_, renewals, lost) => {
+    const { see, total, listed } = traced('always');
+    const hold = { ...HOLD, renewals };
+    see({ ...LAPSED, hold }, ...lateRelease({ ...BY_CONNECTION, hold }));
+    expect(await total('lost_total')).toBe(lost);
+    expect(listed()).toMatchObject([{ kind: lost ? 'lost' : 'likely_lost', trace: { isPlainDelete: true } }]);
+  });
+
+  it('proves a loss that an earlier command had made likely', async () => {
+    const { see, total, listed } = traced('always');
+    see(
+      LAPSED,
+      { kind: 'lost', by: 'renew', ...LATE, proof: 'connection' },
+      ...lateRelease(BY_CONNECTION).slice(1),
+    );
+    expect([await total('lost_total'), listed().map(({ kind }) => kind)]).toEqual([1, ['lost']]);
+  });
+});
+
+it('an expiry after a release with a wrong token is in no counter that pages', async () => {
+  const { see, total, listed, expire, watch } = traced('always');
+  see({ kind: 'unmatched_release', ...KEY, cause: 'wrong_token', owner: HOLD.owner, atUs: at(0) });
+  await expire('order:1', TOKEN);
+  watch('order:2', redisson(TOKEN, 1000));
+  expect([await total('release_unmatched_total'), listed()]).toEqual([1, []]);
+  for (const family of ['lost', 'release_not_owned', 'overruns', 'observed_unreported_expired'])
+    expect([family, (await total(`${family}_total`)) ?? 0]).toEqual([family, 0]);
+});

@@ -99,6 +99,7 @@ describe('a release without a token, after a lock has expired', () => {
       [`1500 2 ${take('web-7')}`, `2000 1 ${script('web-7')}`],
       PROVEN,
     ],
+    ['a script that reads no value', 'script', ['2000 9 evalsha s 1 k web-7 | type k'], ''],
     ['the check of a PHP session', 'session', ['2000 1 get k'], 'lost:check:only_sender'],
   ])('with a token that is not random: %s', (_, recipe, lines, expected) => {
     expect(play(BY[recipe], [`0 1 ${take('web-7')}`, ...lines], { token: 'web-7' })).toBe(expected);
