@@ -121,6 +121,11 @@ export class Timelines {
     return this.#logs.get(lock) ?? NOTHING;
   }
 
+  /** The keys of the remembered locks, where they are known. */
+  keys(): string[] {
+    return [...this.#logs.values()].flatMap(({ key }) => key ?? []);
+  }
+
   #logOf(lock: string): LockLog {
     if (this.#last?.lock === lock) return this.#last;
     this.#last = this.#logs.get(lock);

@@ -182,12 +182,18 @@ interface TraceHints {
   readonly hidesCalls?: boolean;
 }
 
+export interface TokenForm {
+  readonly length: number;
+  /** It has the version and the variant of a UUID without dashes. */
+  readonly hasUuidVersion: boolean;
+}
+
 /** Locks with names of one shape, as `discover` saw them. */
 export interface SeenLocks {
   /** Their name with `*` for each id. */
   readonly shape: string;
   /** The last token of each key. */
-  readonly tokens: readonly string[];
+  readonly tokens: readonly TokenForm[];
   /** One token was seen in several holds. */
   readonly isTokenReused: boolean;
 }

@@ -286,5 +286,5 @@ async function countOf({ key, read }: Held): Promise<number> {
 
 /** redis-py writes the digits of a UUID, and Django puts a version before the name. */
 export function isRedisPy({ shape, tokens }: SeenLocks): boolean {
-  return /^:\d+:/.test(shape) || tokens.every((token) => /^.{12}[14]...[89ab]/.test(token));
+  return /^:\d+:/.test(shape) || tokens.every((token) => token.hasUuidVersion);
 }

@@ -167,12 +167,26 @@ export interface ProvenHold {
   readonly expiredUs: number | undefined;
 }
 
+/** A conditional grant with an expiry, which was deleted in time by a command without a token. */
+export interface DeletedHold {
+  readonly key: string;
+  /** Digest of the value. */
+  readonly owner: string;
+  readonly leaseMs: number;
+  /** The deletion came on the connection of the grant. */
+  readonly isByTaker: boolean;
+  /** GET or WATCH came just before the deletion. */
+  readonly wasRead: boolean;
+}
+
 export type KeyWrite = 'if_missing' | 'unconditionally';
 
 /** Is told how the keys of one database are used, also those that are not selected. */
 export interface KeyUses {
   readonly db: number;
+  /** Not called for an attempt on a key that is known to be held. */
   written(key: string, how: KeyWrite): void;
+  deleted(hold: DeletedHold): void;
   /** The key of a late holder must be selected when this returns, or that loss is missed. */
   proven(hold: ProvenHold): void;
 }

@@ -38,6 +38,8 @@ const NEVER_RELEASED =
   'it has not been seen released, or often expires, which may be meant; if not, give it kind: mutex';
 const UNCONFIRMED =
   'its keys may be tokens or cache entries, until more releases or --trace auto show a lock; or give it kind: mutex';
+const ONLY_DELETED =
+  'its keys are deleted as data is too; if they are locks, name it under resources: with kind: mutex';
 
 function whyUnknown({ isUnconfirmed }: PolicyFacts): string {
   return isUnconfirmed ? UNCONFIRMED : NEVER_RELEASED;
@@ -47,7 +49,7 @@ function whyUnknown({ isUnconfirmed }: PolicyFacts): string {
 function whyMuted(alert: LossAlert, facts: PolicyFacts): string | undefined {
   const { policy, isListed, isFound, wasMutex } = facts;
   const { needsPage, listedAs } = LOSS_ALERTS[alert];
-  if (needsPage && !policy.page) return 'its policy has page: false';
+  if (needsPage && !policy.page) return isFound ? ONLY_DELETED : 'its policy has page: false';
   const kind = policy.kind === 'unknown' && wasMutex ? 'mutex' : policy.kind;
   if (listedAs === undefined || (isListed && kind === listedAs)) return undefined;
   return isFound && kind === 'unknown' ? whyUnknown(facts) : `the settings do not give it kind: ${listedAs}`;

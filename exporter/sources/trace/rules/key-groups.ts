@@ -7,6 +7,7 @@ import { describeHolder } from '../../../libraries/lock-reader.js';
 import { LibraryNames } from '../../../libraries/names.js';
 import { type KeyRecognizer, LockRecognizer } from '../../../libraries/recognizer.js';
 import { createLockClassifier } from '../../../libraries/selection.js';
+import { unwrapped } from '../../../model/serialized.js';
 import type { TraceEvent, TracerOptions } from '../events.js';
 import { copyOf, type Identity, type InferredHold, type KeyGroup, type Lock } from './state.js';
 
@@ -91,7 +92,8 @@ export class KeyGroups {
     if (group.withheld === undefined || !hold.isConditional) return;
     const isHeld = hold.client === client || hold.wasContended === true;
     const isNamed = group.nameSays === 'lock' || (hold.library?.keys.length ?? 0) > 0;
-    const looksPlain = (hold.leaseMs ?? 0) <= MAX_PLAIN_LEASE_MS && PLAIN_VALUE.test(hold.token ?? '');
+    const looksPlain =
+      (hold.leaseMs ?? 0) <= MAX_PLAIN_LEASE_MS && PLAIN_VALUE.test(unwrapped(hold.token ?? ''));
     const isLock =
       by === 'token'
         ? group.nameSays !== 'data' || hold.wasContended || hold.renewals > 0
