@@ -29,6 +29,10 @@ const REVEALED: Field = ['true or false', 'Whether the exporter runs with `--rev
 const KEY = {
   key: ['text', 'The full key, where it is known. Only with `--reveal-keys`.'],
   keyBase64: ['base64', 'The same for a key that is no UTF-8. Only with `--reveal-keys`.'],
+  maskedKey: [
+    'text',
+    'The key as the web UI shows it, if its [session id is masked](../security.md#session-ids).',
+  ],
 } as const;
 const OWNER_INFO: Field = [
   'object',

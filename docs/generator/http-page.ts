@@ -144,7 +144,7 @@ function timeline(): string[] {
   const { perLock, total } = DEFAULT_TIMELINE_LIMITS;
   return [
     '## timeline',
-    `The last ${perLock} entries of a lock, and ${total.toLocaleString('en')} of all locks: beyond that the whole timeline of the least recently active lock is evicted. Entries that the lock’s latest expiry and its latest other finding have kept are shown as well. To query by key without putting it in a URL, POST ${code('{"key": "lock:stock:1"}')}, or ${code('{"keyBase64": …}')} for a key that is no text, as ${code('application/json')}; the key as Redis stores it. ${code('redis-lock-exporter timeline')} prints the same for people.`,
+    `The last ${perLock} entries of a lock, and ${total.toLocaleString('en')} of all locks: beyond that the whole timeline of the least recently active lock is evicted. Entries that the lock’s latest expiry and its latest other finding have kept are shown as well. To query by key without putting it in a URL, POST ${code('{"key": "lock:stock:1"}')}, or ${code('{"keyBase64": …}')} for a key that is no text, as ${code('application/json')}; the key as Redis stores it, or as the web UI shows it. ${code('redis-lock-exporter timeline')} prints the same for people.`,
     fieldTable(TIMELINE_FIELDS),
     'One of `entries`, as far as it applies:',
     fieldTable(ENTRY_FIELDS),

@@ -1,5 +1,6 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import { count } from '../config/values.js';
+import { revealedKey } from '../model/revealed.js';
 import { mergeTimelines } from '../store/merge-answers.js';
 import { briefTimeline } from '../text/excerpt.js';
 import { keysPrintedAs } from '../text/plain.js';
@@ -46,7 +47,7 @@ ${GROUP_HELP}`,
       const keyBase64 = Buffer.from(unescaped, 'latin1').toString('base64');
       timeline = await ask({ path: '/api/v1/timeline', body: { keyBase64 } });
     }
-    const held = timeline.entries.length === 0 ? await findHeld(exporters, name, timeline.lock) : undefined;
+    const held = timeline.entries.length === 0 ? await findHeld(exporters, name, timeline) : undefined;
     if (last) timeline = shorten(timeline, last);
     else if (!all) timeline = briefTimeline(timeline);
     tools.writeOut(held ? heldText(held) : timelineText(timeline));
@@ -68,9 +69,11 @@ function joinTimelines(answers: readonly [ShownTimeline, ...ShownTimeline[]]): S
 async function findHeld(
   exporters: ExporterGroup,
   name: string,
-  id: string | null,
+  timeline: ShownTimeline,
 ): Promise<HeldNow | undefined> {
-  const body = name === id ? undefined : { keysBase64: [Buffer.from(name).toString('base64')] };
+  const id = timeline.lock;
+  const key = revealedKey(timeline) ?? Buffer.from(name);
+  const body = name === id ? undefined : { keysBase64: [key.toString('base64')] };
   const answers = await exporters.ask<{ locks?: readonly HeldNow[] }>('/api/v1/locks', body).catch(() => []);
   return answers.flatMap(({ locks = [] }) => locks).find(({ lock }) => lock === id);
 }

@@ -1,5 +1,5 @@
 import { shortTime } from '../model/durations.js';
-import { revealedKey, type ShownKey } from '../model/revealed.js';
+import { commandKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles.js';
 import type { Warning } from '../store/verdict.js';
 import { partyText, revealedKeyText } from '../text/names.js';
@@ -67,7 +67,7 @@ function lockLines({ held, cycle, free, kind, others = [] }: Trouble): string[] 
 function commandLines({ kind, store, resource, held, free }: Trouble, commands: NextCommands): string[] {
   if (free) return [`\`${commands.locks(store, resource)}\` shows its queue.`];
   if (!held) return [];
-  const key = mayBeLeftOver(kind) ? revealedKey(held) : undefined;
+  const key = mayBeLeftOver(kind) ? commandKey(held) : undefined;
   return [
     `\`${commands.locks(store, resource)}\` shows its key and holder.`,
     key ? `If its holder is dead: \`${commands.release(store, key)}\`` : '',

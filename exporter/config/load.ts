@@ -80,8 +80,10 @@ export function loadWithFlags(
   const given: Given = { ...file.given, ...variables, ...flags };
   const sources: Sources = { ...DEFAULTS, ...impliedByAddress({ ...DEFAULTS, ...given }), ...given };
   // A value with a problem is undefined, and then the settings are not returned.
+  const options = readOptions(sources, diagnostics);
   const top = {
-    ...readOptions(sources, diagnostics),
+    ...options,
+    showsSessionIds: options.revealKeys === true && (flags.revealKeys ?? variables.revealKeys) !== undefined,
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,

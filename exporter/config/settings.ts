@@ -11,6 +11,8 @@ export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[
   /** Whether the user gave `--trace-budget` and `--trace-share`, which then bind `--trace auto` too. */
   readonly isTraceBudgetSet: boolean;
   readonly isTraceShareSet: boolean;
+  /** `--reveal-keys` was given as a flag or a variable. A settings file does not count, because `discover` writes it. */
+  readonly showsSessionIds: boolean;
   /** False if the address names no database, so that `--discover` may add stores for others. */
   readonly isDatabaseNamed: boolean;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;

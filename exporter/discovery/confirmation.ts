@@ -25,8 +25,15 @@ interface Ends {
 export function isSureLock(family: KeyFamily): boolean {
   const { category, traced, keys } = family;
   if (category === 'library' || traced === 'lock') return true;
-  const ownToken = libraryOf(family)?.discover?.ownToken;
-  return !isLikeToken(family) && keys.every(({ token = '' }) => ownToken?.test(token));
+  const library = libraryOf(family);
+  return (
+    library !== undefined && !isLikeToken(family) && keys.every(({ token }) => token?.typicalOf === library)
+  );
+}
+
+/** Whether neither the name of the keys nor their releases, as MONITOR showed them, tell them from data. */
+export function isDeletedLikeData({ release, shape }: KeyFamily): boolean {
+  return release === 'plain' && !saysLock(shape);
 }
 
 /**

@@ -12,8 +12,9 @@ import {
 } from '../libraries/live-selection.js';
 import { lockMatcher, matcherOf } from '../libraries/patterns.js';
 import { groupBy } from '../model/basics.js';
+import { isJavaString } from '../model/serialized.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
-import { areNearlyAllReleased, isSureLock, mayBeMeantToExpire } from './confirmation.js';
+import { areNearlyAllReleased, isDeletedLikeData, isSureLock, mayBeMeantToExpire } from './confirmation.js';
 import { redundantLocks, resourcesOf, unusedLocks } from './eviction.js';
 import { type Kind, kindOf } from './judge.js';
 import {
@@ -24,9 +25,9 @@ import {
   TOO_MANY_PATTERNS,
   withoutIgnored,
 } from './plan.js';
-import { type Resource, resourceNameFor, ruleOf, stableRuleFor } from './resources.js';
+import { type Resource, resourceNameFor, ruleOf, separatingRules, stableRuleFor } from './resources.js';
 import { type DiscoveredLock, restoreLock, type SavedDiscovery, saveLock } from './saved-discovery.js';
-import { type KeyFamily, KeyHistory, total } from './seen-keys.js';
+import { isFoundByDeletions, type KeyFamily, KeyHistory, total } from './seen-keys.js';
 import { dataShapesUnder, forAllSiblings, prefixesUnder, sharedPatterns } from './shared-patterns.js';
 import { siblingRules, variantsOf } from './siblings.js';
 
@@ -208,7 +209,8 @@ export class DiscoveredLocks {
     // too, but the alert rules would then stay muted for half an hour after the confirmation.
     const own = found.kind === 'mutex' && !found.isConfirmed ? 'unknown' : found.kind;
     const kind = common.kind === DEFAULT_POLICY.kind ? own : common.kind;
-    return { ...common, kind, pageOn: kind === 'unknown' ? common.pageOn : 'overruns' };
+    const page = common.page && !found.mayBeData;
+    return { ...common, kind, page, pageOn: kind === 'unknown' ? common.pageOn : 'overruns' };
   }
 
   /** The keys that the user selected plus the discovered locks, ready to be written as a settings file. */
@@ -323,10 +325,13 @@ export class DiscoveredLocks {
     this.selection = {
       keyPatterns,
       prefixes: prefixesUnder([...settings.keyPatterns, ...keyPatterns], this.#families()),
+      ...(locks.some(({ family }) => family.keys.some(({ name }) => isJavaString(name))) && {
+        hasJavaKeys: true,
+      }),
       locksOf: libraries.filter((id) =>
         locks.some((lock) => lock.library?.id === id && mayNameLibrary(lock)),
       ),
-      resourceRules: rulesOf(locks.filter(needsRule), this.selection),
+      resourceRules: rulesOf(locks.filter(needsRule), this.selection, separatingRules(this.#families())),
       siblings: this.selection.siblings,
       ignore: [],
     };
@@ -343,7 +348,7 @@ export class DiscoveredLocks {
     for (const [id, { family, isRestored }] of this.#locks) {
       const isByValueOnly = family.category !== 'library' && !saysLock(family.shape);
       const isRefuted = ({ category, traced }: KeyFamily) =>
-        (isRestored && category === 'data' && family.category !== 'data') ||
+        (isRestored && category === 'data' && family.category !== 'data' && !isFoundByDeletions(family)) ||
         (isByValueOnly && traced === 'overwritten');
       if (byShape.get(family.shape)?.every(isRefuted)) this.#locks.delete(id);
     }
@@ -392,7 +397,11 @@ export class DiscoveredLocks {
       ...lock,
       // Copy each key's counters, because the running scan keeps updating them, and would count the keys that a FLUSHDB
       // deletes as released.
-      family: { ...family, keys: family.keys.map((key) => Object.assign(new KeyHistory(key.name), key)) },
+      family: {
+        ...family,
+        release: family.release ?? known?.family.release,
+        keys: family.keys.map((key) => Object.assign(new KeyHistory(key.name), key)),
+      },
       ...{ foundMs, sampledMs: nowMs, isRestored: false },
       selectedMs: lock.patterns.length > 0 ? nowMs : (known?.selectedMs ?? Number.NEGATIVE_INFINITY),
       library: libraries.at(isLearning ? 0 : -1),
@@ -442,19 +451,26 @@ export class DiscoveredLocks {
     const unlisted = [...groupBy(named, ({ name }) => name)].filter(
       ([name]) => !policies.has(name) && name !== OTHER_RESOURCE,
     );
-    const resources = this.#atMost(MAX_FOUND_RESOURCES, unlisted).map(([name, locks]): DiscoveredResource => {
+    const resources = this.#atMost(MAX_FOUND_RESOURCES, unlisted).map(([name, all]): DiscoveredResource => {
+      // Keys that were only seen deleted do not change what better evidence says of a resource.
+      const better = all.filter(({ family }) => !isFoundByDeletions(family));
+      const locks = better.length > 0 ? better : all;
       const isConfirmed = this.#confirm(
         name,
         locks.filter((lock) => !lock.isConfirmed && !isChosen(lock)),
       );
-      const ends = this.#watched.get(name)?.ends;
+      const { ends, hasClient } = this.#watched.get(name) ?? {};
       const kind =
         !isConfirmed && ends && mayBeMeantToExpire(ends) && this.#usedKindOf(name) !== 'leader'
           ? 'unknown'
           : this.#kindOf(name, locks, nowMs);
+      // Keys that may yet be confirmed are muted only after an expiry, because the alerts remember `page: false`.
+      const isInDoubt = better.length === 0 || (!isConfirmed && Boolean(ends?.expired));
+      const mayBeData =
+        isInDoubt && !hasClient && locks.every((lock) => isDeletedLikeData(lock.family) && !isChosen(lock));
       return {
-        ...{ name, locks, kind, isConfirmed, example: locks[0].example },
-        selectedMs: Math.max(...locks.map(({ selectedMs }) => selectedMs)),
+        ...{ name, locks, kind, isConfirmed, mayBeData, example: all[0].example },
+        selectedMs: Math.max(...all.map(({ selectedMs }) => selectedMs)),
         isOfLibrary: locks.every(({ family }) => family.category === 'library'),
         mutexUntilMs: mutexUntilMs(kind === 'mutex' && isConfirmed, this.resources.get(name), nowMs),
       };
@@ -521,9 +537,11 @@ function idOf({ library, category, shape }: KeyFamily): string {
 function rulesOf(
   locks: readonly DiscoveredLock[],
   { resourceRules }: FoundSelection,
+  overriding: readonly ResourceRule[],
 ): FoundSelection['resourceRules'] {
   const wanted = locks.flatMap((lock) => stableRuleFor(lock) ?? []);
   const byPattern = new Map(wanted.map((rule) => [rule.pattern, rule]));
   for (const rule of resourceRules) if (byPattern.has(rule.pattern)) byPattern.set(rule.pattern, rule);
+  for (const rule of overriding) byPattern.set(rule.pattern, rule);
   return [...byPattern.values()].sort((a, b) => b.pattern.length - a.pattern.length);
 }

@@ -1,7 +1,7 @@
-import { LIBRARIES } from '../libraries/all.js';
 import { clearlySaysLock, dataWordOf, hasRandomId, saysLock } from '../libraries/key-shape.js';
 import type { Library } from '../libraries/library.js';
 import { type KeyFamily, type KeyHistory, total } from './seen-keys.js';
+import { GUESSABLE } from './token-traits.js';
 
 /**
  * Discovery's verdict on a group of keys:
@@ -66,7 +66,8 @@ function isCleanlyReleased(keys: readonly KeyHistory[]): boolean {
   );
 }
 
-function judgeBrief({ shape, keys }: KeyFamily): Judgement {
+function judgeBrief({ shape, keys, release }: KeyFamily): Judgement {
+  if (release) return { is: 'lock', reason: 'the trace saw it taken with NX, and deleted by its taker' };
   const reason = 'gone before it could be read: a very short lock, or a queue';
   const most = Math.max(...keys.map(({ missed }) => missed));
   return saysLock(shape) || most > 3 ? { is: 'likely', reason } : DATA;
@@ -161,21 +162,17 @@ function isMeantToExpire({ library, keys }: KeyFamily): boolean {
   return keys.every(({ name }) => library?.discover?.neverReleased?.test(name));
 }
 
-/** Libraries that can only be guessed: the application names their keys, and their token format is not unique. */
-const GUESSABLE = LIBRARIES.filter(
-  ({ keys, isDistinct, discover }) => (keys.length === 0 && !isDistinct) || discover?.fits,
-);
-
 /** The lock library that wrote a group of keys; undefined if none or several fit. */
 export function libraryOf(family: KeyFamily): Library | undefined {
   if (family.category !== 'token') return family.library;
   const { shape, keys } = family;
-  const tokens = keys.map(({ token = '' }) => token);
-  const isTokenReused = total(keys, 'returned') > 0 || new Set(tokens).size < tokens.length;
+  const tokens = keys.flatMap(({ token }) => token ?? []);
+  const isTokenReused =
+    total(keys, 'returned') > 0 || new Set(tokens.map(({ digest }) => digest)).size < tokens.length;
   const fitting = GUESSABLE.filter(
-    ({ discover, read }) =>
-      (discover?.fits?.({ shape, tokens, isTokenReused }) ?? true) &&
-      tokens.every((value) => read({ type: 'string', value })?.length),
+    (library) =>
+      (library.discover?.fits?.({ shape, tokens, isTokenReused }) ?? true) &&
+      keys.every(({ token }) => token?.writers.includes(library)),
   );
   return fitting.length === 1 ? fitting[0] : undefined;
 }

@@ -1,6 +1,6 @@
 import { SEGMENT_SEPARATOR, tidy, WORD_SEPARATOR } from '../libraries/key-shape.js';
 import { groupBy } from '../model/basics.js';
-import type { KeyFamily } from './seen-keys.js';
+import { isFoundByDeletions, type KeyFamily } from './seen-keys.js';
 
 /**
  * If this many different words appear just before an id in key names, those words count as ids too. With fewer, each
@@ -33,7 +33,8 @@ function mergeBy(
   const variants = families.flatMap((family) => variantsOf(family, separator, least));
   const groups = groupBy(
     variants,
-    ({ shape, family }) => `${family.library?.id ?? family.category} ${family.traced} ${shape}`,
+    ({ shape, family }) =>
+      `${family.library?.id ?? family.category} ${isFoundByDeletions(family) ? family.release : family.traced} ${shape}`,
   );
   const left = new Set(families);
   const merged: KeyFamily[] = [];

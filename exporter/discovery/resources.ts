@@ -7,11 +7,13 @@ import {
 } from '../../contract/resource.js';
 import { resourceNameOf, shapeOf, steadyName } from '../libraries/key-shape.js';
 import { LibraryNames } from '../libraries/names.js';
+import { matcherOf } from '../libraries/patterns.js';
 import { createLockClassifier, type KeySelection } from '../libraries/selection.js';
 import { groupBy } from '../model/basics.js';
 import type { SelectedLock as Lock, LockCandidate } from './candidate.js';
+import { isDeletedLikeData } from './confirmation.js';
 import { type Kind, kindOf } from './judge.js';
-import type { KeyFamily } from './seen-keys.js';
+import { isFoundByDeletions, type KeyFamily } from './seen-keys.js';
 
 export interface Resource {
   readonly name: string;
@@ -19,6 +21,8 @@ export interface Resource {
   readonly locks: readonly LockCandidate[];
   /** The key names or values are unmistakably those of a lock library. */
   readonly isOfLibrary: boolean;
+  /** The keys may be data, so their losses give findings and tickets, but no page. Default false. */
+  readonly mayBeData?: boolean;
 }
 
 export interface Naming {
@@ -88,6 +92,22 @@ export function stableRuleFor({ family, library }: Lock): ResourceRule | undefin
 /** Resource name for locks that no resource rule covers: the fixed part of their key names, or their library's id. */
 export function resourceNameFor({ shape, library }: KeyFamily): string {
   return cleanResourceName(steadyName(shape) || (library?.id ?? 'locks'));
+}
+
+/** Rules that move keys which may be data out of the resource of a lock, because that resource pages. */
+export function separatingRules(families: readonly KeyFamily[]): ResourceRule[] {
+  const doubtful = families.filter((family) => isFoundByDeletions(family) && isDeletedLikeData(family));
+  if (doubtful.length === 0) return [];
+  const locks = groupBy(
+    families.filter((family) => !doubtful.includes(family)),
+    resourceNameFor,
+  );
+  return doubtful.flatMap((family) => {
+    const resource = resourceNameFor(family);
+    const rule = ruleOf(family.shape, `${resource}:other`);
+    const names = locks.get(resource)?.flatMap(({ keys }) => keys.map(({ name }) => name));
+    return names && !names.some(matcherOf([rule.pattern])) ? [rule] : [];
+  });
 }
 
 export function ruleOf(shape: string, name: string): ResourceRule {

@@ -3,6 +3,7 @@ import { libraryById } from '../libraries/all.js';
 import { shapeOf } from '../libraries/key-shape.js';
 import type { LiveSelection } from '../libraries/live-selection.js';
 import { groupBy } from '../model/basics.js';
+import { asJavaString, isJavaString } from '../model/serialized.js';
 import type { SelectedLock } from './candidate.js';
 import { KeyHistory, total } from './seen-keys.js';
 
@@ -20,6 +21,7 @@ const lockSchema = z.object({
   /** One example key for each resource, with `0` in place of each id, as in `order:0`. */
   examples: z.array(z.string()).min(1),
   changes: z.record(z.enum(COUNTED), count),
+  release: z.enum(['plain', 'compared']).optional(),
   wasReleased: z.boolean(),
   hasExpired: z.boolean(),
   isEarned: z.boolean().optional(),
@@ -66,21 +68,32 @@ export function saveLock(
   { family, library, reason, patterns, wasReleased, hasExpired, isConfirmed }: DiscoveredLock,
   { live, usedAtMs }: { readonly live: LiveSelection; readonly usedAtMs: number },
 ): SavedDiscovery['locks'][number] | undefined {
-  const { shape, category, keys } = family;
+  const { shape, category, keys, release } = family;
   const resourceOf = (name: string) => live.classify(Buffer.from(name, 'latin1'));
   const examples = [...groupBy(keys, ({ name }) => resourceOf(name))].flatMap(
     ([resource, [{ name }]]) =>
       [shape, shapeOf(name)]
-        .map((one) => Buffer.from(one.replaceAll('*', '0')).toString('latin1'))
+        .map((one) => (isJavaString(name) ? asJavaString(exampleOf(one.slice(1))) : exampleOf(one)))
         .find((one) => live.lockKeys.matches(one) && resourceOf(one) === resource) ?? [],
   );
   if (examples.length === 0) return undefined;
   const changes = Object.fromEntries(COUNTED.map((change) => [change, total(keys, change)]));
   return {
     ...{ shape, look: category, shownLibrary: family.library?.id, library: library?.id, reason, examples },
-    ...{ patterns: [...new Set(patterns)], wasReleased, hasExpired, isEarned: isConfirmed, usedAtMs },
+    ...{
+      patterns: [...new Set(patterns)],
+      wasReleased,
+      hasExpired,
+      isEarned: isConfirmed,
+      usedAtMs,
+      release,
+    },
     changes: changes as Record<(typeof COUNTED)[number], number>,
   };
+}
+
+function exampleOf(shape: string): string {
+  return Buffer.from(shape.replaceAll('*', '0')).toString('latin1');
 }
 
 export function restoreLock(
@@ -91,6 +104,7 @@ export function restoreLock(
     shape,
     look: category,
     reason,
+    release,
     patterns,
     wasReleased,
     hasExpired,
@@ -101,7 +115,7 @@ export function restoreLock(
   );
   const library = libraryById(saved.shownLibrary);
   return {
-    family: { shape, category, library, keys, hasMore: false, hasKeyWithoutExpiry: false },
+    family: { shape, category, library, keys, release, hasMore: false, hasKeyWithoutExpiry: false },
     ...{ library: libraryById(saved.library), reason, patterns, wasReleased, hasExpired, isConfirmed },
     ...{ ...times, selectedMs: Number.NEGATIVE_INFINITY, isRestored: true },
   };

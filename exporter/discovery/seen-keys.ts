@@ -1,14 +1,15 @@
-import type { KeyContent } from '../../lua/exporter/key-content.js';
+import { ownerDigest } from '../../contract/lock-id.js';
 import type { KeyReading, LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import { LIBRARIES } from '../libraries/all.js';
 import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../libraries/key-shape.js';
 import type { Library } from '../libraries/library.js';
 import { LibraryNames } from '../libraries/names.js';
 import { LockRecognizer, type RecognisedLock } from '../libraries/recognizer.js';
-
 import { US_PER_MS } from '../model/basics.js';
+import { unwrapped } from '../model/serialized.js';
 import { whyVanished } from '../sources/keys/expired-or-released.js';
 import type { ProvenHold } from '../sources/trace/events.js';
+import { type TokenTraits, traitsOf } from './token-traits.js';
 
 /** Two readings of an unchanged key may give expiry times that differ by this much. A larger increase is a renewal. */
 const TOLERANCE_MS = 100;
@@ -23,7 +24,7 @@ const SEEN_BEFORE_EXPIRY_MS = 1500;
  * - `library`: unique to one lock library.
  * - `token`: a small random value.
  * - `flag`: another small value that hand-written locks use.
- * - `brief`: the key was gone before it could be read.
+ * - `brief`: the key was gone before it could be read, or its value does not matter.
  * - `data`: anything else.
  */
 type KeyCategory = 'library' | 'token' | 'flag' | 'brief' | 'data';
@@ -40,6 +41,13 @@ export interface KeyFamily {
   hasKeyWithoutExpiry: boolean;
   /** Evidence from MONITOR: clients use the keys as locks, or only ever write them unconditionally (no NX). */
   readonly traced?: 'lock' | 'overwritten';
+  /** Evidence from MONITOR: takers delete the keys, after they have `compared` a value of their own, or without that. */
+  readonly release?: 'plain' | 'compared' | undefined;
+}
+
+/** Whether the keys count as locks only because MONITOR showed their takers deleting them. */
+export function isFoundByDeletions({ category, release }: KeyFamily): boolean {
+  return category === 'brief' && release !== undefined;
 }
 
 type Traits = Pick<KeyFamily, 'category' | 'library'> & { readonly hasNoExpiry: boolean };
@@ -265,10 +273,10 @@ function categoryOf(name: string, { library, content, holders }: RecognisedLock)
   if (name.length > MAX_NAME_BYTES) return 'data';
   if (library) return 'library';
   if (content?.type !== 'string') return holders.length === 1 && saysLock(name) ? 'flag' : 'data';
-  return categoryOfString(name, content);
+  return categoryOfString(name, unwrapped(content.value));
 }
 
-function categoryOfString(name: string, { value }: Extract<KeyContent, { type: 'string' }>): KeyCategory {
+function categoryOfString(name: string, value: string): KeyCategory {
   if (value.length > MAX_SMALL_BYTES) return 'data';
   // The second pattern accepts random tokens that have only letters.
   if (TOKEN.test(value) || /^(?=.+[A-Z])(?=.*[a-z])[A-Za-z]{16,}$/.test(value)) return 'token';
@@ -305,8 +313,8 @@ export class KeyHistory {
   missed = 0;
   /** Longest TTL seen; infinite for a key without TTL. */
   leaseMs = 0;
-  /** The last holder's token, truncated. */
-  token: string | undefined;
+  /** The last holder's token. */
+  token: TokenTraits | undefined;
   #endMs = 0;
   #seenMs = 0;
 
@@ -320,11 +328,13 @@ export class KeyHistory {
       this.sawFree(nowMs);
       return;
     }
-    const token = holder?.token.slice(0, 256) ?? '';
+    const token = holder?.token ?? '';
+    const digest = ownerDigest(token);
+    const isSame = digest === this.token?.digest;
     const endMs = holder?.endsAtMs ?? nowMs + (leftMs ?? Number.POSITIVE_INFINITY);
-    if (this.token !== undefined) this.#countChange(token === this.token ? 'same' : 'other', endMs);
+    if (this.token !== undefined) this.#countChange(isSame ? 'same' : 'other', endMs);
     this.isHeld = true;
-    this.token = token;
+    if (!isSame) this.token = traitsOf(token, digest);
     this.leaseMs = Math.max(this.leaseMs, endMs - nowMs);
     this.#endMs = endMs;
     this.#seenMs = nowMs;

@@ -242,10 +242,15 @@ function unwatchedLines({ selection }: Plan): string[] {
   ].map(comment);
 }
 
-function policyLine({ name, kind, locks, isOfLibrary }: Resource, team: string | undefined): string {
+function policyLine(
+  { name, kind, locks, isOfLibrary, mayBeData }: Resource,
+  team: string | undefined,
+): string {
   const opensTickets = kind === 'mutex' ? !locks.every(isOwn) : kind === 'unknown' && isOfLibrary;
   const paging = opensTickets ? ', page-on: overruns' : '';
   const owner = team === undefined ? '' : `, team: ${JSON.stringify(team)}`;
+  if (mayBeData)
+    return `  ${scalar(name)}: { kind: ${kind}, page: false${paging}${owner} } # deleted as data is too: remove page: false if these are locks`;
   return `  ${scalar(name)}: { kind: ${kind}${paging}${owner} } # ${kind === 'mutex' ? mutexRemark(locks) : KIND_REMARKS[kind]}`;
 }
 

@@ -122,6 +122,7 @@ export class StoreDiscovery {
     return {
       db: this.#settings.redisUrl.db,
       written: (key, how) => this.#traced.written(key, how),
+      deleted: (hold) => this.#traced.deleted(hold, this.#context.clock.monoMs()),
       proven: (hold) => {
         if (this.#traced.proven(hold, this.#context.clock.monoMs()) && hold.expiredUs !== undefined)
           this.#judge();

@@ -1,5 +1,7 @@
 import { shapeOf } from '../libraries/key-shape.js';
-import type { KeyWrite, ProvenHold } from '../sources/trace/events.js';
+import type { DeletedHold, KeyWrite, ProvenHold } from '../sources/trace/events.js';
+import { Deletions } from './deletions.js';
+import { judge } from './judge.js';
 import { familyOfRelease, type KeyFamily } from './seen-keys.js';
 
 const MAX_SHAPES = { written: 5000, proven: 500 };
@@ -15,18 +17,22 @@ export class TracedShapes {
    * How clients write the keys of each name pattern. One conditional write, such as SET NX, outweighs all unconditional
    * ones, because a lock's holder may renew with a plain SET.
    */
-  readonly #written: Record<KeyWrite, Map<string, true>> = {
-    if_missing: new Map(),
-    unconditionally: new Map(),
-  };
+  readonly #conditional = new Map<string, Deletions>();
+  readonly #unconditional = new Map<string, true>();
   readonly #proven = new Map<string, { readonly family: KeyFamily; readonly untilMs: number }>();
 
   written(key: string, how: KeyWrite): void {
     const shape = shapeOf(key);
-    const { if_missing: conditional, unconditionally } = this.#written;
-    const isConditional = how === 'if_missing' || conditional.has(shape);
-    if (isConditional) unconditionally.delete(shape);
-    setLatest(isConditional ? conditional : unconditionally, shape, true, MAX_SHAPES.written);
+    const deletions = this.#conditional.get(shape) ?? (how === 'if_missing' ? new Deletions() : undefined);
+    if (deletions) {
+      deletions.countWrite();
+      this.#unconditional.delete(shape);
+      setLatest(this.#conditional, shape, deletions, MAX_SHAPES.written);
+    } else setLatest(this.#unconditional, shape, true, MAX_SHAPES.written);
+  }
+
+  deleted(hold: DeletedHold, nowMs: number): void {
+    this.#conditional.get(shapeOf(hold.key))?.add(hold, nowMs);
   }
 
   /**
@@ -45,12 +51,34 @@ export class TracedShapes {
 
   /** Marks groups of sampled keys with the evidence from MONITOR, and adds the locks that only MONITOR has shown. */
   addTo(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
+    return this.#withDeleted(this.#withProven(seen, nowMs), nowMs);
+  }
+
+  /** Adds the keys that their takers delete, unless other evidence shows that they are locks. */
+  #withDeleted(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
+    const added = new Map<string, KeyFamily>();
+    for (const [shape, deletions] of this.#conditional) {
+      const family = nowMs - deletions.lastMs < SAMPLED_MS && deletions.familyOf(shape);
+      if (family) added.set(shape, family);
+    }
+    const marked = seen.map((family) => {
+      const release = this.#conditional.get(family.shape)?.release;
+      if (release === undefined || judge(family).is !== 'lock') return family;
+      added.delete(family.shape);
+      return { ...family, release };
+    });
+    const isOther = ({ shape, category, hasKeyWithoutExpiry }: KeyFamily) =>
+      !added.has(shape) || (category === 'data' && hasKeyWithoutExpiry);
+    return [...marked.filter(isOther), ...added.values()];
+  }
+
+  #withProven(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
     const missing = new Map(this.#proven);
     const marked = seen.flatMap((family): KeyFamily[] => {
       const { shape, category } = family;
       const proven = this.#proven.get(shape)?.family;
       if (proven === undefined)
-        return [this.#written.unconditionally.has(shape) ? { ...family, traced: 'overwritten' } : family];
+        return [this.#unconditional.has(shape) ? { ...family, traced: 'overwritten' } : family];
       if (category === 'brief') return [];
       if (category === 'data' && proven.category !== 'data') return [family];
       missing.delete(shape);

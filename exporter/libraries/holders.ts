@@ -1,6 +1,7 @@
 import type { KeyContent } from '../../lua/exporter/key-content.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { OwnerInfo } from '../model/events.js';
+import { unwrapped } from '../model/serialized.js';
 import { nameIn } from './holder-names.js';
 
 /** Text fields that describe a holder. */
@@ -101,6 +102,6 @@ function matchedHolders(holders: readonly (Holder | undefined)[]): readonly Hold
 
 /** The holder of a token of no known format. */
 export function holderOf(token: string): Holder {
-  const name = nameIn(token);
+  const name = nameIn(unwrapped(token));
   return name === undefined ? { token } : { token, name };
 }

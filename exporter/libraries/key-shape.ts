@@ -1,4 +1,6 @@
 import { DEFAULT_RESOURCE } from '../../contract/resource.js';
+import { isJavaString, unwrapped } from '../model/serialized.js';
+import { replaceSessionIds } from '../model/session-ids.js';
 import { UUID } from './holder-names.js';
 
 /** Separators between the segments of a key name, and those between the words of a segment too. */
@@ -11,6 +13,8 @@ const CACHE_VERSION = /^:\d+:/;
 const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
 const LONG_ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'gi');
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
+/** The wildcard for Java's header, or JSON's quote, at the start of a shape. */
+const WRAPPING = /^[*"]/;
 const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
 
@@ -20,10 +24,11 @@ const MAX_SHAPE_LENGTH = 120;
  * @param name one character for each byte
  */
 export function shapeOf(name: string): string {
-  const text = Buffer.from(name, 'latin1').toString();
+  // Java's header has the length of the key, so only a wildcard matches it.
+  const text = Buffer.from(isJavaString(name) ? `*${unwrapped(name)}` : name, 'latin1').toString();
   const [version = ''] = CACHE_VERSION.exec(text) ?? [];
   const segments = text.slice(version.length).split(SEGMENT_SEPARATOR);
-  const shape = tidy(version + segments.map(segmentShape).join(''));
+  const shape = tidy(replaceSessionIds(version + segments.map(segmentShape).join(''), () => '*'));
   const parts = shape.split('*');
   const few = parts.length > MAX_STARS + 1 ? [...parts.slice(0, MAX_STARS), parts.at(-1)].join('*') : shape;
   return few.length > MAX_SHAPE_LENGTH ? tidy(`${[...few].slice(0, MAX_SHAPE_LENGTH).join('')}*`) : few;
@@ -35,7 +40,7 @@ export function tidy(shape: string): string {
 }
 
 function segmentShape(segment: string): string {
-  if (UNWRITABLE.test(segment) || isRandom(segment)) return '*';
+  if (UNWRITABLE.test(segment) || isRandom(segment.replace(WRAPPING, ''))) return '*';
   return segment.replace(LONG_ID, '*').replace(/[A-Za-z\d]+/g, wordShape);
 }
 
@@ -86,7 +91,7 @@ const DATA_WORD =
  * because frameworks put their locks under the prefix of their cache, such as `laravel_cache:`.
  */
 export function dataWordOf(shape: string): string | undefined {
-  const segments = shape.toLowerCase().split(SEGMENT_SEPARATOR);
+  const segments = shape.replace(WRAPPING, '').toLowerCase().split(SEGMENT_SEPARATOR);
   return [...segments, ...wordsOf(shape).slice(-1)].find((word) => DATA_WORD.test(word));
 }
 
@@ -113,6 +118,9 @@ export function withoutIds(resource: string): string {
  * may be an id without digits, such as the name of a user.
  */
 export function steadyName(shape: string): string {
+  // The segment with Java's header names a resource only if no other does, because settings refer to those names.
+  if (/^\*\p{L}/u.test(shape))
+    return steadyName(shape.replace(/^[^:/|#{}]+/, '*')) || steadyName(shape.slice(1));
   const [head = '', ...rest] = shape.split('*');
   const [first = '', ...later] = (resourceNameOf(head) || resourceNameOf(shape)).split(':');
   const last = later.at(-1) ?? '';

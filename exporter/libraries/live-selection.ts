@@ -6,6 +6,7 @@ import {
   ResourceCap,
   type ResourceRule,
 } from '../../contract/resource.js';
+import { JAVA_STRING } from '../model/serialized.js';
 import { shapeOf, steadyName, withoutIds } from './key-shape.js';
 import { type KeyPattern, type LockKeys, lockKeys, lockMatcher, prefixPattern } from './patterns.js';
 import { type KeyRecognizer, LockRecognizer } from './recognizer.js';
@@ -31,6 +32,8 @@ export interface FoundSelection {
   readonly ignore: readonly string[];
   /** Key prefixes to watch for the patterns that begin with `*`. They select no keys. */
   readonly prefixes?: readonly string[];
+  /** Some lock keys are serialized by Java, so the keys with its header are watched. */
+  readonly hasJavaKeys?: true;
   /** Resources that have priority within {@link MAX_FOUND_RESOURCES}. */
   readonly admitted?: readonly string[];
 }
@@ -93,7 +96,12 @@ export class LiveSelection {
 
   /** The found patterns, followed by the known prefixes of those that begin with `*`. */
   get foundToWatch(): readonly KeyPattern[] {
-    return [...this.foundPatterns, ...(this.#found.prefixes ?? []).map(prefixPattern)];
+    const { prefixes = [], hasJavaKeys } = this.#found;
+    return [
+      ...this.foundPatterns,
+      ...(hasJavaKeys ? [[JAVA_STRING, '']] : []),
+      ...prefixes.map(prefixPattern),
+    ];
   }
 
   /** The user's patterns and the found ones. The list is replaced only when the settings change. */

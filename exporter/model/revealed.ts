@@ -1,8 +1,12 @@
+import { maskedKeyOf } from './session-ids.js';
+
 /** A lock's key in an answer. Only with `--reveal-keys`. */
 export interface ShownKey {
   readonly key?: string | undefined;
   /** For a key that is not UTF-8. */
   readonly keyBase64?: string | undefined;
+  /** The text to show for a key with a session id. */
+  readonly maskedKey?: string | undefined;
 }
 
 /** Longer keys are left out of findings and timelines, which stay in memory for a long time. */
@@ -20,6 +24,21 @@ export function showKey(key: Buffer): ShownKey {
 export function revealedKey({ key, keyBase64 }: ShownKey): Buffer | undefined {
   if (key !== undefined) return Buffer.from(key);
   return keyBase64 === undefined ? undefined : Buffer.from(keyBase64, 'base64');
+}
+
+/** The key by which a printed command names a lock; undefined if it is not revealed. */
+export function commandKey(shown: ShownKey): Buffer | undefined {
+  return shown.maskedKey === undefined ? revealedKey(shown) : Buffer.from(shown.maskedKey);
+}
+
+/** Copies plain data, and adds `maskedKey` beside each key with a session id, at any depth. */
+export function withMasks<T>(value: T): T {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withMasks) as T;
+  const key = revealedKey(value);
+  const maskedKey = key && maskedKeyOf(key.toString('latin1'));
+  const fields = Object.entries(value).map(([name, field]) => [name, withMasks(field)]);
+  return Object.fromEntries(maskedKey ? [...fields, ['maskedKey', maskedKey]] : fields);
 }
 
 /** As {@link showKey}, for a key that is kept. @param name one character for each byte */

@@ -7,13 +7,13 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Timeline } from '../findings/timeline.js';
 import { RECENT_MS } from '../model/figures.js';
 import { chooseHot } from '../model/hot-choice.js';
-import { keepKey, type ShownKey, withoutNames } from '../model/revealed.js';
+import { keepKey, type ShownKey, withMasks, withoutNames } from '../model/revealed.js';
 import { lockWarnings } from './lock-warnings.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
 import { judgeFindingPaging } from './records/paging.js';
 import { withRunningHolds } from './running-holds.js';
-import { heldKeysMatching, type Matcher } from './search.js';
+import { heldKeysMatching, keyShownAs, type Matcher } from './search.js';
 import type { StoreStatus } from './status.js';
 import type { Store } from './store.js';
 import { findTroubles } from './troubles.js';
@@ -39,13 +39,14 @@ export function createAnswers(
   digestOf = createTextDigest(),
 ) {
   const { ledger, findings, sampling, sinceAtMs } = of;
-  const { store, revealKeys, traceLink } = of.settings;
+  const { store, revealKeys, showsSessionIds, traceLink } = of.settings;
+  const masked = <T>(answer: T) => (showsSessionIds ? answer : withMasks(answer));
   const linked = <T extends ShownFinding>(finding: T): T => {
     const { traceId } = finding.holder;
     return traceLink && traceId ? { ...finding, traceUrl: traceUrl(traceLink, traceId) } : finding;
   };
   const reveal = <T extends object>(answer: T) => ({
-    ...(revealKeys ? answer : withoutNames(answer)),
+    ...(revealKeys ? masked(answer) : withoutNames(answer)),
     keysRevealed: revealKeys,
   });
   const timeline = (lock: string, name = of.keyOf(lock)) => {
@@ -73,13 +74,15 @@ export function createAnswers(
     });
   };
   const locks = (query: LocksQuery) =>
-    answerLocks(query, store, sampling?.sampler, {
-      revealKeys,
-      digestOf,
-      sampled: of.sampled(),
-      holderOf: (owner) => ledger.holderOf(owner),
-      clientsOf: (lock) => ledger.clientsOf(lock),
-    });
+    masked(
+      answerLocks(query, store, sampling?.sampler, {
+        revealKeys,
+        digestOf,
+        sampled: of.sampled(),
+        holderOf: (owner) => ledger.holderOf(owner),
+        clientsOf: (lock) => ledger.clientsOf(lock),
+      }),
+    );
   return {
     findings: () => {
       const saving = of.stateFile?.state ?? ('off' as const);
@@ -104,7 +107,10 @@ export function createAnswers(
       return reveal({ ...linked(wholeFinding(kept)), paging });
     },
     timeline: (lock: string) => timeline(lock),
-    timelineOfKey: (key: Buffer) => timeline(lockId(store, key), key.toString('latin1')),
+    timelineOfKey: (key: Buffer) => {
+      const name = keyShownAs(of, key.toString('latin1'));
+      return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
+    },
     resources: () =>
       withRunningHolds(
         of.history.figures(clock.monoMs()).map((figures) => of.describe(figures)),
@@ -132,7 +138,7 @@ export function createAnswers(
         nowMs,
         resource,
       });
-      return revealKeys ? verdict : withoutNames(verdict);
+      return revealKeys ? masked(verdict) : withoutNames(verdict);
     },
     hot: (limit: number) => {
       const { endedMonoMs, nextMonoMs, locks, ...report } = of.hotLocks();

@@ -1,5 +1,8 @@
+import { lockId } from '../../contract/lock-id.js';
 import type { Party } from '../findings/finding.js';
-import { keepKey, type ShownKey } from '../model/revealed.js';
+import { commandKey, keepKey, revealedKey, type ShownKey } from '../model/revealed.js';
+import { storedForms } from '../model/serialized.js';
+import { hasMaskOf, MASK, maskedKeyOf } from '../model/session-ids.js';
 import type { Store } from './store.js';
 
 /** The searchable fields of a finding, a lock or a resource. */
@@ -17,7 +20,9 @@ export type Matcher = (item: Searched) => boolean;
 /** Matches an item if each word of the text occurs in one of its fields, ignoring case. */
 export function createMatcher(text: string): Matcher {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  return ({ resource, id, lock, key, holder, other }) => {
+  return (item) => {
+    const { resource, id, lock, holder, other } = item;
+    const key = commandKey(item)?.toString();
     const all = [resource, id, lock, key, ...textsOf(holder), ...textsOf(other)].join('\n').toLowerCase();
     return words.every((word) => all.includes(word));
   };
@@ -27,6 +32,23 @@ function textsOf(party: Searched['holder']): (string | undefined)[] {
   const { owner, app, instance, address, ownerInfo: { host, name, process, thread, job } = {} } = party ?? {};
   const details = [process && `process ${process}`, thread && `thread ${thread}`, job && `job ${job}`];
   return [owner, app, instance, address, host, name, ...details];
+}
+
+/** The remembered key that is shown as this text, masked or without its serializer's bytes; else the text itself. */
+export function keyShownAs(store: Store, text: string): string {
+  const { settings, findings, timelines, sampling } = store;
+  if (MASK.test(text)) {
+    const held = Array.from(sampling?.view.values() ?? [], ({ name }) => name);
+    const found = findings.shown().flatMap((one) => revealedKey(one)?.toString('latin1') ?? []);
+    return [...found, ...held, ...timelines.keys()].find((name) => hasMaskOf(text, name)) ?? text;
+  }
+  const isRemembered = (name: string) => {
+    const lock = lockId(settings.store, Buffer.from(name, 'latin1'));
+    return (
+      timelines.read(lock).entries.length + findings.list.ofLock(lock).length > 0 || sampling?.view.get(name)
+    );
+  };
+  return storedForms(text).find(isRemembered) ?? text;
 }
 
 /**
@@ -39,7 +61,8 @@ export function heldKeysMatching({ sampling, ledger, settings }: Store, matches:
     const holder = { ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
     const workerName = sampling?.names.ofProcess(facts.owner);
     const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
-    const revealed = settings.revealKeys && { ...keepKey(name), holder: { ...holder, ownerInfo } };
+    const maskedKey = settings.showsSessionIds ? undefined : maskedKeyOf(name);
+    const revealed = settings.revealKeys && { ...keepKey(name), maskedKey, holder: { ...holder, ownerInfo } };
     if (!matches({ resource, holder, ...revealed })) continue;
     matching += 1;
     if (keys.length < limit) keys.push(Buffer.from(name, 'latin1'));

@@ -1,6 +1,7 @@
 import type { Party } from '../findings/finding.js';
 import type { OwnerInfo } from '../model/events.js';
-import type { ShownKey } from '../model/revealed.js';
+import { commandKey, type ShownKey, showKey } from '../model/revealed.js';
+import { unwrapped } from '../model/serialized.js';
 import { plainText } from './plain.js';
 
 /** Digits of an owner that distinguish the holds of one lock. */
@@ -11,8 +12,10 @@ export const REVEAL_HINT =
   'Keys and holders are shown as digests. An exporter with --reveal-keys shows them in full.';
 
 /** A revealed key, ready to print; empty if it is not revealed. */
-export function revealedKeyText({ key, keyBase64 }: ShownKey): string {
-  return plainText(key ?? (keyBase64 === undefined ? '' : `base64:${keyBase64}`));
+export function revealedKeyText(shown: ShownKey): string {
+  const name = unwrapped(commandKey(shown)?.toString('latin1') ?? '');
+  const { key, keyBase64 } = showKey(Buffer.from(name, 'latin1'));
+  return plainText(key ?? `base64:${keyBase64}`);
 }
 
 /** The owner digest, shortened for display. */

@@ -1,5 +1,5 @@
 import { shortTime } from '../model/durations.js';
-import { revealedKey, type ShownKey } from '../model/revealed.js';
+import { commandKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles.js';
 import { shortPartyText } from '../text/names.js';
 import {
@@ -41,7 +41,7 @@ export function releaseHint(
   { kind, store = '', held }: Partial<Trouble>,
   { optionsOf }: Pick<Scene, 'optionsOf'>,
 ): Part {
-  const key = held && kind && mayBeLeftOver(kind) ? revealedKey(held) : undefined;
+  const key = held && kind && mayBeLeftOver(kind) ? commandKey(held) : undefined;
   return key && html`<p>If its holder is dead: <code>${releaseCommand(key, optionsOf(store))}</code></p>`;
 }
 

@@ -2,6 +2,8 @@ import type { Settings } from '../../config/settings.js';
 import { lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
+import { unwrapped } from '../../model/serialized.js';
+import { hasMaskOf } from '../../model/session-ids.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
@@ -104,6 +106,8 @@ function narrowed(
   return {
     locksOf: selection?.locksOf ?? [],
     resourceOf: (db, key) =>
-      key === only ? (selection?.resourceOf(db, key) ?? inferResource(key)) : undefined,
+      key === only || unwrapped(key) === only || hasMaskOf(only, key)
+        ? (selection?.resourceOf(db, key) ?? inferResource(key))
+        : undefined,
   };
 }

@@ -2,6 +2,7 @@ import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { MAX_DB, writeRedisAddress } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { count, duration } from '../../config/values.js';
+import { withMasks } from '../../model/revealed.js';
 import { countText, plainText } from '../../text/plain.js';
 import { type Command, CommandError, ProgressBar } from '../command.js';
 import {
@@ -116,7 +117,9 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
     });
     if (json) return tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
     const next = { settings, ...typedSelection(line), keys: tally.exampleKeys(), obstacles };
-    tools.writeOut(auditText(report, { width: tools.width, next }));
+    tools.writeOut(
+      auditText(settings.showsSessionIds ? report : withMasks(report), { width: tools.width, next }),
+    );
   },
 };
 

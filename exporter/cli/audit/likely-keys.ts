@@ -1,4 +1,5 @@
 import { dataWordOf, hasRandomId, saysLock, shapeOf } from '../../libraries/key-shape.js';
+import { maskedKeyOf } from '../../model/session-ids.js';
 import type { ClientCommand } from '../../sources/trace/events.js';
 import { operationsOf } from '../../sources/trace/rules/operations.js';
 import { copyOf } from '../../sources/trace/rules/state.js';
@@ -38,7 +39,7 @@ export class LikelyKeys {
       const pattern = shapeOf(key);
       const isLock = saysLock(pattern);
       if (!isLock && dataWordOf(pattern) !== undefined) continue;
-      const example = TYPABLE.test(key) && (isLock || !hasRandomId(key)) ? key : null;
+      const example = TYPABLE.test(key) && !maskedKeyOf(key) && (isLock || !hasRandomId(key)) ? key : null;
       const seen = byShape.get(pattern) ?? { pattern, example, commands: 0 };
       byShape.set(pattern, { ...seen, commands: seen.commands + count });
     }

@@ -1,3 +1,4 @@
+import type { ShownKey } from '../../model/revealed.js';
 import { plainText } from '../../text/plain.js';
 import { shownKey } from '../locks/rows.js';
 
@@ -12,7 +13,7 @@ export function sectionsText(sections: readonly (readonly Line[])[], columns: nu
   return `${sections.map((lines) => lines.map(lineText).join('\n')).join('\n\n')}\n`;
 }
 
-export function placeText(lock: { key?: string; keyBase64?: string; database: number }): string {
+export function placeText(lock: ShownKey & { readonly database: number }): string {
   return `${shownKey(lock)}${lock.database === 0 ? '' : ` (database ${lock.database})`}`;
 }
 

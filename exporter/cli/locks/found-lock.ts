@@ -16,6 +16,8 @@ export interface FoundHolder extends Holder {
 
 /** A lock as stored in Redis, tokens included, for a user who is allowed to read it. */
 export interface FoundLock extends KeyWithCompanions {
+  /** The text to show for a key with a session id. */
+  readonly maskedKey?: string | undefined;
   readonly resource: string;
   readonly type: string | null;
   /** Undefined: not known. */
@@ -30,7 +32,7 @@ export interface FoundLock extends KeyWithCompanions {
   readonly helper?: SuspectHelper;
 }
 
-interface ReadLockOptions {
+interface ReadLockOptions extends Pick<FoundLock, 'maskedKey'> {
   /** Names the resource of a key, as Redis stores it. */
   readonly classify: (key: Buffer) => string;
   readonly recognizer: LockRecognizer;
@@ -42,7 +44,7 @@ interface ReadLockOptions {
 
 /** Reads a key; undefined unless it is a lock or a suspect helper key. @param name one character for each byte */
 export function readFoundLock(name: string, live: LiveKey, options: ReadLockOptions): FoundLock | undefined {
-  const { recognizer, serverUs, isSelected, classify } = options;
+  const { recognizer, serverUs, isSelected, classify, maskedKey } = options;
   const { type } = live;
   const lock = recognizer.recognise(name, live);
   const isReporting = lock?.reports === 'yes';
@@ -52,6 +54,7 @@ export function readFoundLock(name: string, live: LiveKey, options: ReadLockOpti
   if (lock.library?.endsWithHolders && holders.length === 0) return undefined;
   return {
     name,
+    maskedKey,
     resource: classify(Buffer.from(name, 'latin1')),
     type,
     leftMs: leftMsOf(lock, live.leftMs, serverUs / US_PER_MS),
@@ -71,12 +74,13 @@ export function readFoundLock(name: string, live: LiveKey, options: ReadLockOpti
 function readHelper(
   name: string,
   live: LiveKey,
-  { classify, serverUs }: ReadLockOptions,
+  { classify, serverUs, maskedKey }: ReadLockOptions,
 ): FoundLock | undefined {
   const helper = readSuspectHelper(name, live);
   if (helper === undefined) return undefined;
   return {
     name,
+    maskedKey,
     resource: classify(Buffer.from(helper.lockKey, 'latin1')),
     type: live.type,
     leftMs: live.leftMs,

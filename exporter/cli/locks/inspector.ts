@@ -6,6 +6,8 @@ import { LiveSelection, NOTHING_FOUND } from '../../libraries/live-selection.js'
 import { ANY_KEY, type LockKeys, lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
+import { unwrapped } from '../../model/serialized.js';
+import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
@@ -27,6 +29,7 @@ interface InspectorOptions {
   readonly searched: LockKeys;
   /** Keys that count as locks even if no library is recognised. */
   readonly selected: LockKeys;
+  readonly showsSessionIds: boolean;
 }
 
 /** The outcome of one pass through Redis. */
@@ -52,7 +55,7 @@ const BATCH_LOCKS = 500;
 export interface Inspection {
   readonly inspector: Pick<
     Inspector,
-    'findAll' | 'find' | 'typeOf' | 'databasesWithKeys' | 'holdToFree' | 'close'
+    'findAll' | 'find' | 'findMasked' | 'typeOf' | 'databasesWithKeys' | 'holdToFree' | 'close'
   >;
   /** The address without its password. */
   readonly redis: string;
@@ -89,6 +92,7 @@ export function openInspection(
       recognizer,
       searched,
       selected,
+      showsSessionIds: settings.showsSessionIds,
       classify: (key) => {
         const resource = selected.matches(key.toString('latin1')) ? live.classify(key) : classify(key);
         return resource === DEFAULT_RESOURCE ? firstPart(key) : resource;
@@ -177,6 +181,22 @@ class Inspector {
     return lock;
   }
 
+  /** Searches for the lock whose key is shown as this text, with a mask in place of its session id. */
+  async findMasked(text: string, deadlineMs: number): Promise<FoundLock | 'cut' | undefined> {
+    const { deployment, clock } = this.#options;
+    let found: string | undefined;
+    const { isCut } = await readAllKeys({
+      ...{ deployment, clock, deadlineMs, onProgress: () => {} },
+      // Only plain characters are printed as they are stored.
+      lockKeys: lockKeys([['', ...text.split(MASK).filter((part) => /^[\w:.{}/-]+$/.test(part)), '']]),
+      onKey: (name) => {
+        if (hasMaskOf(text, name)) found = name;
+      },
+    });
+    if (found !== undefined) return await this.find(found);
+    return isCut ? 'cut' : undefined;
+  }
+
   /** The holder's current hold, which can be freed. Also rejects with UnlockRefused. */
   holdToFree(lock: FoundLock, holder: FoundHolder): Promise<HoldToFree> {
     return HoldToFree.of(lock, holder, { nodeOf: (key) => this.#nodeOf(key), find: (key) => this.find(key) });
@@ -192,8 +212,9 @@ class Inspector {
   }
 
   #readOptions(name: string, serverUs: number) {
-    const { recognizer, selected, classify } = this.#options;
-    return { recognizer, classify, serverUs, isSelected: selected.matches(name) };
+    const { recognizer, selected, classify, showsSessionIds } = this.#options;
+    const maskedKey = showsSessionIds ? undefined : maskedKeyOf(name);
+    return { maskedKey, recognizer, classify, serverUs, isSelected: selected.matches(name) };
   }
 
   async #nodeOf(name: string): Promise<SampledNode> {
@@ -224,6 +245,8 @@ function hasSelection({ keyPrefixes, keyPatterns, locksOf }: Settings): boolean 
 
 /** Resource of a key that no rule covers: `order` for `order:4711`. */
 function firstPart(key: Buffer): string {
-  const [first, ...others] = key.toString().split(':');
+  const [first, ...others] = Buffer.from(unwrapped(key.toString('latin1')), 'latin1')
+    .toString()
+    .split(':');
   return first && others.length > 0 ? cleanResourceName(first) : DEFAULT_RESOURCE;
 }

@@ -1,8 +1,9 @@
 import { suggest } from '../../config/values.js';
-import { countText, plainText } from '../../text/plain.js';
+import { revealedKey } from '../../model/revealed.js';
+import { countText, keyText, plainText } from '../../text/plain.js';
 import { csvLine } from '../../text/table.js';
 import type { FoundLock } from './found-lock.js';
-import { holderText, type LockRow, locksText, shownKey } from './rows.js';
+import { holderText, type LockRow, locksText } from './rows.js';
 
 export interface ListForm {
   readonly form: 'text' | 'json' | 'csv';
@@ -101,7 +102,13 @@ export class LockList {
 
 function csvRow(row: LockRow): string {
   return csvLine([
-    ...[shownKey(row), row.resource, row.library, holderText(row), row.owner],
+    ...[
+      keyText(revealedKey(row)?.toString('latin1') ?? ''),
+      row.resource,
+      row.library,
+      holderText(row),
+      row.owner,
+    ],
     ...[row.holders, row.heldMs, row.leftMs, row.renewals, row.waiters, row.trouble.join(' ')],
     ...(row.store === undefined ? [] : [row.store]),
   ]);

@@ -1,5 +1,7 @@
 import { serverKey } from '../../config/redis-url.js';
 import { type Settings, storesOf } from '../../config/settings.js';
+import { storedForms } from '../../model/serialized.js';
+import { MASK } from '../../model/session-ids.js';
 import { keysPrintedAs, keyText } from '../../text/plain.js';
 import { CommandError, type CommandTools } from '../command.js';
 import { type CommandLine, exporterStore, readSettings, switchFlag, valueFlag } from '../command-line.js';
@@ -7,6 +9,7 @@ import { EXPORTER_ADDRESS, findExporter, type OptionalExporter } from '../export
 import { type FoundLock, helperProblemOf, queueKeysOf } from './found-lock.js';
 import { withFinds } from './found-stores.js';
 import type { Inspection } from './inspector.js';
+import { lockName } from './rows.js';
 
 /** Flags of the commands about one lock. */
 export const KEY_FLAGS = {
@@ -93,6 +96,11 @@ async function findInStore(
   inspection: Inspection,
   { keyPrefixes }: Settings,
 ): Promise<FoundLock | undefined> {
+  if (MASK.test(name)) {
+    const lock = await inspection.inspector.findMasked(name, SEARCH_MS);
+    if (lock !== 'cut') return lock;
+    throw new CommandError('the search for this masked key took too long: `locks --csv` prints whole keys');
+  }
   for (const prefix of ['', ...keyPrefixes]) {
     for (const key of spellingsOf(name)) {
       const lock = await inspection.inspector.find(Buffer.from(prefix).toString('latin1') + key);
@@ -100,14 +108,19 @@ async function findInStore(
     }
   }
   const [head = '', tail] = Buffer.from(name, 'latin1').toString().split('…');
-  return await (tail === undefined ? findQueue(name, inspection) : findShortened(head, tail, inspection));
+  return await (tail === undefined ? findRelated(name, inspection) : findShortened(head, tail, inspection));
 }
 
-/** The waiters of a lock that nobody holds. */
-async function findQueue(name: string, { inspector, explain }: Inspection): Promise<FoundLock | undefined> {
+/** The key as a serializer stores it, or the waiters of a lock that nobody holds. */
+async function findRelated(name: string, { inspector, explain }: Inspection): Promise<FoundLock | undefined> {
+  // The login need not cover the keys of serializers and libraries that are not in use.
+  const find = (key: string) => inspector.find(key).catch((error: unknown) => void explain(error));
+  for (const key of spellingsOf(name).flatMap((one) => storedForms(one).slice(1))) {
+    const lock = await find(key);
+    if (lock) return lock;
+  }
   for (const key of spellingsOf(name).flatMap(queueKeysOf)) {
-    // The login need not cover the keys of libraries that are not in use.
-    const queue = await inspector.find(key).catch((error: unknown) => void explain(error));
+    const queue = await find(key);
     if (queue && helperProblemOf(queue)) return queue;
   }
   return undefined;
@@ -123,8 +136,8 @@ async function findShortened(
     deadlineMs: SEARCH_MS,
     onProgress: () => {},
     onLocks: (locks) => {
-      const fitting = locks.filter(
-        ({ name }) => keyText(name).startsWith(head) && keyText(name).endsWith(tail),
+      const fitting = locks.filter((lock) =>
+        [lockName(lock), keyText(lock.name)].some((text) => text.startsWith(head) && text.endsWith(tail)),
       );
       if (names.length < 2) names.push(...fitting.map(({ name }) => name));
     },

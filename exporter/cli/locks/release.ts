@@ -2,7 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { duration } from '../../config/values.js';
 import { UnlockRefused } from '../../libraries/unlock.js';
 import { shortTime } from '../../model/durations.js';
-import { keyText, plainText } from '../../text/plain.js';
+import { plainText } from '../../text/plain.js';
 import { type Command, CommandError, type CommandTools } from '../command.js';
 import { anyText, flagsHelp, helpEntry, readCommandLine, switchFlag, valueFlag } from '../command-line.js';
 import type { FoundHolder, FoundLock } from './found-lock.js';
@@ -10,7 +10,7 @@ import type { Freed, HoldToFree } from './hold-to-free.js';
 import type { Inspection } from './inspector.js';
 import { askAbout, clientOf, type KnownClient, lockContext } from './known-locks.js';
 import { KEY_FLAGS, type NamedLock, readKey, withNamedLock } from './named-lock.js';
-import { describeHolder, lockDetails } from './rows.js';
+import { describeHolder, lockDetails, lockName } from './rows.js';
 
 /** Watchdogs of most libraries renew more often than this: Redisson every 10 s, BullMQ every 15 s. */
 const MIN_OBSERVE_MS = 16_000;
@@ -178,7 +178,7 @@ async function hasEnded(watched: WatchedHolder, tools: CommandTools): Promise<bo
   if (seen === 'renewed')
     throw new CommandError(`its holder is alive: it has just renewed the lock. ${FORCE_HINT}`);
   if (seen === 'other') throw new CommandError('somebody else holds it now. Nothing was freed');
-  if (seen === 'gone') tools.writeOut(`${keyText(lock.name)} has ended by itself.\n`);
+  if (seen === 'gone') tools.writeOut(`${lockName(lock)} has ended by itself.\n`);
   return seen === 'gone';
 }
 
@@ -199,7 +199,7 @@ async function observeHolder(
 }
 
 async function confirm(lock: FoundLock, holder: FoundHolder, { question }: CommandTools): Promise<void> {
-  const text = `Free ${keyText(lock.name)}, held by ${describeHolder(holder)}?\nIf that holder is alive, two will work at once. Type yes to free it: `;
+  const text = `Free ${lockName(lock)}, held by ${describeHolder(holder)}?\nIf that holder is alive, two will work at once. Type yes to free it: `;
   const answer = (await question?.(text)) ?? '';
   if (answer.trim().toLowerCase() !== 'yes')
     throw new CommandError('nothing was freed, because the answer was not "yes"');
@@ -221,7 +221,7 @@ function report(freed: Freed, lock: FoundLock, grant: HoldToFree, tools: Command
     ? ' on this master. Run the command for the other masters too'
     : '';
   const state = freed === 'others' ? 'has lost this holder; others still hold it' : `is free${where}`;
-  tools.writeOut(`${keyText(lock.name)} ${state}.\n`);
+  tools.writeOut(`${lockName(lock)} ${state}.\n`);
   if (grant.isOfUnknownLibrary)
     tools.writeError('No waiter was woken, because the library is not known. --locks-of names it.\n');
 }

@@ -3,6 +3,8 @@ import type { HolderText } from '../../libraries/holders.js';
 import type { HelperProblem } from '../../libraries/library.js';
 import { shortTime } from '../../model/durations.js';
 import type { OwnerInfo } from '../../model/events.js';
+import { commandKey, type ShownKey, showKey } from '../../model/revealed.js';
+import { unwrapped } from '../../model/serialized.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { storedWaiters } from '../../sources/keys/known-key.js';
 import type { Waiter } from '../../store/held-locks.js';
@@ -30,6 +32,7 @@ export interface LockRow {
   /** Replaced by `keyBase64` when the key is not valid UTF-8. */
   readonly key?: string;
   readonly keyBase64?: string;
+  readonly maskedKey?: string;
   readonly resource: string;
   readonly library: string | null;
   readonly type: string | null;
@@ -72,7 +75,7 @@ export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow
   };
   const key = isUtf8(bytes) ? { key: bytes.toString() } : { keyBase64: bytes.toString('base64') };
   // An object that begins with a spread gets a hidden class of its own, which costs time and memory in long lists.
-  return Object.assign(key, {
+  return Object.assign(key, lock.maskedKey ? { maskedKey: lock.maskedKey } : {}, {
     resource,
     library: library?.id ?? (isReporting ? 'redis-lock-exporter' : null),
     type,
@@ -199,10 +202,13 @@ function leftText({ leftMs, trouble }: LockRow): string {
 }
 
 /** The key in printable form. */
-export function shownKey({ key, keyBase64 = '' }: Pick<LockRow, 'key' | 'keyBase64'>): string {
-  return keyText(
-    (key === undefined ? Buffer.from(keyBase64, 'base64') : Buffer.from(key)).toString('latin1'),
-  );
+export function shownKey(shown: ShownKey): string {
+  return keyText(unwrapped(commandKey(shown)?.toString('latin1') ?? ''));
+}
+
+/** As {@link shownKey}, for a lock that was read from Redis. */
+export function lockName({ name, maskedKey }: FoundLock): string {
+  return shownKey({ ...showKey(Buffer.from(name, 'latin1')), maskedKey });
 }
 
 /** A table of locks, followed by their warning signs. */
@@ -236,7 +242,7 @@ export function lockDetails(lock: FoundLock, context: LockContext): string[] {
   const row = lockRow(lock, context);
   const { library, type } = lock;
   return [
-    keyText(lock.name),
+    lockName(lock),
     '',
     line('library', library ? `${library.title} (${type})` : (row.library ?? `not known (${type})`)),
     ...lock.holders.flatMap((holder) => [

@@ -25,6 +25,8 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
     const name = readKey(line);
     await withNamedLock(name, line, tools, async ({ lock, exporter, store }) => {
       const keyBase64 = Buffer.from(lock.name, 'latin1').toString('base64');
+      const { maskedKey } = lock;
+      const key = maskedKey ? Buffer.from(maskedKey) : Buffer.from(lock.name, 'latin1');
       const knowledge = await exporter.ask((client) => askAbout(client, [lock]));
       const timeline = (await exporter.ask((client) => client.ask('/api/v1/timeline', { keyBase64 }))) as
         | ShownTimeline
@@ -32,7 +34,9 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
       tools.writeOut(
         [
           // First, because a long history would push the answer off the screen.
-          ...(timeline && timeline.entries.length > 0 ? [timelineText(briefTimeline(timeline))] : []),
+          ...(timeline && timeline.entries.length > 0
+            ? [timelineText(briefTimeline({ ...timeline, ...(timeline.keysRevealed && { maskedKey }) }))]
+            : []),
           ...(store === undefined ? [] : [`In store ${store}:`]),
           ...lockDetails(lock, lockContext(lock, knowledge, tools.clock)),
           ...(lock.helper
@@ -40,7 +44,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
             : [
                 '',
                 'To free it, once you know that its holder is dead:',
-                `  ${releaseCommand(Buffer.from(lock.name, 'latin1'), releaseOptions(line, store))}`,
+                `  ${releaseCommand(key, releaseOptions(line, store))}`,
               ]),
           '',
         ].join('\n'),

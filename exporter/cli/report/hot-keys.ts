@@ -17,12 +17,12 @@ export async function withKeys(
   for (const [at, lock] of locks.entries()) {
     const hot = now.locks.find((one) => one.lock === lock.lock);
     const mayAsk = hot === undefined && now.keysRevealed && at < MAX_ASKED;
-    const { key, keyBase64 }: ShownKey = mayAsk
+    const { key, keyBase64, maskedKey }: ShownKey = mayAsk
       ? ((await exporter.ask(
           `/api/v1/timeline?${new URLSearchParams({ lock: lock.lock })}`,
         )) as ShownTimeline)
       : (hot ?? {});
-    named.push({ ...lock, key, keyBase64, isSaturated: lock.isSaturated || hot?.isSaturated });
+    named.push({ ...lock, key, keyBase64, maskedKey, isSaturated: lock.isSaturated || hot?.isSaturated });
   }
   return named;
 }

@@ -10,28 +10,49 @@ import {
   setBounded,
 } from './operations.js';
 import { copyOf } from './state.js';
+import { digestOf } from './tokens.js';
 
 const MAX_KEYS = 20_000;
 /** A refused attempt looks like a grant, so a key has the tokens of its holder and of its latest waiters. */
 const MAX_ATTEMPTS = 4;
 const MAX_BYTES = 256;
+/** A holder that compares the value deletes the key within this time of reading it. */
+const COMPARE_US = 1_000_000;
 
 /** A conditional write, which may have been refused. */
 interface Attempt {
-  readonly token: string;
+  /** Digest of the value, which may be a secret and no lock's token. */
+  readonly owner: string;
+  readonly bytes: number;
   readonly atUs: number;
   leaseMs: number | undefined;
   expiresUs: number;
 }
 
+/** An attempt, and its token as a later command has sent it. */
+interface OwnAttempt {
+  readonly attempt: Attempt;
+  readonly token: string;
+}
+
+/** The attempt that probably got the key, and how the key was used since. */
+interface Grant {
+  readonly attempt: Attempt;
+  readonly client: string;
+  /** Each caller may read a lock once. A key that is read more often is a cache entry. */
+  readsLeft: number;
+  readUs: number;
+  isChanged: boolean;
+}
+
 /**
  * Finds out from the stream which keys are locks, whatever selects them: those that are written only if they are
- * missing, and given back by a command that compares the token.
+ * missing, and given back by a command that compares the token. Also reports those that are simply deleted.
  */
 export class LockProofs {
   readonly #uses: KeyUses;
   readonly #scripts: Scripts;
-  readonly #attempts = new Map<string, Attempt[]>();
+  readonly #keys = new Map<string, { readonly attempts: Attempt[]; readonly grant: Grant }>();
 
   constructor(uses: KeyUses, scripts: Scripts) {
     this.#uses = uses;
@@ -43,80 +64,142 @@ export class LockProofs {
     const { db, atUs } = command;
     if (script === undefined)
       return db === this.#uses.db
-        ? operationsOf(command, atUs / US_PER_MS).flatMap((one) => this.#applyCommand(one, atUs) ?? [])
+        ? operationsOf(command, atUs / US_PER_MS).flatMap((one) => this.#applyCommand(one, command) ?? [])
         : [];
     return operationsByKey(command)
       .filter((one) => one.db === this.#uses.db)
-      .flatMap(({ key, operations }) => this.#applyScript(key, operations, script, atUs) ?? []);
+      .flatMap(({ key, operations }) => this.#applyScript(key, operations, script, command) ?? []);
   }
 
   /** A renewal or a release may be missed from now on. */
   interrupt(): void {
-    this.#attempts.clear();
+    this.#keys.clear();
   }
 
-  #applyCommand(operation: Operation, atUs: number): ProvenHold | undefined {
-    const { key } = operation;
-    const attempts = this.#attempts.get(key);
-    if (operation.does === 'take') this.#attempt(operation, atUs);
-    else if (operation.does === 'remove' && /^del/.test(operation.name))
-      return this.#prove(
-        key,
-        attempts?.findLast(({ token }) => token === operation.token),
-        atUs,
-      );
-    else if (operation.does === 'delete') this.#attempts.delete(key);
-    else if ('leaseMs' in operation) for (const attempt of attempts ?? []) extend(attempt, operation, atUs);
+  #applyCommand(operation: Operation, command: ClientCommand): ProvenHold | undefined {
+    const { key, name } = operation;
+    const { atUs } = command;
+    if (operation.does === 'take') this.#attempt(operation, command);
+    else if (operation.does === 'remove' && /^del/.test(name))
+      return this.#prove(key, this.#findOwn(key, [operation.token]), atUs);
+    else if (operation.does === 'delete') this.#delete(operation, command);
+    else this.#use(operation, atUs);
     if (operation.does === 'write' && operation.leaseMs !== undefined && isSmall(operation))
       this.#uses.written(key, 'unconditionally');
     return undefined;
   }
 
-  #applyScript(key: string, operations: Operation[], script: Script, atUs: number): ProvenHold | undefined {
-    const own = this.#attempts.get(key)?.findLast(({ token }) => script.args.includes(token));
+  #applyScript(
+    key: string,
+    operations: Operation[],
+    script: Script,
+    command: ClientCommand,
+  ): ProvenHold | undefined {
+    const { atUs } = command;
     const [first] = operations;
     const hasAsked = first?.does === 'read';
     const grant = operations.find(({ does }) => does === 'take' || (does === 'write' && hasAsked));
-    if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, atUs);
-    const attempt = grant ? this.#attempts.get(key)?.at(-1) : own;
+    if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, command);
+    const own = grant ? undefined : this.#findOwn(key, script.args);
+    const attempt = grant ? this.#keys.get(key)?.attempts.at(-1) : own?.attempt;
     for (const operation of operations)
-      if (attempt && 'leaseMs' in operation) extend(attempt, operation, atUs);
-    if (grant || own === undefined || first?.name !== 'get') return undefined;
+      if (operation.does === 'count') this.#use(operation, atUs);
+      else if (attempt && 'leaseMs' in operation) extend(attempt, operation, atUs);
+    if (own === undefined || first?.name !== 'get') return undefined;
     if (operations.some(({ does }) => does === 'delete'))
       return this.#prove(key, own, atUs, { wasHeld: true });
-    if (operations.length > 1 || atUs <= own.expiresUs) return undefined;
-    const known = this.#scripts.knownRoleOf(script);
-    const isLate = known
-      ? known === 'release' || known === 'renew'
-      : roleOfShape(script, operations, own.token) === 'release';
-    return isLate ? this.#prove(key, own, atUs) : undefined;
+    return operations.length === 1 &&
+      atUs > own.attempt.expiresUs &&
+      this.#isOfHolder(script, operations, own.token)
+      ? this.#prove(key, own, atUs)
+      : undefined;
   }
 
-  #attempt(write: { key: string; token: string; leaseMs: number | undefined }, atUs: number): void {
+  /** Whether a script that has only read the key was meant to release or renew it. */
+  #isOfHolder(script: Script, operations: Operation[], token: string): boolean {
+    const known = this.#scripts.knownRoleOf(script);
+    return known
+      ? known === 'release' || known === 'renew'
+      : roleOfShape(script, operations, token) === 'release';
+  }
+
+  #attempt(
+    write: { key: string; token: string; leaseMs: number | undefined },
+    { atUs, client }: ClientCommand,
+  ): void {
     const { key, token } = write;
-    if (token === '' || !isSmall(write)) return;
-    this.#uses.written(key, 'if_missing');
-    const others = (this.#attempts.get(key) ?? []).filter((one) => one.token !== token);
+    if (!isSmall(write)) return;
+    const known = this.#keys.get(key);
+    const attempt = {
+      owner: digestOf(token),
+      bytes: token.length,
+      atUs,
+      leaseMs: undefined,
+      expiresUs: Infinity,
+    };
+    extend(attempt, write, atUs);
+    const others = (known?.attempts ?? []).filter(({ owner }) => owner !== attempt.owner);
     const holder = others.find(({ expiresUs }) => expiresUs > atUs);
     if (others.length >= MAX_ATTEMPTS) others.splice(others[0] === holder ? 1 : 0, 1);
-    const attempt = { token: copyOf(token), atUs, leaseMs: undefined, expiresUs: Infinity };
-    extend(attempt, write, atUs);
-    this.#attempts.delete(key);
-    setBounded(this.#attempts, copyOf(key), [...others, attempt], MAX_KEYS);
+    const isHeld = known !== undefined && known.grant.attempt.expiresUs > atUs;
+    if (!isHeld) this.#uses.written(key, 'if_missing');
+    const grant = isHeld
+      ? known.grant
+      : { attempt, client: copyOf(client), readsLeft: 0, readUs: -Infinity, isChanged: false };
+    grant.readsLeft += 1;
+    this.#keys.delete(key);
+    setBounded(this.#keys, copyOf(key), { attempts: [...others, attempt], grant }, MAX_KEYS);
+  }
+
+  #use(operation: Operation, atUs: number): void {
+    const { key, name, does } = operation;
+    const known = this.#keys.get(key);
+    if (known === undefined) return;
+    const { attempts, grant } = known;
+    if ('leaseMs' in operation)
+      for (const attempt of [grant.attempt, ...attempts]) extend(attempt, operation, atUs);
+    if (name === 'get' || name === 'mget') grant.readsLeft -= 1;
+    if (name === 'get' || name === 'watch') grant.readUs = atUs;
+    if (does === 'count' || does === 'unknown') grant.isChanged = true;
+    if (does === 'write' || does === 'rewrite') grant.isChanged ||= !hasToken(grant.attempt, operation.token);
+  }
+
+  #delete({ key, name }: Operation, { atUs, client }: ClientCommand): void {
+    const grant = this.#keys.get(key)?.grant;
+    this.#keys.delete(key);
+    // GETDEL uses up a one-time token.
+    if (grant === undefined || grant.isChanged || grant.readsLeft < 0 || name === 'getdel') return;
+    const { owner, leaseMs, expiresUs } = grant.attempt;
+    if (leaseMs === undefined || atUs > expiresUs) return;
+    const wasRead = atUs - grant.readUs <= COMPARE_US;
+    this.#uses.deleted({ key: copyOf(key), owner, leaseMs, isByTaker: client === grant.client, wasRead });
+  }
+
+  /** The latest attempt whose token is among these arguments. */
+  #findOwn(key: string, args: readonly string[]): OwnAttempt | undefined {
+    for (const attempt of this.#keys.get(key)?.attempts.toReversed() ?? []) {
+      const token = args.find((one) => hasToken(attempt, one));
+      if (token) return { attempt, token };
+    }
+    return undefined;
   }
 
   #prove(
     key: string,
-    attempt: Attempt | undefined,
+    own: OwnAttempt | undefined,
     atUs: number,
     { wasHeld = false } = {},
   ): ProvenHold | undefined {
-    if (attempt === undefined) return undefined;
-    this.#attempts.delete(key);
-    const { token, leaseMs, atUs: grantedUs, expiresUs } = attempt;
-    const isLate = !wasHeld && atUs > expiresUs;
-    return { key: copyOf(key), token, leaseMs, grantedUs, expiredUs: isLate ? expiresUs : undefined };
+    if (own === undefined) return undefined;
+    this.#keys.delete(key);
+    const { leaseMs, atUs: grantedUs, expiresUs } = own.attempt;
+    const expiredUs = !wasHeld && atUs > expiresUs ? expiresUs : undefined;
+    return { key: copyOf(key), token: copyOf(own.token), leaseMs, grantedUs, expiredUs };
   }
+}
+
+function hasToken({ owner, bytes }: Attempt, token: string): boolean {
+  return token.length === bytes && digestOf(token) === owner;
 }
 
 function extend(attempt: Attempt, { leaseMs }: { readonly leaseMs: number | undefined }, atUs: number): void {

@@ -1,5 +1,6 @@
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { isReadable, UUID } from '../../../libraries/holder-names.js';
+import { unwrapped } from '../../../model/serialized.js';
 import { copyOf } from './state.js';
 
 /** A longer value is data. */
@@ -9,7 +10,7 @@ const MIN_RANDOM_BYTES = 10;
 /** A UUID, long hex, or `Math.random()`. Shorter hex may be the name of a container. */
 const RANDOM_PART = new RegExp(`${UUID}|(?=\\d{0,31}[a-f])[0-9a-f]{16}|0\\.\\d{12}`, 'i');
 /** Times and counters, and serialized values, which have padding or punctuation. */
-const GUESSABLE = /^[\d\s.:TZ+-]*$|^[0-9a-f]*$|\0\0|^[[{][ -~]*$|^[a-zA-Z]:\d+[:;]/;
+const GUESSABLE = /^[\d\s.:TZ+-]*$|^[0-9a-f]*$|\0\0|^[[{][ -~]*$|^[a-zA-Z]:\d+[:;]|java\.lang\./;
 /** A token may have a readable suffix, or the mark of our client before it. */
 const BEFORE_SUFFIX = /(?<=^|~)[\w-]{24}(?=[.:]|$(?<=~.*))/;
 const PADDED_BASE_64 = /^[\w+/-]{20,}=+$/;
@@ -18,7 +19,8 @@ const NOT_ASCII = /[^ -~]/;
 const TOKEN_GOES_ON = /[\w:]/;
 
 /** Whether a value is random enough that nobody but its holder would send it. */
-export function isRandom(token: string): boolean {
+export function isRandom(stored: string): boolean {
+  const token = unwrapped(stored);
   if (token.length < MIN_RANDOM_BYTES || token.length > MAX_TOKEN_BYTES) return false;
   if (RANDOM_PART.test(token)) return true;
   if (GUESSABLE.test(token)) return false;

@@ -4,6 +4,7 @@ import { systemClock } from '../../../../contract/clock.js';
 import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
 import { openInspection } from '../../../../exporter/cli/locks/inspector.js';
 import { createLog } from '../../../../exporter/model/log.js';
+import { asJavaString } from '../../../../exporter/model/serialized.js';
 import { seededRandom } from '../../../support/ids.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { runCommand } from './run-command.js';
@@ -261,4 +262,28 @@ it('suggests the resource or library that was meant', async () => {
   expect((await runCommand(server.url, ['locks', '--locks-of', 'redison'])).error).toContain(
     '(did you mean redisson?)',
   );
+});
+
+const SESSION_ID = 'k3v9q0m1c7e2t5r8b4n6d0s1ha';
+
+it.each([
+  [asJavaString('stock_lock_1'), /^stock_lock_1$/],
+  ['"refund:1"', /^refund:1$/],
+  [`PHPREDIS_SESSION:${SESSION_ID}_LOCK`, /^PHPREDIS_SESSION:\[masked-\w+\]_LOCK$/],
+  [asJavaString(`session:${SESSION_ID}`), /^session:\[masked-\w+\]$/],
+])('%j is shown as %s, and freed by that name', async (name, expected) => {
+  const token = Buffer.from(asJavaString(CLIENT), 'latin1');
+  await redis.set(Buffer.from(name, 'latin1'), token);
+  const table = await runCommand(server.url, ['locks', '--key-pattern', '*stock*,*refund*,*_LOCK,*session*']);
+  const shown = /^! +(\S+)/m.exec(table.out)?.[1] ?? '';
+  expect(shown).toMatch(expected);
+  const who = await runCommand(server.url, ['who', shown]);
+  const release = await runCommand(server.url, ['release', shown, '--owner', ownerDigest(token), '--yes']);
+  expect([who.status, release.status, await redis.dbsize()]).toEqual([0, 0, 0]);
+  expect(JSON.stringify([table, who, release])).not.toContain(SESSION_ID);
+});
+
+it.each(['--reveal-keys', '--json', '--csv'])('%s shows a session id', async (flag) => {
+  await redis.set(`lock:session:${SESSION_ID}`, CLIENT);
+  expect((await runCommand(server.url, ['locks', flag])).out).toContain(SESSION_ID);
 });

@@ -8,6 +8,8 @@ import { TimeBudget } from '../../../../exporter/discovery/time-budget.js';
 import { LiveSelection } from '../../../../exporter/libraries/live-selection.js';
 import { prefixPattern } from '../../../../exporter/libraries/patterns.js';
 import { createLog } from '../../../../exporter/model/log.js';
+import { asJavaString } from '../../../../exporter/model/serialized.js';
+import type { DeletedHold } from '../../../../exporter/sources/trace/events.js';
 import { WatchedPrefixes } from '../../../../exporter/sources/watch/watched-prefixes.js';
 import { Coverage } from '../../../../exporter/store/records/coverage.js';
 import { makeMetrics } from '../metrics/page-reader.js';
@@ -538,4 +540,121 @@ it('records locks that no pattern can select, until they are ruled out', () => {
   });
   discovery.reconfigure(settingsOf('ignore: ["order:*"]', '--discover', '--redis-url=redis://redis/0'));
   expect(coverage.of('order').unselected).toBeUndefined();
+});
+
+describe('keys that their takers delete', () => {
+  type World = ReturnType<typeof start>;
+  const compared = (at: number) => ({ wasRead: true, owner: String(at) });
+
+  function hold(
+    world: World,
+    shape: string,
+    how = (_: number): Partial<DeletedHold> | undefined => ({}),
+    times = 12,
+  ) {
+    for (const at of range(times)) {
+      const key = shape.replace('*', String(at % 3));
+      const usual = { key, owner: 'a', leaseMs: 5000, isByTaker: true, wasRead: false };
+      world.discovery.uses.written(key, 'if_missing');
+      if (how(at)) world.discovery.uses.deleted({ ...usual, ...how(at) });
+    }
+    world.see((story) => story.set(shape.replace('*', '1'), 'busy', 5000));
+    return world;
+  }
+
+  function restart({ discovery }: World) {
+    const next = start();
+    next.discovery.restore(savedDiscoverySchema.parse(JSON.parse(JSON.stringify(discovery.save()))));
+    next.see((story) => story.set('job:1', 'busy', 5000));
+    return next;
+  }
+
+  it.each([
+    ['a plain DEL', 'job:*', () => ({}), false],
+    ['a read of a constant', 'job:*', () => ({ wasRead: true }), false],
+    [
+      'a read of a one-time code',
+      'job:*',
+      (at: number) => ({ ...compared(at), key: `job:${at}`, leaseMs: 300_000 }),
+      false,
+    ],
+    ['a comparison', 'job:*', compared, true],
+    ['a name that says lock', 'job:*:lock', () => ({}), true],
+  ])('are monitored with %s, also after a restart', (_, shape, how, page) => {
+    const first = hold(start(), shape, how);
+    for (const world of [first, restart(first)]) {
+      world.end('job', { released: 100 });
+      expect(world.resourceOf(shape.replace('*', '77'))).toBe('job');
+      expect(world.policyOf('job')?.page).toBe(page);
+      expect(settingsOf(world.discovery.settingsText()).policies.get('job')?.page).toBe(page);
+    }
+  });
+
+  it.each([
+    ['are seldom used', 'job:*', () => ({}), 9],
+    ['often expire', 'job:*', (at: number) => (at % 2 ? {} : undefined), 100],
+    ['others delete', 'job:*', () => ({ isByTaker: false }), 100],
+    [
+      'are named like sessions, and sometimes expire',
+      'session:*',
+      (at: number) => (at % 10 ? {} : undefined),
+      100,
+    ],
+  ])('do not include those that %s', (_, shape, how, times) => {
+    expect(hold(start(), shape, how, times).discovery.selection.keyPatterns).toEqual([]);
+  });
+
+  it('page once a script compares their value', () => {
+    const world = hold(start(), 'job:*');
+    world.prove('job:1', 1);
+    world.state.nowMs += 30_000;
+    world.see(() => {});
+    expect(world.policyOf('job')).toMatchObject({ kind: 'mutex', page: true });
+  });
+
+  it('follow the settings of the user', () => {
+    expect(hold(start('key-pattern: ["job:*"]'), 'job:*').policyOf('job')?.page).toBe(true);
+    expect(hold(start('resources: { job: { kind: mutex } }'), 'job:*').policyOf('job')).toBeUndefined();
+  });
+
+  it('stay out of the resource of a lock', () => {
+    const world = hold(start(), 'job:*:version');
+    world.prove('job:1:lock', 1);
+    expect(['job:1:lock', 'job:1:version'].map(world.resourceOf)).toEqual(['job', 'job:other']);
+    expect(['job', 'job:other'].map((name) => world.policyOf(name)?.page)).toEqual([true, false]);
+  });
+
+  it('with a random value do not page between an expiry and their confirmation', () => {
+    const world = hold(start(), 'job:*');
+    world.see(using('job:1', 'job:2'));
+    const pagesAfter = (released: number, expired: number) => {
+      world.end('job', { released, expired });
+      return world.policyOf('job')?.page;
+    };
+    expect([pagesAfter(5, 0), pagesAfter(5, 1), pagesAfter(100, 1)]).toEqual([true, false, true]);
+  });
+});
+
+it.each([
+  ['stock_lock_1', '*stock_lock_*', 'stock_lock'],
+  ['lock:order:1', '*lock:order:*', 'order'],
+  ['shop:order:1', '*shop:order:*', 'order'],
+])('%s with the header of Java is watched at any length, also after a restart', (key, pattern, resource) => {
+  const [first, next] = [start(), start()];
+  first.prove(asJavaString(key), 1);
+  next.discovery.restore(savedDiscoverySchema.parse(first.discovery.save()));
+  const longer = asJavaString(`${key}000`);
+  for (const { discovery } of [first, next]) {
+    const live = new LiveSelection(selectionOf(settingsOf('', '--discover')), discovery.selection);
+    expect(discovery.selection.keyPatterns).toEqual([pattern]);
+    expect(live.classify(Buffer.from(longer, 'latin1'))).toBe(resource);
+    expect(new WatchedPrefixes(live.foundToWatch, false).covers(longer)).toBe(true);
+  }
+});
+
+it('finds a token in quotes, and keeps no value', () => {
+  const story = new Story();
+  story.use(['refund:1', 'refund:2'], () => `"${UUID}"`);
+  expect(story.file().keyPatterns).toEqual(['refund:*']);
+  expect(JSON.stringify(story.seen.families())).not.toContain(UUID);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { KeyUses } from '../../../../../../exporter/sources/trace/events.js';
+import { ownerDigest } from '../../../../../../contract/lock-id.js';
+import type { DeletedHold, KeyUses } from '../../../../../../exporter/sources/trace/events.js';
 import { A, B, tracing } from './stream.js';
 
 const RELEASE = "redis.call('get')redis.call('del')";
@@ -11,8 +12,10 @@ const inVain = (ms: number, script = RELEASE) => `${ms} 1 eval ${script} 1 job $
 /** The key `job` is selected once it is proven. */
 function play(lines: readonly string[]) {
   const [proofs, writes]: [string[], string[]] = [[], []];
+  const deleted: DeletedHold[] = [];
   const uses: KeyUses = {
     db: 0,
+    deleted: (hold) => void deleted.push(hold),
     written: (_, how) => void writes.push(how),
     proven: ({ expiredUs }) => void proofs.push(expiredUs ? 'late' : 'released'),
   };
@@ -20,7 +23,7 @@ function play(lines: readonly string[]) {
   const losses = tracing({ selection })
     .finish(lines)
     .filter((kind) => kind.startsWith('lost'));
-  return { proofs, writes, losses };
+  return { proofs, writes, losses, deleted };
 }
 
 it.each([
@@ -58,4 +61,38 @@ it('says how short-lived keys are written', () => {
     'if_missing',
     'unconditionally',
   ]);
+});
+
+it.each([
+  ['its taker', [take(0, '1'), '10 1 del job'], { isByTaker: true, wasRead: false }],
+  [
+    'its taker, after a refused caller',
+    [take(0, '1'), '5 2 set job 1 px 1000 nx', '10 1 del job'],
+    { isByTaker: true },
+  ],
+  [
+    'its taker, after SETNX and EXPIRE',
+    ['0 1 setnx job 1', '1 1 expire job 1', '10 1 unlink job'],
+    { leaseMs: 1000 },
+  ],
+  [
+    'a taker that reads it first',
+    [take(0), '8 1 watch job', '9 1 get job', '10 1 del job'],
+    { wasRead: true, owner: ownerDigest(A) },
+  ],
+  ['another connection', [take(0), '10 2 del job'], { isByTaker: false }],
+])('reports a key that is deleted by %s', (_, lines, hold) => {
+  expect(play(lines).deleted).toMatchObject([hold]);
+});
+
+it.each([
+  ['a cache entry', [take(0), '1 1 get job', '2 1 get job']],
+  ['a rate limiter', [take(0, '0'), '1 1 incr job']],
+  ['a rate limiter in a script', [take(0, '0'), '1 1 evalsha f 1 job | incr job']],
+  ['a session', [take(0), `1 1 set job ${B} px 1000 xx`]],
+  ['a one-time token', [take(0), '1 1 getdel job']],
+  ['a key without expiry', ['0 1 setnx job 1']],
+  ['an expired key', ['0 1 set job 1 px 5 nx']],
+])('the deletion of %s is no release', (_, lines) => {
+  expect(play([...lines, '10 1 del job']).deleted).toEqual([]);
 });
