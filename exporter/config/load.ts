@@ -83,7 +83,7 @@ export function loadWithFlags(
   const options = readOptions(sources, diagnostics);
   const top = {
     ...options,
-    showsSessionIds: options.revealKeys === true && (flags.revealKeys ?? variables.revealKeys) !== undefined,
+    showsSessionIds: 'revealKeys' in given && options.revealKeys === true,
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
@@ -96,8 +96,10 @@ export function loadWithFlags(
     const isTraceBudgetSet = top.isTraceBudgetSet || 'traceBudgetBytesPerS' in entry.given;
     const isTraceShareSet = top.isTraceShareSet || 'traceShare' in entry.given;
     const teams = new Map([...file.teams, ...entry.teams]);
+    const ownOptions = readOptions(entry.given, diagnostics);
     const own = {
-      ...readOptions(entry.given, diagnostics),
+      ...ownOptions,
+      showsSessionIds: ownOptions.revealKeys ?? top.showsSessionIds,
       ...policies,
       teams,
       isTraceBudgetSet,

@@ -250,7 +250,7 @@ export const LISTENER_OPTIONS = {
   revealKeys: option('--reveal-keys', SWITCH, {
     default: 'false',
     description:
-      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Session ids in keys stay masked unless this is given as a flag or a variable. Metrics and logs show only resources.',
+      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Session ids in keys stay masked if only an address turns this on. Metrics and logs show only resources.',
   }),
 };
 

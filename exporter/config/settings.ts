@@ -11,7 +11,7 @@ export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[
   /** Whether the user gave `--trace-budget` and `--trace-share`, which then bind `--trace auto` too. */
   readonly isTraceBudgetSet: boolean;
   readonly isTraceShareSet: boolean;
-  /** `--reveal-keys` was given as a flag or a variable. A settings file does not count, because `discover` writes it. */
+  /** The user has turned on `--reveal-keys`, and not only given an address. */
   readonly showsSessionIds: boolean;
   /** False if the address names no database, so that `--discover` may add stores for others. */
   readonly isDatabaseNamed: boolean;

@@ -8,6 +8,7 @@ import type { Settings } from '../config/settings.js';
 import { CAUSES } from '../findings/causes.js';
 import { type LateHolderSigns, lateHolderSigns } from '../libraries/late-holder.js';
 import { selectedPatterns } from '../libraries/selection.js';
+import { SESSION } from '../model/session-ids.js';
 import { aclLine, DISCOVER_RIGHTS, type Purpose } from '../redis/rights.js';
 import type { KeysRead } from '../redis/scan.js';
 import { choosePrefixes, MAX_PREFIXES } from '../sources/watch/watched-prefixes.js';
@@ -83,11 +84,11 @@ const SWITCHES = [
     '# Remove it behind a proxy that shares its connections among applications: a deploy could page there.',
     'watch-connections: true',
   ],
-  [
-    '# The web UI, the API and findings show keys and holders in full, to everybody who can reach the local listener',
-    '# (--local-listen). Without this line they show digests. Metrics and logs show only the names of resources.',
-    'reveal-keys: true',
-  ],
+];
+
+const REVEAL_REMARK = [
+  '# The web UI, the API and findings show keys and holders in full, to everybody who can reach the local listener',
+  '# (--local-listen). Without this line they show digests. Metrics and logs show only the names of resources.',
 ];
 
 /**
@@ -103,6 +104,7 @@ export function settingsText(discovery: Discovery, settings: Settings): string {
     evictionLines(discovery).map(comment),
     addressLines(settings),
     ...SWITCHES,
+    [...REVEAL_REMARK, revealLine(stores)],
     listLines('ignore', [...new Set([...settings.ignore, ...stores.flatMap(({ plan }) => plan.ignore)])]),
     stores.length > 1
       ? storeLines(stores, settings)
@@ -132,6 +134,13 @@ function summaryOf({ search, gaps, databases, unread }: Discovery, { redisUrl }:
       ? 'Every resource that is named here can page. Move keys that are no locks to a list named ignore.'
       : 'No lock was found so far. With these settings the exporter finds them when the application uses them.',
   ];
+}
+
+function revealLine(stores: Discovery['databases']): string {
+  const hasSessions = stores.some(({ plan }) => plan.locks.some(({ family }) => SESSION.test(family.shape)));
+  return hasSessions
+    ? '# reveal-keys: true # would also show session ids, which are logins'
+    : 'reveal-keys: true';
 }
 
 function addressLines(settings: Settings): string[] {

@@ -2,7 +2,7 @@ import { lockId } from '../../contract/lock-id.js';
 import { unwrapped } from './serialized.js';
 
 /** Names of sessions in general, and those of oauth2-proxy, Symfony and ASP.NET. */
-const SESSION =
+export const SESSION =
   /(?<!pos|ob)session|sessid|(?<![a-z])(?:sess|sid)(?![a-z])|oauth2?[_-]proxy|(?<![a-z])sf_s|\}_write_lock/i;
 const MIN_ID_LENGTH = 16;
 const LONG_RUN = new RegExp(`[\\w+,=%-]{${MIN_ID_LENGTH},}`, 'g');

@@ -9,7 +9,7 @@ import { revealedKeyText } from '../../../../exporter/text/names.js';
 import { findingPage, lockPage } from '../../../../exporter/web/lock-page.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { searchPage } from '../../../../exporter/web/search.js';
-import { settingsOf, UUID } from '../discovery/story.js';
+import { Story, settingsOf, UUID } from '../discovery/story.js';
 import { simulatedStore } from './simulated-store.js';
 
 const ID = 'k3v9q0m1c7e2t5r8b4n6d0s1ha';
@@ -56,14 +56,22 @@ it.each([
 
 it('only a typed --reveal-keys shows session ids', () => {
   expect(settingsOf('', '--reveal-keys').showsSessionIds).toBe(true);
-  for (const settings of [settingsOf('', 'redis://redis'), settingsOf('reveal-keys: true')])
-    expect(settings).toMatchObject({ revealKeys: true, showsSessionIds: false });
+  expect(settingsOf('', 'redis://redis')).toMatchObject({ revealKeys: true, showsSessionIds: false });
+  const { stores } = settingsOf('stores: [{ store: a, reveal-keys: true }, { store: b, database: 1 }]');
+  expect(stores.map(({ showsSessionIds }) => showsSessionIds)).toEqual([true, false]);
+});
+
+it('the file of discover shows no session ids', () => {
+  const story = new Story();
+  story.use([`PHPREDIS_SESSION:${ID}_LOCK`]);
+  expect(story.file()).toMatchObject({ keyPatterns: ['PHPREDIS_SESSION:*_LOCK'], showsSessionIds: false });
 });
 
 it('no page has a session id, and the masked key finds its lock', async () => {
-  const { clock, server, answers, healthy } = simulatedStore(
-    '{ reveal-keys: true, resources: { session: { hold-limit: 5s } } }',
+  const { clock, server, store, answers, healthy } = simulatedStore(
+    '{ resources: { session: { hold-limit: 5s } } }',
   );
+  await store.reconfigure({ ...store.settings, revealKeys: true });
   const key = `lock:session:${ID}`;
   await clock.advance(2000);
   await healthy('session');
