@@ -40,7 +40,10 @@ export function tidy(shape: string): string {
 }
 
 function segmentShape(segment: string): string {
-  if (UNWRITABLE.test(segment) || isRandom(segment.replace(WRAPPING, ''))) return '*';
+  if (UNWRITABLE.test(segment) || isRandom(segment.replace(WRAPPING, ''))) {
+    // Only this suffix tells the lock of a PHP session from its data.
+    return segment.endsWith('_LOCK') ? '*_LOCK' : '*';
+  }
   return segment.replace(LONG_ID, '*').replace(/[A-Za-z\d]+/g, wordShape);
 }
 

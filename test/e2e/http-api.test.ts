@@ -36,7 +36,7 @@ import { makeStore } from '../unit/exporter/store/make-store.js';
 type Json = Readonly<Record<string, unknown>>;
 
 const KEY = 'lock:stock:1';
-const BINARY_KEY = Buffer.from([...Buffer.from('lock:'), 0xff]);
+const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:k3v9q0m1c7e2t5r8b4n6d0s1ha:'), 0xff]);
 const HOLDER = '285475da-9152-4c83-822a-67ee2f116a79:52';
 
 /** What docs/reference/http-api.md says of the answers, against answers of an exporter with real locks. */
@@ -50,7 +50,7 @@ describe('the fields of the JSON pages', () => {
   beforeAll(async () => {
     redis = await startRedis({ args: ['--maxmemory', '1gb', '--maxmemory-policy', 'volatile-lru'] });
     exporter = await startExporterProcess([
-      ...['--redis-url', redis.url, '--reveal-keys', '--sample-schedule', '* * * * * *'],
+      ...[redis.url, '--discover=false', '--watch-connections=false', '--sample-schedule', '* * * * * *'],
       ...['--trace-link', 'https://traces.example.com/{traceId}'],
     ]);
     await exporter.process.stdout.next(/every change of a lock is seen/);
@@ -121,7 +121,7 @@ describe('the fields of the JSON pages', () => {
     expectFields([first], HOT_FIELDS);
     expect(first).toMatchObject({ windowComplete: false, endedAtMs: null, nextAtMs: expect.any(Number) });
     // A window lasts a minute: of its locks the part that makes them is asked.
-    const { store, answers, clock } = makeStore({ argv: ['--reveal-keys'] });
+    const { store, answers, clock } = makeStore({ argv: [redis.url, '--discover=false'] });
     for (const [n, key] of [Buffer.from(KEY), BINARY_KEY].entries()) {
       const grant = acquired({
         lock: lockId('orders', key),
