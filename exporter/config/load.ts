@@ -80,8 +80,10 @@ export function loadWithFlags(
   const given: Given = { ...file.given, ...variables, ...flags };
   const sources: Sources = { ...DEFAULTS, ...impliedByAddress({ ...DEFAULTS, ...given }), ...given };
   // A value with a problem is undefined, and then the settings are not returned.
+  const options = readOptions(sources, diagnostics);
   const top = {
-    ...readOptions(sources, diagnostics),
+    ...options,
+    showsSessionIds: 'revealKeys' in given && options.revealKeys === true,
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
@@ -94,8 +96,10 @@ export function loadWithFlags(
     const isTraceBudgetSet = top.isTraceBudgetSet || 'traceBudgetBytesPerS' in entry.given;
     const isTraceShareSet = top.isTraceShareSet || 'traceShare' in entry.given;
     const teams = new Map([...file.teams, ...entry.teams]);
+    const ownOptions = readOptions(entry.given, diagnostics);
     const own = {
-      ...readOptions(entry.given, diagnostics),
+      ...ownOptions,
+      showsSessionIds: ownOptions.revealKeys ?? top.showsSessionIds,
       ...policies,
       teams,
       isTraceBudgetSet,
