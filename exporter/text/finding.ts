@@ -91,12 +91,15 @@ const CONNECTIONS: Readonly<Record<ConnectionEvidence, string>> = {
 
 const COMEBACKS = { release: 'to release it', renew: 'to renew it', check: 'to ask for it' } as const;
 
-function comebackText({ by, backUs, releasedUs }: TraceFacts, goneUs: number): string | undefined {
+function comebackText(
+  { by, backUs, releasedUs, isPlainDelete }: TraceFacts,
+  goneUs: number,
+): string | undefined {
   if (by === undefined || backUs === undefined) return undefined;
   const late = (us: number) => `${measuredTime(Math.max(0, us - goneUs) / US_PER_MS)} too late`;
   const first = `${late(backUs)}, ${COMEBACKS[by] ?? plainText(by)}`;
   if (releasedUs === undefined) return first;
-  const result = trace?.isPlainDelete
+  const result = isPlainDelete
     ? 'a plain DEL, which also frees the lock of any next holder'
     : 'unlock returned 0';
   return `${first}${by === 'release' ? '' : `; its release came ${late(releasedUs)}`}: ${result}`;
