@@ -44,7 +44,7 @@ const TIMESTAMP = /^\d{10,}/;
 export type Proof = Comeback['proof'];
 export type LateCommandKind = 'release' | 'renew' | 'check';
 
-type LateSighting = Sighting & Pick<Comeback, 'isOnlySender' | 'isPlainDelete'>;
+type LateSighting = Sighting & Pick<Comeback, 'isOnlySender' | 'isPlainDelete' | 'isTaken'>;
 
 export interface NewHold
   extends Attempt,
@@ -233,7 +233,13 @@ export class InferredHolds {
     lock: Lock,
     hold: InferredHold,
     lateCommand: LateCommandKind,
-    { atUs, client, isOnlySender = false, isPlainDelete = false }: LateSighting,
+    {
+      atUs,
+      client,
+      isOnlySender = false,
+      isPlainDelete = false,
+      isTaken = !hold.isShared && lock.live.length > 0,
+    }: LateSighting,
     by: Proof,
   ): void {
     const { lapse } = hold;
@@ -251,7 +257,6 @@ export class InferredHolds {
     if (lateCommand !== 'check') this.#groups.noteUse(lock, hold, by, client);
     noteUse(hold, atUs);
     hold.client = copyOf(client);
-    const isTaken = !hold.isShared && lock.live.length > 0;
     const comeback = {
       atUs,
       hold: describe(lock, hold),
@@ -345,6 +350,7 @@ export class InferredHolds {
 
   #learnStyle(lock: Lock, hold: InferredHold, now: Sighting, by: Proof): void {
     const { group } = lock;
+    const hasOwnRead = lock.reads?.some(({ client, holder }) => holder === hold && client === hold.client);
     const read = hold.lapse ? undefined : takeRead(lock, now, hold);
     const isSame = hold.client === now.client;
     const isOther = !isSame && hold.client !== undefined && !hold.isDoubtful;
@@ -352,6 +358,7 @@ export class InferredHolds {
     this.followsReads ||= read === true;
     scoreRelease(group, {
       read,
+      same_reader: read ? hasOwnRead : undefined,
       del: by === 'connection',
       script: by === 'token',
       same_connection: isOther ? false : (isSame && hold.grantedUs !== undefined) || undefined,

@@ -156,7 +156,7 @@ function newGroup(resource: string): KeyGroup {
     nameSays: undefined,
     withheld: undefined,
     droppedEvents: 0,
-    scores: { read: 0, del: 0, script: 0, same_connection: 0 },
+    scores: { read: 0, del: 0, script: 0, same_connection: 0, same_reader: 0 },
     failedCalls: 0,
     foreignCommands: 0,
     evidence: new Map(),

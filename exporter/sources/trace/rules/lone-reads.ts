@@ -80,7 +80,14 @@ function judgeRead({ lock, holds }: Judge, read: OpenRead): void {
   const isLikely =
     late.deletedBy === undefined && (read.isWatched || group.releasesBy === 'get' || readsFirst);
   const kind = isUsual(group, 'script') ? 'check' : 'release';
-  if (isOnlySender || isLikely) holds.comeBack(lock, late, kind, { ...read, isOnlySender }, 'connection');
+  if (isOnlySender || isLikely)
+    holds.comeBack(
+      lock,
+      late,
+      kind,
+      { ...read, isOnlySender, isTaken: read.holder !== undefined && read.holder !== late },
+      'connection',
+    );
 }
 
 /** With a pool, the GET may come on any connection of the holder's host. */

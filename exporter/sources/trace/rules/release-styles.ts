@@ -5,6 +5,7 @@ import type { Calls } from './calls.js';
 import { learn } from './habits.js';
 import {
   type BareCommand,
+  type CommandStyle,
   EDGE_US,
   FOLLOW_UP_US,
   type InferredHold,
@@ -17,7 +18,7 @@ import {
 
 /** A style gains a point with each release that has it, and loses one with each other. */
 const SCORE = { usual: 5, most: 20 } as const;
-const STYLES: readonly ReleaseStyle[] = ['read', 'del', 'script', 'same_connection'];
+const STYLES: readonly ReleaseStyle[] = ['read', 'del', 'script', 'same_connection', 'same_reader'];
 /** Fewer events than these may be the doing of a person, or chance. */
 const FEW = 3;
 /** Where refused callers are known to send nothing more, only a command this soon after a refusal may be theirs. */
@@ -26,8 +27,6 @@ const PROMPT_US = 25_000;
 const SETTLING_US = 30_000_000;
 /** MONITOR gives all clients of a unix socket the same name. */
 export const UNIX_SOCKET = 'unix:';
-
-type CommandStyle = BareCommand['style'];
 
 type Moment = Sighting & { readonly lock: Lock; readonly calls: Calls; readonly streamAgeUs: number };
 
@@ -73,8 +72,8 @@ export function isTrusted(group: KeyGroup, style: CommandStyle): boolean {
 
 /** Whether a late holder would be recognised by its connection. One that reads first may send nothing else. */
 export function knowsConnections(group: KeyGroup): boolean {
-  const style = isUsual(group, 'read') ? 'read' : isUsual(group, 'script') ? 'script' : 'del';
-  return keepsConnections(group) && isTrusted(group, style);
+  if (isUsual(group, 'read')) return isUsual(group, 'same_reader') && isTrusted(group, 'read');
+  return keepsConnections(group) && isTrusted(group, isUsual(group, 'script') ? 'script' : 'del');
 }
 
 /** Whether a refused caller may have sent the command, as one does that unlocks in `finally`. */

@@ -43,12 +43,14 @@ export interface Habits {
   retriesAfterCleanUp?: boolean | undefined;
 }
 
-/** Traits of a release. `read`: a GET came just before it. `script`: it compared the value within Redis. */
-export type ReleaseStyle = 'read' | 'del' | 'script' | 'same_connection';
+/** The commands of a release. `read`: a GET came just before it. `script`: it compared the value within Redis. */
+export type CommandStyle = 'read' | 'del' | 'script';
+/** `same_connection`, `same_reader`: the release, or its GET, came on the connection of the grant. */
+export type ReleaseStyle = CommandStyle | 'same_connection' | 'same_reader';
 
 /** A command without a random token, with the facts of its moment. */
 export interface BareCommand extends Sighting {
-  readonly style: Exclude<ReleaseStyle, 'same_connection'>;
+  readonly style: CommandStyle;
   /** The open call of its connection that was refused last, and the time since then; infinite without one. */
   readonly refused: OpenCall | undefined;
   readonly sinceRefusalUs: number;

@@ -106,6 +106,24 @@ describe('a release without a token, after a lock has expired', () => {
   });
 });
 
+it.each([
+  ['the connection of the grant, as Spring does in a transaction', 1, true],
+  ['another connection', 2, false],
+])(
+  'knows whether a late holder would be recognised, if holders read on %s',
+  (_, reader, isKnownByConnection) => {
+    const { events, finish } = tracing();
+    const hold = (n: number) => [
+      `${n}000 1 ${take(A + n)}`,
+      `${n}100 2 watch k`,
+      `${n}101 ${reader} get k`,
+      `${n}102 2 del k`,
+    ];
+    finish([1, 2, 3, 4, 5, 6].flatMap(hold));
+    expect(events.at(-1)).toMatchObject({ kind: 'released', isKnownByConnection });
+  },
+);
+
 describe('a lock that somebody else deletes', () => {
   const WAYS = [['100 9 get k', '101 9 del k'], ['100 1 del k'], ['100 9 del k']];
 
