@@ -36,7 +36,8 @@ export function notOwned(by: By = []): string {
 
 /** All unlocks that returned 0, also those that are bugs of the application and no loss. */
 export function returnedZero(by: By = []): string {
-  return sumBy(by, `${notOwned(by)} or label_replace(${counted('unmatched', by)}, "cause", "bug", "", "")`);
+  const once = ['cluster', 'namespace', 'job', 'store', 'resource', 'cause'];
+  return sumBy(by, `${notOwned(by)} or ${maxBy(once, increaseShown(family(COUNTS.unmatched.metrics[0])))}`);
 }
 
 /** Locks of other libraries that ended at their expiry, and were not meant to, in the time shown. */

@@ -248,28 +248,6 @@ export interface Loss extends Common {
  */
 export interface Expiry extends ExpiredEvent, Common {}
 
-/**
- * The trace's account of a holder whose lock has ended without a release. A holder that comes back with its token turns
- * the expiry into a finding of the kind `lost`; one that is known only by its connection, into `likely_lost`.
- *
- * Cannot see: when the work ended, only when the release arrived, so it proves no overlap; why the holder was late; a
- * holder that sends nothing after its lease.
- */
-export interface TraceFacts {
-  /** `not_seen`: it sent nothing within the time limit. `unfollowed`: the stream ended before that limit. */
-  readonly holder: 'awaited' | 'came_back' | 'not_seen' | 'unfollowed';
-  /** Its first command after the end of the lock. */
-  readonly by?: 'release' | 'renew' | 'check';
-  /** Redis's clock at that command. */
-  readonly backUs?: number;
-  /** Redis's clock at its release, which found the lock gone. */
-  readonly releasedUs?: number;
-  /** That release deleted the key without comparing its value. */
-  readonly isPlainDelete?: true;
-  /** Redis's clock until which it was waited for in vain. */
-  readonly untilUs?: number;
-}
-
 /** The results of the ledger's detectors. {@link Loss} and {@link Expiry} are events that are findings too. */
 export type Finding =
   | Overlap

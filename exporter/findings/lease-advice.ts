@@ -3,7 +3,7 @@ import { libraryById } from '../libraries/all.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime } from '../model/durations.js';
 import { LONGER_LEASE } from './causes.js';
-import type { TraceFacts } from './finding.js';
+import type { TraceFacts } from './trace-facts.js';
 
 /** Holds that use more than this share of their lease are creeping towards it. */
 const FAR_BELOW_LEASE = 1 / 3;

@@ -12,9 +12,9 @@ import {
   type Party,
   type PlainFinding,
   type SplitBrainEnd,
-  type TraceFacts,
 } from './finding.js';
 import type { FindingKind } from './kinds.js';
+import type { TraceFacts } from './trace-facts.js';
 
 /** One finding of `/api/v1/findings`. `docs/reference/http-api.md` describes the fields. */
 export interface ShownFinding extends ShownKey {

@@ -1,7 +1,8 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
-import type { Party, TraceFacts } from '../findings/finding.js';
+import type { Party } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
 import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
+import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';

@@ -122,6 +122,7 @@ describe('the page and the catalogue agree', () => {
     metrics.recordFinding({ kind: 'overlap_end', resource: 'stock', lengthMs: 1500 });
     metrics.countOverruns('stock', 1);
     metrics.countLikelyLost('stock');
+    metrics.countUnmatched('stock', 'not_holder');
     metrics.countUnwatched('stock', 1500);
     metrics.publishTracing({ mode: 'always', reason: 'ok' });
     metrics.publishHolders([{ resource: 'stock', holders: 3, unsure: 1 }]);

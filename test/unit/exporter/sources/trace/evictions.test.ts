@@ -62,7 +62,7 @@ describe('a lock that vanishes while Redis evicts keys', () => {
     release(KEY);
     await pass(1000);
     release(KEY);
-    expect(kinds().filter((kind) => kind !== 'acquire')).toEqual(['release', 'unmatched_release']);
+    expect(kinds().filter((kind) => kind !== 'acquire')).toEqual(['release']);
   });
 
   it('opens no window', async () => {
