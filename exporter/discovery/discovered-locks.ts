@@ -327,8 +327,12 @@ export class DiscoveredLocks {
       patterns.length > 0 ||
       (settings.policies.has(resourceNameFor(family)) &&
         variantsOf(family.shape).some((one) => keyPatterns.includes(one)));
+    const secret = this.#families().flatMap((one) =>
+      isFoundByDeletions(one) && !saysLock(one.shape) ? one.shape : [],
+    );
     this.selection = {
       keyPatterns,
+      ...(secret.length > 0 && { secret }),
       prefixes: prefixesUnder([...settings.keyPatterns, ...keyPatterns], this.#families()),
       ...(locks.some(({ family }) => family.keys.some(({ name }) => isJavaString(name))) && {
         hasJavaKeys: true,
@@ -471,10 +475,11 @@ export class DiscoveredLocks {
           : this.#kindOf(name, locks, nowMs);
       // Keys that may yet be confirmed are muted only after an expiry, because the alerts remember `page: false`.
       const isInDoubt = better.length === 0 || (!isConfirmed && Boolean(ends?.expired));
-      const mayBeData =
-        isInDoubt && !hasClient && locks.every((lock) => isDeletedLikeData(lock.family) && !isChosen(lock));
+      const isLikeData =
+        !hasClient && locks.every((lock) => isDeletedLikeData(lock.family) && !isChosen(lock));
+      const mayBeData = isInDoubt && isLikeData;
       return {
-        ...{ name, locks, kind, isConfirmed, mayBeData, example: all[0].example },
+        ...{ name, locks, kind, isConfirmed, isLikeData, mayBeData, example: all[0].example },
         selectedMs: Math.max(...all.map(({ selectedMs }) => selectedMs)),
         isOfLibrary: locks.every(({ family }) => family.category === 'library'),
         mutexUntilMs: mutexUntilMs(kind === 'mutex' && isConfirmed, this.resources.get(name), nowMs),

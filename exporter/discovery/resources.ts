@@ -21,6 +21,8 @@ export interface Resource {
   readonly locks: readonly LockCandidate[];
   /** The key names or values are unmistakably those of a lock library. */
   readonly isOfLibrary: boolean;
+  /** Neither their names nor their releases tell the keys from data, so a late DEL proves nothing. Default false. */
+  readonly isLikeData?: boolean;
   /** The keys may be data, so their losses give findings and tickets, but no page. Default false. */
   readonly mayBeData?: boolean;
 }

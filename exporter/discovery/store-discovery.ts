@@ -134,8 +134,13 @@ export class StoreDiscovery {
 
   /** Whether the resource is a discovered mutex that is not yet confirmed as a lock. */
   isUnconfirmed(resource: string): boolean {
-    const found = this.policies.has(resource) ? this.#discovered.resources.get(resource) : undefined;
+    const found = this.unlisted(resource);
     return found?.kind === 'mutex' && !found.isConfirmed;
+  }
+
+  /** A discovered resource for which the settings have no policy. */
+  unlisted(resource: string): DiscoveredResource | undefined {
+    return this.policies.has(resource) ? this.#discovered.resources.get(resource) : undefined;
   }
 
   /**

@@ -87,7 +87,7 @@ export function clearlySaysLock(name: string): boolean {
 }
 
 const DATA_WORD =
-  /^(?:sess|sid|(?:session|cache|token|etag|nonce|ticket|captcha|checksum|digest|hash|heartbeat)e?s?|cached|[cx]srf|otp|jwt|o?auth|idempotency|ratelimit|presence|online)$/;
+  /^(?:sess|sid|(?:session|cache|token|etag|nonce|ticket|captcha|checksum|digest|hash|heartbeat)e?s?|cached|[cx]srf|otp|jwt|o?auth|idem(?:poten(?:t|cy))?|ratelimit|presence|online)$/;
 
 /**
  * The word by which a shape calls its keys something else than locks. Only whole segments and the last word count,

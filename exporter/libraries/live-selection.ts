@@ -8,7 +8,14 @@ import {
 } from '../../contract/resource.js';
 import { JAVA_STRING } from '../model/serialized.js';
 import { shapeOf, steadyName, withoutIds } from './key-shape.js';
-import { type KeyPattern, type LockKeys, lockKeys, lockMatcher, prefixPattern } from './patterns.js';
+import {
+  type KeyPattern,
+  type LockKeys,
+  lockKeys,
+  lockMatcher,
+  matcherOf,
+  prefixPattern,
+} from './patterns.js';
 import { type KeyRecognizer, LockRecognizer } from './recognizer.js';
 import { createLockClassifier, type SelectionSettings, selectedPatterns } from './selection.js';
 
@@ -34,6 +41,8 @@ export interface FoundSelection {
   readonly prefixes?: readonly string[];
   /** Some lock keys are serialized by Java, so the keys with its header are watched. */
   readonly hasJavaKeys?: true;
+  /** Patterns of keys whose values may be secrets, such as one-time codes, and so name no holder. */
+  readonly secret?: readonly string[];
   /** Resources that have priority within {@link MAX_FOUND_RESOURCES}. */
   readonly admitted?: readonly string[];
 }
@@ -68,7 +77,7 @@ export class LiveSelection {
   #now: {
     readonly patterns: readonly KeyPattern[];
     readonly keys: LockKeys;
-    readonly recognizer: LockRecognizer;
+    readonly recognizer: KeyRecognizer;
     readonly classify: Classify;
   };
 
@@ -146,7 +155,7 @@ export class LiveSelection {
     };
     const locksOf = [...given.locksOf, ...found.locksOf];
     const classify = given.discover ? this.#classifierWith(locksOf) : createLockClassifier(given);
-    return { patterns, keys, recognizer: new LockRecognizer(locksOf), classify };
+    return { patterns, keys, recognizer: withoutNames(new LockRecognizer(locksOf), found.secret), classify };
   }
 
   /** Nobody has checked the names that come from a library's keys or from the default prefix, so their ids are removed. */
@@ -192,5 +201,19 @@ function chooseRecognizer(choose: (name: string) => KeyRecognizer): KeyRecognize
     recognise: (name, live) => choose(name).recognise(name, live),
     isHelper: (name, content) => choose(name).isHelper(name, content),
     mainKeyOf: (name) => choose(name).mainKeyOf(name),
+  };
+}
+
+function withoutNames(recognizer: LockRecognizer, patterns: readonly string[] | undefined): KeyRecognizer {
+  if (patterns === undefined) return recognizer;
+  const isSecret = matcherOf(patterns);
+  return {
+    ...chooseRecognizer(() => recognizer),
+    recognise: (name, key) => {
+      const lock = recognizer.recognise(name, key);
+      return lock && isSecret(name)
+        ? { ...lock, holders: lock.holders.map(({ token }) => ({ token })) }
+        : lock;
+    },
   };
 }

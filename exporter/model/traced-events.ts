@@ -87,6 +87,7 @@ export type UnmatchedCause = 'wrong_token' | 'not_holder';
 export type UnmatchedRelease = OfLock & {
   readonly kind: 'unmatched_release';
   readonly cause: UnmatchedCause;
+  readonly isPlainDelete: boolean;
 };
 
 /** An event of the trace. It describes holds as the watch does, and calls and losses as clients do. */

@@ -18,7 +18,7 @@ const WITHOUT_EXPIRY = {
 const UNMATCHED = {
   statement: 'unlocks return 0 because their caller does not have the lock, or sends another token',
   advice:
-    'That is a bug of the application, and no lost lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
+    'That is a bug of the application. Without a token, such an unlock can also free another’s lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
 };
 
 /** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */

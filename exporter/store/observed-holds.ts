@@ -33,6 +33,7 @@ export interface ObservedHoldsContext
   readonly refused: RefusedCallers;
   readonly heldKey: (key: string) => KnownKey | undefined;
   readonly reach: TraceReach;
+  readonly isDeletedLikeData: (resource: string) => boolean;
   readonly connections: () => ConnectionWatch | undefined;
 }
 
@@ -146,6 +147,7 @@ export class ObservedHolds {
   /** Whether a release on the connection of the grant may page. A holder of other keys need not be at work. */
   #isMutex(end: ExpiredEvent | ReleaseEvent): boolean {
     const { uses, kindOf } = this.#context;
+    if (this.#context.isDeletedLikeData(end.resource)) return false;
     return ['mutex', 'try'].includes(kindOf(end.resource)) && uses.ofEvent(end).use === 'mutex';
   }
 
@@ -158,6 +160,8 @@ export class ObservedHolds {
     const { resource, cause } = release;
     if (reach.isMisread(resource)) return;
     metrics.countUnmatched(resource, cause);
+    // Of two plain DELs for one hold, the first may have freed the lock during the work.
+    if (release.isPlainDelete) metrics.countUnknownEnd(resource);
     coverage.of(resource).unmatchedMs = clock.monoMs();
     if (cause === 'wrong_token' && kindOf(resource) !== 'cron') this.wrongTokens.add(release);
   }

@@ -169,6 +169,8 @@ export class Store implements ReportPort {
       kindOf: (resource) => this.policyOf(resource).kind,
       uses: this.#uses,
       refused: this.#refused,
+      mayBeData: (resource) => this.discovery.unlisted(resource)?.mayBeData === true,
+      isDeletedLikeData: (resource) => this.discovery.unlisted(resource)?.isLikeData === true,
       heldKey: (key) => this.sampling?.view.find(key),
       meaningOf: (expiry) => this.#meaningOf(expiry),
       onGuessedExpiry: (resource) => {

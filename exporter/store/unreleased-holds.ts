@@ -1,11 +1,11 @@
 import type { Clock } from '../../contract/clock.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import type { Cause } from '../findings/causes.js';
-import type { TraceFacts } from '../findings/finding.js';
 import type { Findings } from '../findings/findings.js';
 import type { FindingLog } from '../findings/log.js';
 import { observedParty, type ShownFinding, showFinding } from '../findings/shown-finding.js';
 import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
+import type { TraceFacts } from '../findings/trace-facts.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { US_PER_MS } from '../model/basics.js';
 import {
@@ -53,6 +53,8 @@ export interface UnreleasedHoldsContext {
   readonly leaseUse: Pick<LeaseUseLog, 'add'>;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   readonly meaningOf: (expiry: ExpiredEvent) => ExpiryMeaning;
+  /** Whether the keys may be data, so that a late command gives only a finding. */
+  readonly mayBeData: (resource: string) => boolean;
   readonly isMutex: (expiry: ExpiredEvent) => boolean;
   /** Called when a late command has proven a loss. */
   readonly onProven: (resource: string) => void;
@@ -73,7 +75,7 @@ interface UnreleasedHold {
    */
   endUs: number;
   readonly sinceUs: number;
-  readonly isLibraryGuessed: boolean;
+  isLibraryGuessed: boolean;
   /** As of the time at which the hold ended. */
   readonly meaning: ExpiryMeaning;
   end: 'unconfirmed' | 'expired' | 'meant_to_expire' | 'removed' | 'dropped';
@@ -447,13 +449,17 @@ export class UnreleasedHolds {
     if (hold.cause === 'stall') hold.cause = undefined;
     if (hold.failover && (isProven || hold.isLostUnlessTraced)) this.#countLost(hold);
     else if (isProven && !hold.isLost) metrics.tracedLosses.record(event);
-    else if (!hold.isLost) metrics.countLikelyLost(hold.resource);
+    else if (!hold.isLost && !this.#context.mayBeData(hold.resource)) metrics.countLikelyLost(hold.resource);
     hold.isLost ||= isProven;
     const certain = hold.isLost;
     strengthenEvidence(hold, isProven ? 'proven' : 'likely_alive');
     hold.trace = { holder: 'came_back', by, backUs: serverUs };
     note(hold.lock, entryOfLate(event, clock.wallMs(), { isProven }), key);
+    // Every library that can be guessed releases by its token.
+    const isGuessWrong = hold.isLibraryGuessed && by === 'release' && event.proof === 'connection';
+    hold.isLibraryGuessed &&= !isGuessWrong;
     const facts: Partial<ShownFinding> = {
+      ...(isGuessWrong && { library: null }),
       kind: certain ? 'lost' : 'likely_lost',
       certain,
       cause: endedBy === 'expired' ? causeOfExpiry(end) : 'deleted',
@@ -542,7 +548,7 @@ export class UnreleasedHolds {
   #countLength(hold: UnreleasedHold, end: ObservedEnd): void {
     // Skip holds affected by a failover, because waiting for a new master says nothing about whether the lease is
     // long enough.
-    if (hold.length === 'counted' || hold.failover) return;
+    if (hold.length === 'counted' || hold.failover || this.#context.mayBeData(hold.resource)) return;
     const { clock, metrics, leaseUse } = this.#context;
     metrics.recordLength(end);
     leaseUse.add(end, clock.wallMs());

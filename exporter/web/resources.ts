@@ -233,7 +233,7 @@ function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html |
   if (notOwned && unmatched)
     return figure(
       notOwned.toLocaleString('en'),
-      `${unmatched.toLocaleString('en')} without a loss`,
+      `${unmatched.toLocaleString('en')} by a bug`,
       notOwned > unmatched ? 'bad' : 'warn',
     );
   if (notOwned !== null) return figure(notOwned.toLocaleString('en'), undefined, notOwned > 0 && 'bad');
@@ -243,7 +243,7 @@ function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html |
 
 /** Names the source needed to see holders that come back after their lock was gone. */
 function lateCommands(sources: readonly Source[]): Unmeasured {
-  return sources.includes('trace_always') ? { needs: 'a library with tokens' } : TRACE;
+  return sources.includes('trace_always') ? { needs: 'releases with a random token' } : TRACE;
 }
 
 function pagingCell({ pages, text, calmShare }: Paging, state: 'open' | 'closed'): Html {

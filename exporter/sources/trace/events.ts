@@ -122,6 +122,7 @@ export type TraceEvent = { readonly atUs: number } & (
   | (TracedKey & {
       readonly kind: 'unmatched_release';
       readonly cause: UnmatchedCause;
+      readonly isPlainDelete?: boolean;
       readonly owner: string | undefined;
     })
   | { readonly kind: 'lapsed'; readonly hold: TracedHold; readonly lapse: Lapse }
@@ -187,7 +188,7 @@ export interface DeletedHold {
   readonly leaseMs: number;
   /** The deletion came on the connection of the grant. */
   readonly isByTaker: boolean;
-  /** GET or WATCH came just before the deletion. */
+  /** GET or WATCH came just before the deletion, and the value does not look like a one-time code. */
   readonly wasRead: boolean;
 }
 

@@ -48,7 +48,13 @@ export function emitTraced(
       );
       break;
     case 'unmatched_release':
-      emit({ kind: event.kind, cause: event.cause, ...lockOf(event, atUs, origin), owner: event.owner });
+      emit({
+        kind: event.kind,
+        cause: event.cause,
+        isPlainDelete: event.isPlainDelete === true,
+        ...lockOf(event, atUs, origin),
+        owner: event.owner,
+      });
       break;
     case 'lapsed':
       emit({ kind: 'ended', ...afterEnd(event.hold, event.lapse, atUs, origin) });

@@ -36,6 +36,8 @@ export interface PolicyFacts {
 
 const NEVER_RELEASED =
   'it has not been seen released, or often expires, which may be meant; if not, give it kind: mutex';
+const NO_HOLDER =
+  'its releases do not identify their holder, so release by a script that compares a random token';
 const UNCONFIRMED =
   'its keys may be tokens or cache entries, until more releases or --trace auto show a lock; or give it kind: mutex';
 const ONLY_DELETED =
@@ -79,6 +81,8 @@ export function judgePaging(
   // No setting of the application changes that, so a ticket would stay open forever.
   if (liveness.reason === 'no_evidence' && libraryById(record.library)?.trace?.deletedKeys)
     return no('settings', 'its framework releases it without a token, from any process');
+  if (liveness.reason === 'churn' && sources.includes('trace_always'))
+    return { ...liveness, text: `${NO_HOLDER}; other signs fail because ${liveness.text}` };
   if (liveness.pages !== 'no') return liveness;
   return pagesOnExpiries(record, facts)
     ? { ...liveness, text: `only three expiries in 15 minutes do; ${liveness.text}` }

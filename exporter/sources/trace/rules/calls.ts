@@ -15,6 +15,7 @@ import {
   keyOf,
   type Lock,
   type OpenCall,
+  owesCleanUp,
   REACTION_US,
   type Sighting,
 } from './state.js';
@@ -284,6 +285,7 @@ export class Calls {
     this.#judge(lock, call, refusedAttempts);
     this.noteEnded(lock, token, { client, call });
     lock.group.failedCalls += 1;
+    expectCleanUp(lock, call);
     if (this.isMuted(token) || !this.#admit(lock, call, atUs)) return;
     this.#groups.emit(lock, {
       ...keyOf(lock, library),
@@ -337,6 +339,14 @@ function keepsToken({ library, token, isRandom }: OpenCall): boolean {
   if (!isRandom || BARE_UUID.test(token) || library?.readsAnything) return false;
   const known = library ?? LIBRARIES.find(({ discover }) => discover?.ownToken?.test(token));
   return known?.traced?.failedCalls === 'yes' && !known.trace?.hasTokenPerAttempt;
+}
+
+/** Where refused callers release too, one that has not done so yet may do it at any later time. */
+function expectCleanUp({ group, live, lapsed }: Lock, call: OpenCall): void {
+  if (!group.cleansUp) return;
+  for (const hold of [...live, ...lapsed])
+    if (hold.client === call.client)
+      hold.failedCalls = [...(hold.failedCalls ?? []), call].filter(owesCleanUp).slice(0, MAX_SLEEPERS_EACH);
 }
 
 /** A killed process does not unsubscribe. If the lock stayed free before this grant, nobody was listening. */

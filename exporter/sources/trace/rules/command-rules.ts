@@ -258,7 +258,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   if (!isGuarded && mayBeOfRefused(group, command))
     for (const hold of lock.lapsed) hold.isAmbiguous ||= hold.client === client;
   const isOfHolder = isGuarded || (holder?.client === client && !(wasRefused && holder.isRandom));
-  if (holder && source === 'command' && isUnusual(lock, holder, command, { isOfHolder })) {
+  if (holder && source === 'command' && isUnusual(lock, holder, command, { isOfHolder, isGuarded })) {
     takeRead(lock, step, holder);
     holds.lapse(lock, holder, 'deleted', step.atUs);
     holder.deletedBy = copyOf(client);
@@ -313,12 +313,13 @@ function isUnusual(
   lock: Lock,
   holder: InferredHold,
   { isFromTaker }: BareCommand,
-  { isOfHolder }: { readonly isOfHolder: boolean },
+  { isOfHolder, isGuarded }: Readonly<Record<'isOfHolder' | 'isGuarded', boolean>>,
 ): boolean {
   const { group } = lock;
   if (isDeletedByLibrary(lock, holder) || holder.isShared) return false;
   if (group.releasesBy === 'token')
     return isOfHolder && !isUsual(group, 'del') && (holder.isRandom || !isFromTaker);
+  if (!isGuarded && isTrusted(group, 'read')) return true;
   return !isFromTaker && holder.client !== undefined && keepsConnections(group);
 }
 
@@ -329,7 +330,7 @@ function applySurplus(step: Step, command: BareCommand): void {
   noteSurplus(group, command);
   const isUnlock =
     command.isSettled && command.isFromTaker && isUsual(group, 'del') && !group.isDeletedByLibrary;
-  if (isUnlock && live.length + lapsed.length === 0) emitUnmatched(step, 'not_holder');
+  if (isUnlock && live.length === 0) emitUnmatched(step, 'not_holder', { isPlainDelete: true });
 }
 
 /** Whether the GET or WATCH of this delete may have come before the excerpt, or before the first attempt on the key. */

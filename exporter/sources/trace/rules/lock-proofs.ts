@@ -1,4 +1,5 @@
 import { US_PER_MS } from '../../../model/basics.js';
+import { unwrapped } from '../../../model/serialized.js';
 import type { ClientCommand, KeyUses, ProvenHold } from '../events.js';
 import {
   type Operation,
@@ -18,6 +19,8 @@ const MAX_ATTEMPTS = 4;
 const MAX_BYTES = 256;
 /** A holder that compares the value deletes the key within this time of reading it. */
 const COMPARE_US = 1_000_000;
+/** A one-time code is also read and then deleted. */
+const CODE = /^[A-Za-z0-9]{4,8}$/;
 
 /** A conditional write, which may have been refused. */
 interface Attempt {
@@ -43,6 +46,7 @@ interface Grant {
   readsLeft: number;
   readUs: number;
   isChanged: boolean;
+  readonly mayBeCode: boolean;
 }
 
 /**
@@ -145,7 +149,14 @@ export class LockProofs {
     if (!isHeld) this.#uses.written(key, 'if_missing');
     const grant = isHeld
       ? known.grant
-      : { attempt, client: copyOf(client), readsLeft: 0, readUs: -Infinity, isChanged: false };
+      : {
+          attempt,
+          client: copyOf(client),
+          readsLeft: 0,
+          readUs: -Infinity,
+          isChanged: false,
+          mayBeCode: CODE.test(unwrapped(token)),
+        };
     grant.readsLeft += 1;
     this.#keys.delete(key);
     setBounded(this.#keys, copyOf(key), { attempts: [...others, attempt], grant }, MAX_KEYS);
@@ -171,7 +182,7 @@ export class LockProofs {
     if (grant === undefined || grant.isChanged || grant.readsLeft < 0 || name === 'getdel') return;
     const { owner, leaseMs, expiresUs } = grant.attempt;
     if (leaseMs === undefined || atUs > expiresUs) return;
-    const wasRead = atUs - grant.readUs <= COMPARE_US;
+    const wasRead = atUs - grant.readUs <= COMPARE_US && !grant.mayBeCode;
     this.#uses.deleted({ key: copyOf(key), owner, leaseMs, isByTaker: client === grant.client, wasRead });
   }
 

@@ -12,6 +12,7 @@ import {
   type KeyGroup,
   type Lock,
   type OpenCall,
+  owesCleanUp,
   type ReleaseStyle,
   type Sighting,
 } from './state.js';
@@ -77,7 +78,8 @@ export function knowsConnections(group: KeyGroup): boolean {
 }
 
 /** Whether a refused caller may have sent the command, as one does that unlocks in `finally`. */
-export function mayBeOfRefused(group: KeyGroup, { sinceRefusalUs }: BareCommand): boolean {
+export function mayBeOfRefused(group: KeyGroup, { refused, sinceRefusalUs }: BareCommand): boolean {
+  if (group.cleansUp && owesCleanUp(refused)) return true;
   if (group.failedCalls < FEW) return sinceRefusalUs < Infinity;
   return sinceRefusalUs < (group.cleansUp ? FOLLOW_UP_US : PROMPT_US);
 }
@@ -88,7 +90,8 @@ export function isOnlyFrom({ group, live }: Lock, hold: InferredHold, command: B
   const { style, client, atUs } = command;
   if (hold.client !== client || client.startsWith(UNIX_SOCKET) || lapse === undefined) return false;
   if (!isConditional || isShared || isAmbiguous || group.isCounter) return false;
-  if (lapse.by === 'replaced' || lapse.by === 'vanished' || atUs - lapse.atUs < EDGE_US) return false;
+  if (lapse.by === 'replaced' || lapse.by === 'vanished' || hold.failedCalls?.some(owesCleanUp)) return false;
+  if (lapse.by !== 'deleted' && atUs - lapse.atUs < EDGE_US) return false;
   // A delete that finds a holder may be that holder's own, if connections are swapped or the lapse is a guess too.
   const mayBeOfHolder =
     style === 'del' && live.length > 0 && (lapse.by === 'deleted' || !keepsConnections(group));
@@ -97,10 +100,12 @@ export function isOnlyFrom({ group, live }: Lock, hold: InferredHold, command: B
 
 /** Learns from a command that belongs to no hold. */
 export function noteSurplus(group: KeyGroup, command: BareCommand): void {
-  const { style, atUs, sinceRefusalUs, isSettled, isFromTaker } = command;
-  const hasRetried = (command.refused?.lastUs ?? 0) > atUs && command.refused?.isRandom;
-  if (sinceRefusalUs < FOLLOW_UP_US && !hasRetried) learn(group, 'cleansUp', true, atUs);
-  else if (isSettled && (isFromTaker || ++group.foreignCommands % FEW === 0))
+  const { style, atUs, refused, sinceRefusalUs, isSettled, isFromTaker } = command;
+  const hasRetried = (refused?.lastUs ?? 0) > atUs && refused?.isRandom;
+  if (refused && sinceRefusalUs < FOLLOW_UP_US && !hasRetried) {
+    refused.cleanedUpUs = atUs;
+    learn(group, 'cleansUp', true, atUs);
+  } else if (isSettled && (isFromTaker || ++group.foreignCommands % FEW === 0))
     learn(group, style === 'read' ? 'hasOtherReads' : 'hasOtherReleases', true, atUs);
 }
 

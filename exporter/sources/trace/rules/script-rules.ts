@@ -407,7 +407,7 @@ function applyIfUnmatched(
     lock.group.releasesBy === undefined && roleOfShape(script, operations, token) === 'release';
   if (token === undefined || !(knownRole || isRelease(token))) return false;
   const holder = holderOfWrapped(step, token);
-  if (holder) emitUnmatched(step, 'wrong_token', holder);
+  if (holder) emitUnmatched(step, 'wrong_token', { holder });
   else if (hold === undefined) applyUnmatched(step, token);
   return holder !== undefined || hold === undefined;
 }

@@ -154,6 +154,8 @@ export interface InferredHold extends Identity {
   readonly isDoubtful?: boolean;
   /** Our copy may have mistaken a command, so a later release on its connection may be another's. */
   isAmbiguous?: boolean;
+  /** Failed calls of its connection whose usual release had not come when they ended. */
+  failedCalls?: readonly OpenCall[];
   /** An excerpt has not shown that the lock was free at its grant. */
   wasInDoubt?: boolean;
   /** Its connection has made another attempt since. Known only in an excerpt. */
@@ -256,4 +258,8 @@ export function copyOf(text: string): string {
 
 export function hostOf(client: string): string {
   return client.slice(0, client.lastIndexOf(':'));
+}
+
+export function owesCleanUp(call: OpenCall | undefined): boolean {
+  return call !== undefined && call.cleanedUpUs === undefined;
 }

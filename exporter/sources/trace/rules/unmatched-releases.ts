@@ -39,12 +39,19 @@ export function applyUnmatched(step: Step, token: string): void {
   else if (command.isSettled && !lock.lapsed.some(({ token }) => token === undefined)) {
     // The holder's own release shows that this was another's, so it is suspected only until then.
     const holder = live.find((hold) => !hold.isShared && hostOf(hold.client ?? '') === hostOf(client));
-    emitUnmatched(step, holder ? 'wrong_token' : 'not_holder', holder);
+    emitUnmatched(step, holder ? 'wrong_token' : 'not_holder', { holder });
   }
 }
 
 /** @param holder the hold that the release was probably meant for */
-export function emitUnmatched(step: Step, cause: UnmatchedCause, holder?: InferredHold): void {
+export function emitUnmatched(
+  step: Step,
+  cause: UnmatchedCause,
+  {
+    holder,
+    isPlainDelete = false,
+  }: { readonly holder?: InferredHold | undefined; readonly isPlainDelete?: boolean } = {},
+): void {
   const { lock, holds, groups, atUs } = step;
   if (holder?.isMuted) return;
   if (holder) holds.announce(lock, holder);
@@ -53,6 +60,7 @@ export function emitUnmatched(step: Step, cause: UnmatchedCause, holder?: Inferr
     kind: 'unmatched_release',
     atUs,
     cause,
+    isPlainDelete,
     owner: holder?.owner,
   });
 }

@@ -48,6 +48,7 @@ function start(yaml = '', wallMs = 1_796_000_000_000) {
     selection.lockKeys.matches(bytes(key)) ? selection.classify(Buffer.from(key)) : undefined;
   return {
     discovery,
+    selection,
     coverage,
     state,
     see,
@@ -671,4 +672,19 @@ it('finds a token in quotes, and keeps no value', () => {
   story.use(['refund:1', 'refund:2'], () => `"${UUID}"`);
   expect(story.file().keyPatterns).toEqual(['refund:*']);
   expect(JSON.stringify(story.seen.families())).not.toContain(UUID);
+});
+
+it.each([
+  ['sms:1', undefined, true],
+  ['sms_lock:1', '341932', false],
+])('the value of the deleted key %s names the holder %s', (key, name, isLikeData) => {
+  const { discovery, selection, see, resourceOf } = start();
+  for (const _ of range(12)) {
+    discovery.uses.written(key, 'if_missing');
+    discovery.uses.deleted({ key, owner: 'one', leaseMs: 5000, isByTaker: true, wasRead: false });
+  }
+  see(() => {});
+  const lock = selection.recognizer.recognise(key, { type: 'string', reply: Buffer.from('341932') });
+  expect(lock?.holders).toEqual([{ token: '341932', name }]);
+  expect(discovery.unlisted(resourceOf(key) ?? '')).toMatchObject({ isLikeData });
 });

@@ -36,6 +36,7 @@ function makeOverruns(limits: UnreleasedLimits = {}) {
       leaseUse: store.leaseUse,
       kindOf: () => 'mutex',
       meaningOf: () => 'unreleased',
+      mayBeData: () => false,
       isMutex: () => true,
       onProven: () => {},
       onGuessedExpiry: () => {},

@@ -362,3 +362,16 @@ it('an expiry after a release with a wrong token is in no counter that pages', a
   for (const family of ['lost', 'release_not_owned', 'overruns', 'observed_unreported_expired'])
     expect([family, (await total(`${family}_total`)) ?? 0]).toEqual([family, 0]);
 });
+
+it('a plain DEL too many is an unknown end, because the first may have freed a held lock', async () => {
+  const { see, total } = traced('always');
+  see({
+    kind: 'unmatched_release',
+    ...KEY,
+    cause: 'not_holder',
+    owner: undefined,
+    isPlainDelete: true,
+    atUs: at(0),
+  });
+  expect(await total('observed_unknown_ends_total')).toBe(1);
+});

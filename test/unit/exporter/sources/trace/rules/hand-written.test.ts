@@ -86,6 +86,15 @@ describe('a release without a token, after a lock has expired', () => {
     );
   });
 
+  it.each([
+    ['may still come', [], 2500, LIKELY],
+    ['may still come, long after its call', [], 20_000, LIKELY],
+    ['has come', ['201 1 get k'], 20_000, PROVEN],
+  ])('where refused callers release too, and such a release %s', (_, lines, ms, expected) => {
+    const refusals = [1, 2, 3].flatMap((n) => [`${n}0 2 ${take(B + n)}`, `${n}1 2 get k`]);
+    expect(play(BY.get, [GRANT, ...refusals, `200 1 ${take(B)}`, ...lines, `${ms} 1 get k`])).toBe(expected);
+  });
+
   it('proves nothing where free locks are deleted too', () => {
     expect(play(BY.del, ['-500 2 del k', GRANT, '2000 1 del k'])).toBe(`not_holder ${LIKELY}`);
   });
@@ -131,6 +140,10 @@ describe('a lock that somebody else deletes', () => {
     for (const ms of [500, 40_000, 300_000])
       expect(play(BY.script, [GRANT, ...lines, `${ms} 1 ${vainScript(A)}`])).toBe('lost:release:token');
     expect(play(BY.script, [GRANT, ...lines])).toBe('');
+  });
+
+  it('is lost after a DEL of the application that lacks the usual GET', () => {
+    expect(play(BY.get, [GRANT, '100 2 del k', '500 1 get k'])).toBe(PROVEN);
   });
 
   it.each(['del', 'get'] as const)('is lost when its holder sends its usual %s', (recipe) => {

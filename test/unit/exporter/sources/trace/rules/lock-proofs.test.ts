@@ -80,6 +80,7 @@ it.each([
     [take(0), '8 1 watch job', '9 1 get job', '10 1 del job'],
     { wasRead: true, owner: ownerDigest(A) },
   ],
+  ['the check of a one-time code', [take(0, '341932'), '9 1 get job', '10 1 del job'], { wasRead: false }],
   ['another connection', [take(0), '10 2 del job'], { isByTaker: false }],
 ])('reports a key that is deleted by %s', (_, lines, hold) => {
   expect(play(lines).deleted).toMatchObject([hold]);
