@@ -392,13 +392,16 @@ export class Store implements ReportPort {
    * lost lock would page.
    */
   describe(figures: CountedFigures): ResourceFigures {
-    const { resource, notOwned, lost } = figures;
+    const { resource, notOwned, lost, expired } = figures;
+    // No counter has these expiries, because the alerts could page for them.
+    const unfreed = this.#observed.wrongTokens.recent(this.#context.clock.monoMs());
     const reason = this.sampling?.tracing.state().reason ?? 'ok';
     const { library } = this.coverage.of(resource);
     const { reason: _, ...paging } = this.#paging.of(resource);
     return {
       ...figures,
       ...(this.#reach.hasUnfollowed(resource) && { notOwned: notOwned || null, lost: lost || null }),
+      expired: expired === null ? null : expired + sumBy(unfreed, (name) => Number(name === resource)),
       traceProblem: reason === 'ok' ? null : reason,
       library: library ?? null,
       ...(isGuess(library, this.settings.locksOf) && { isLibraryGuessed: true }),
