@@ -14,6 +14,11 @@ const SAVED_COUNTERS = VERDICT_COUNTERS.filter(({ count }) => count !== 'unwatch
 
 type Totals = ReadonlyMap<string, ResourceTotals>;
 
+interface Step {
+  readonly atMs: number;
+  readonly totals: Totals;
+}
+
 /** Counter increases in each 30 s step of the last 15 minutes, the oldest first. */
 export interface RecentCounts {
   readonly periodMs: number;
@@ -32,36 +37,39 @@ interface HistoryContext {
  */
 export class CountHistory {
   readonly #context: HistoryContext;
-  /** The counters at the start of each step, the oldest first. */
-  #marks: { readonly atMs: number; readonly totals: Totals }[];
+  /** The increases in each finished step, the oldest first. */
+  #finished: Step[] = [];
+  /** The start of the running step, and the counters at that time. */
+  #running: Step;
 
   constructor(context: HistoryContext, nowMs: number) {
     this.#context = context;
-    this.#marks = [{ atMs: nowMs, totals: new Map() }];
+    this.#running = { atMs: nowMs, totals: new Map() };
   }
 
   /** Length of the period that the history covers. */
   periodMs(nowMs: number): number {
-    return nowMs - (this.#marks[0]?.atMs ?? nowMs);
+    return nowMs - (this.#finished[0] ?? this.#running).atMs;
   }
 
-  /** Takes a snapshot of the counters if `STEP_MS` has passed since the last one. Call it every second. */
+  /** Finishes the running step once it has lasted `STEP_MS`. Call it every second. */
   tick(nowMs: number): void {
-    const lastMs = this.#marks.at(-1)?.atMs ?? nowMs;
+    const lastMs = this.#running.atMs;
     const due = Math.floor((nowMs - lastMs) / STEP_MS);
     if (due < 1) return;
     const totals = this.#context.readTotals();
     // Several steps may be due if the process was paused.
-    for (let step = Math.max(1, due - STEPS); step <= due; step += 1)
-      this.#marks.push({ atMs: lastMs + step * STEP_MS, totals });
-    this.#marks = this.#marks.slice(-STEPS);
+    for (let step = Math.max(1, due - STEPS); step <= due; step += 1) {
+      this.#finished.push(this.#runningUntil(totals));
+      this.#running = { atMs: lastMs + step * STEP_MS, totals };
+    }
+    this.#finished = this.#finished.slice(1 - STEPS);
   }
 
   /** The counters' increases in each 30 s step, for each resource and for the whole store. */
   recent(nowMs: number): RecentCounts {
-    const all = [...this.#marks.map(({ totals }) => totals), this.#context.readTotals()];
-    const stepsOf = (resource: string) =>
-      all.slice(1).map((end, at) => increase(all[at]?.get(resource) ?? {}, end.get(resource) ?? {}));
+    const all = this.#steps();
+    const stepsOf = (resource: string) => all.map(({ totals }) => totals.get(resource) ?? {});
     const resources = this.#context.coverage.shown().map(([resource]) => resource);
     return {
       periodMs: this.periodMs(nowMs),
@@ -73,11 +81,10 @@ export class CountHistory {
    * For each resource, the `SAVED_COUNTERS` that rose in the last 15 minutes, each with the start of the last 30 s step
    * in which it rose.
    */
-  lastRisen(nowMs: number): ReadonlyMap<string, readonly (readonly [CountName, monoMs: number])[]> {
-    const marks = [...this.#marks, { atMs: nowMs, totals: this.#context.readTotals() }];
+  lastRisen(): ReadonlyMap<string, readonly (readonly [CountName, monoMs: number])[]> {
+    const all = this.#steps();
     const risenOf = (resource: string, { count }: VerdictCounter) => {
-      const valueAt = (at: number) => marks[at]?.totals.get(resource)?.[count] ?? 0;
-      const step = this.#marks.findLast((_, at) => valueAt(at + 1) > valueAt(at));
+      const step = all.findLast(({ totals }) => totals.get(resource)?.[count]);
       return step ? [[count, step.atMs] as const] : [];
     };
     return new Map(
@@ -85,6 +92,18 @@ export class CountHistory {
         .shown()
         .map(([resource]) => [resource, SAVED_COUNTERS.flatMap((counter) => risenOf(resource, counter))]),
     );
+  }
+
+  #steps(): Step[] {
+    return [...this.#finished, this.#runningUntil(this.#context.readTotals())];
+  }
+
+  #runningUntil(end: Totals): Step {
+    const { atMs, totals: start } = this.#running;
+    return {
+      atMs,
+      totals: new Map([...end].map(([name, own]) => [name, increase(start.get(name) ?? {}, own)])),
+    };
   }
 
   figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {

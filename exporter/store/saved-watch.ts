@@ -66,7 +66,7 @@ export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
   const { settings, sampling, coverage, history, discovery } = store;
   const open = settings.revealKeys ? [...(sampling?.watch.openHolds() ?? [])] : [];
   const oldest = open.sort((a, b) => a.key.heldSince.monoMs - b.key.heldSince.monoMs).slice(0, MAX_HOLDS);
-  const risen = history.lastRisen(clock.monoMs());
+  const risen = history.lastRisen();
   const wallOf = (monoMs: number) => Math.floor((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
   const resources = [...coverage.all].flatMap(([resource, record]) => {
     const { library, leaseMs, isMarked, habits, earlierCounts, sources } = record;

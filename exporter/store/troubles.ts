@@ -208,6 +208,7 @@ function areCallsFailing(
   return Object.keys(steps.at(-1)?.byMode ?? {}).some((mode) => {
     if (mode === TRACED_MODE && !suffers) return false;
     const ofMode = steps.map(({ byMode }) => byMode?.[mode] ?? {});
+    if (sumOf(ofMode, 'failedCalls') === 0) return false;
     return ofMode.some((_, at) => {
       const window = ofMode.slice(at, at + failingWindowMs / STEP_MS);
       const calls = sumOf(window, 'calls');
