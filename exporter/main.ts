@@ -26,6 +26,7 @@ import type { Surroundings } from './sources/redis-sources.js';
 import { statusOfStores } from './store/status.js';
 import type { Store } from './store/store.js';
 import { Stores } from './store/stores.js';
+import { publishVerdicts } from './store/verdict-gauge.js';
 import { addPages } from './web/pages.js';
 
 export interface ExporterContext extends Surroundings {
@@ -58,6 +59,7 @@ export interface RunningExporter {
 
 /** How long clients are asked to come back later before nobody answers them: one round of their retries. */
 const REFUSE_MS = 1000;
+const VERDICT_MAX_AGE_MS = 4000;
 const CLOSE_GRACE_MS = 1000;
 const WHAT_THE_TRACE_ADDS =
   'With --trace auto, late holders also page where connections come and go, and failed calls and "unlock returned 0" are counted.';
@@ -113,6 +115,7 @@ class Exporter implements RunningExporter {
   metricsAddress = '';
   localAddress = '';
   #phase: 'starting' | 'serving' | 'closing' = 'starting';
+  #judgedMs = Number.NEGATIVE_INFINITY;
   #refusedMs: number | undefined;
   #stopped: Promise<void> | undefined;
   #reloaded: Promise<void> = Promise.resolve();
@@ -252,6 +255,7 @@ class Exporter implements RunningExporter {
       countRefusal: this.#refusalCounter('metrics'),
       renderMetrics: (connection) => {
         metrics.setProducers(ingest.forgetIdle());
+        this.#publishVerdicts();
         return finalScrape.render(connection);
       },
       scraped: (connection) => finalScrape.scraped(connection),
@@ -259,6 +263,19 @@ class Exporter implements RunningExporter {
       logins: this.#logins,
       isReady: () => this.#phase === 'serving',
     });
+  }
+
+  /** Judging reads every resource and held lock, so scrapes in quick succession share one result. */
+  #publishVerdicts(): void {
+    const { clock } = this.#context;
+    const { stores, ingest } = this.#parts;
+    if (clock.monoMs() - this.#judgedMs < VERDICT_MAX_AGE_MS) return;
+    this.#judgedMs = clock.monoMs();
+    try {
+      publishVerdicts(stores, ingest.producersByStore(), clock);
+    } catch (error) {
+      this.#onInternalError(error);
+    }
   }
 
   #localApp(): RequestListener {

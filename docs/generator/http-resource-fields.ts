@@ -83,6 +83,7 @@ const ADVICE = ['text', 'The next step.'] as const;
 
 export const REASON_FIELDS: Fields<Reason> = {
   answer: ['word', '`unsafe`, `unknown` or `trouble`.'],
+  code: ['word', 'The label `reason` of [`redis_lock_verdict`](panels.md#reasons-of-the-verdict).'],
   statement: STATEMENT,
   advice: ADVICE,
   store: STORE,

@@ -4,6 +4,7 @@ import { type Teams, teamOf } from '../config/teams.js';
 import { groupBy, MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
+import { REASONS, type ReasonCode } from '../model/reasons.js';
 import type { UnmatchedCause } from '../model/traced-events.js';
 import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
 import {
@@ -189,6 +190,9 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       });
       policy.resource_library_info.publish(libraries);
     },
+    /** Replaces the reasons of the verdict, for all resources. */
+    publishVerdict: (all: readonly (readonly [resource: string, reason: ReasonCode])[]) =>
+      own.verdict.publish(all.map((values) => ({ values, value: REASONS[values[1]].rank }))),
     /** Replaces, for all resources, whether a loss would page. */
     publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
       policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),

@@ -1,6 +1,6 @@
 import type { CountName } from './counts.js';
 
-// The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and the dashboards turn it into PromQL.
+// The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and `reasons.ts` ranks its reasons.
 
 /**
  * The answers to "are the locks safe?", the worst first. `safe`: every hold was released in time, and none can have been
@@ -21,11 +21,14 @@ export interface Wording {
 /** A count that is not 0 in a safe resource. Only `unsafe` ones apply to a resource that is meant to expire. */
 export interface VerdictCounter extends Wording {
   readonly count: CountName;
+  /** Its row in `reasons.ts`. */
+  readonly code: string;
   readonly answer: 'unsafe' | 'unknown';
 }
 
 const CHECK_WRITES = 'Check the writes of the resource, and compare its lease with its slowest work.';
 const LOST = {
+  code: 'lost',
   answer: 'unsafe',
   statement: 'a holder lost its lock',
   brief: 'locks were lost',
@@ -34,9 +37,10 @@ const LOST = {
 const CUT_OFF = 'Cut clients off from the old master, then check what both holders wrote.';
 
 /** Every end of a hold other than a release in time raises one of these counts. The gravest comes first. */
-export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
+export const VERDICT_COUNTERS = [
   {
     count: 'overlaps',
+    code: 'overlap',
     answer: 'unsafe',
     statement: 'two holders overlapped in one lock',
     brief: 'two held one lock',
@@ -44,6 +48,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'splitBrains',
+    code: 'split_brain',
     answer: 'unsafe',
     statement: 'two Redis masters granted the same lock',
     brief: 'two masters granted it',
@@ -51,6 +56,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'duplicates',
+    code: 'duplicate',
     answer: 'unsafe',
     statement: 'an action ran twice',
     brief: 'an action ran twice',
@@ -60,13 +66,15 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   { count: 'notOwned', ...LOST },
   {
     count: 'overruns',
+    code: 'lost',
     answer: 'unsafe',
     statement: 'a holder outlived its lock',
-    brief: 'a holder overran',
+    brief: LOST.brief,
     advice: CHECK_WRITES,
   },
   {
     count: 'fenceRegressions',
+    code: 'fence_regression',
     answer: 'unsafe',
     statement: 'a fencing number went back',
     brief: 'a fence went back',
@@ -74,6 +82,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'likelySplitBrains',
+    code: 'likely_split_brain',
     answer: 'unknown',
     statement: 'two Redis masters probably granted the same lock',
     brief: 'two masters are likely',
@@ -81,6 +90,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'likelyLost',
+    code: 'likely_lost',
     answer: 'unknown',
     statement: 'a holder probably lost its lock',
     brief: 'a loss is likely',
@@ -88,6 +98,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'expired',
+    code: 'expired',
     answer: 'unknown',
     statement: 'a lock expired, and its holder may have kept working',
     brief: 'locks expired',
@@ -95,6 +106,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'abandoned',
+    code: 'abandoned',
     answer: 'unknown',
     statement: 'a holder stopped reporting while it held a lock',
     brief: 'a holder fell silent',
@@ -102,6 +114,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'zombieRenewals',
+    code: 'zombie_renewal',
     answer: 'unknown',
     statement: 'a lock was renewed after its release',
     brief: 'renewed after release',
@@ -109,6 +122,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'missingEvents',
+    code: 'missing_events',
     answer: 'unknown',
     statement: 'events of lock clients were dropped or refused',
     brief: 'events are missing',
@@ -116,6 +130,7 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'unknownEnds',
+    code: 'unknown_ends',
     answer: 'unknown',
     statement: 'a lock disappeared, and may have been released or lost',
     brief: 'some ends were missed',
@@ -123,12 +138,13 @@ export const VERDICT_COUNTERS: readonly VerdictCounter[] = [
   },
   {
     count: 'unwatchedS',
+    code: 'gap',
     answer: 'unknown',
     statement: 'locks were not monitored for a while, and some may have been lost',
     brief: 'not monitored for a while',
     advice: 'Read in the exporter’s log why Redis was not monitored.',
   },
-];
+] as const satisfies readonly VerdictCounter[];
 
 /** Limits that the verdict shares with the alerts. `alerts/source/thresholds.ts` gives their reasons. */
 export const TROUBLE_LIMITS = {

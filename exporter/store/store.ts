@@ -208,6 +208,10 @@ export class Store implements ReportPort {
     this.#connect();
   }
 
+  get metrics(): StoreMetrics {
+    return this.#context.metrics;
+  }
+
   /** Starts reading Redis, and the timer that calls {@link tick}. Restore the state file first. */
   start(): void {
     this.#tickLater();

@@ -1,5 +1,5 @@
 import type { StoreMetrics } from '../metrics/recorder.js';
-import { groupBy, sumBy } from '../model/basics.js';
+import { groupBy, MS_PER_SECOND, sumBy } from '../model/basics.js';
 import { countWaiters, partiesOf } from './held-locks.js';
 import { findTroubledKeys } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
@@ -20,7 +20,9 @@ export function publishTroubles(
   metrics: Pick<StoreMetrics, 'publishBlocked' | 'publishRefusals'>,
 ): void {
   metrics.publishRefusals(sampled?.sources.blocks.refusals() ?? []);
-  metrics.publishBlocked(sampled ? [...troubledKeys(sampled), ...waiters(sampled)] : []);
+  metrics.publishBlocked(
+    sampled ? [...troubledKeys(sampled), ...waiters(sampled), ...oldestMutexes(sampled)] : [],
+  );
 }
 
 function troubledKeys(sampled: SampledStore) {
@@ -50,5 +52,16 @@ function waiters({ sources, monoMs }: SampledStore) {
   return [...groupBy(known, ({ resource }) => resource)].map(([resource, locks]) => ({
     resource,
     waiters: sumBy(locks, ({ count }) => count),
+  }));
+}
+
+function oldestMutexes({ sources, uses, monoMs }: SampledStore) {
+  const sinceMs = new Map<string, number>();
+  for (const key of sources.view.values())
+    if (key.heldSince.monoMs < (sinceMs.get(key.resource) ?? Infinity) && uses.ofKey(key).use === 'mutex')
+      sinceMs.set(key.resource, key.heldSince.monoMs);
+  return [...sinceMs].map(([resource, ms]) => ({
+    resource,
+    oldestMutexHoldS: Math.max(0, monoMs - ms) / MS_PER_SECOND,
   }));
 }

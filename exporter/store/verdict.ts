@@ -6,6 +6,7 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import { WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy } from '../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../model/figures.js';
+import type { ReasonCode } from '../model/reasons.js';
 import { ANSWERS, type Answer, VERDICT_COUNTERS } from '../model/verdict.js';
 import { type RecentCounts, sumOf } from './figures.js';
 import type { ResourceRecord } from './records/record.js';
@@ -31,6 +32,8 @@ export interface Verdict {
 /** A reason why the locks of a Redis database, or of one resource in it, are not known to be safe. */
 export interface Reason {
   readonly answer: Exclude<Answer, 'safe' | 'unjudged'>;
+  /** The label `reason` of `redis_lock_verdict`. */
+  readonly code: ReasonCode;
   /** A clause, not a full sentence. Reasons with the same statement are shown together. */
   readonly statement: string;
   readonly advice: string;
@@ -89,8 +92,8 @@ export function judgeStore(all: VerdictInput): Verdict {
         ...emptyReasons(input),
       ];
   const troubled = troubles.map(
-    ({ statement, advice, resource }): Reason => ({
-      ...{ answer: 'trouble', statement, advice, store },
+    ({ kind, statement, advice, resource }): Reason => ({
+      ...{ answer: 'trouble', code: kind, statement, advice, store },
       ...(resource !== WHOLE_STORE && { resource }),
     }),
   );
@@ -212,6 +215,7 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
     const { id, kind, foundAtMs, resource } = latest;
     return {
       ...judgeFinding(latest),
+      code: codeOf(latest),
       ...(kind === 'expired' &&
         kindOf(resource) === 'unknown' && { advice: `${judgeFinding(latest).advice} ${NAME_THE_KIND}` }),
       store,
@@ -219,6 +223,14 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
       finding: { id, kind, foundAtMs, count: group.length },
     };
   });
+}
+
+function codeOf(finding: ShownFinding): ReasonCode {
+  const { answer } = judgeFinding(finding);
+  const own = VERDICT_COUNTERS.find((one) => one.code === finding.kind && one.answer === answer);
+  if (own) return own.code;
+  if (answer === 'unsafe') return 'lost';
+  return finding.kind === 'split_brain' ? 'likely_split_brain' : 'likely_lost';
 }
 
 /**
@@ -238,20 +250,24 @@ function countedReasons(
   if (counter === undefined) return [];
   if (counter.count === 'unknownEnds' && hasGuessedExpiries?.(resource))
     return [
-      { ...unknown('some keys nearly always expire, which may be meant', NAME_THE_KIND), store, resource },
+      {
+        ...unknown('never_released', 'some keys nearly always expire, which may be meant', NAME_THE_KIND),
+        store,
+        resource,
+      },
     ];
-  const { answer, statement } = counter;
+  const { answer, code, statement } = counter;
   const advice =
     counter.count === 'expired' && kindOf(resource) === 'unknown' ? NAME_THE_KIND : counter.advice;
-  if (resource === WHOLE_STORE) return [{ answer, statement, advice, store }];
+  if (resource === WHOLE_STORE) return [{ answer, code, statement, advice, store }];
   const isExplained = found.some((one) => one.resource === resource && byAnswer(one, counter) <= 0);
-  return isExplained ? [] : [{ answer, statement, advice, store, resource }];
+  return isExplained ? [] : [{ answer, code, statement, advice, store, resource }];
 }
 
-type ReasonText = Pick<Reason, 'answer' | 'statement' | 'advice'>;
+type ReasonText = Pick<Reason, 'answer' | 'code' | 'statement' | 'advice'>;
 
-function unknown(statement: string, advice: string): ReasonText {
-  return { answer: 'unknown', statement, advice };
+function unknown(code: ReasonCode, statement: string, advice: string): ReasonText {
+  return { answer: 'unknown', code, statement, advice };
 }
 
 function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreStatus): Reason | undefined {
@@ -259,17 +275,27 @@ function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreS
   if (status === 'ok')
     return {
       store,
-      ...unknown('a node of the cluster cannot be read', 'Check the node that the exporter’s log names.'),
+      ...unknown(
+        'not_read',
+        'a node of the cluster cannot be read',
+        'Check the node that the exporter’s log names.',
+      ),
     };
   if (mode === 'off')
-    return { store, ...unknown('Redis is not read', 'Start the exporter without --sample-mode off.') };
+    return {
+      store,
+      ...unknown('sampling_off', 'Redis is not read', 'Start the exporter without --sample-mode off.'),
+    };
   if (status === 'starting')
-    return { store, ...unknown('Redis has not been read yet', 'Wait a few seconds for the first sample.') };
+    return {
+      store,
+      ...unknown('starting', 'Redis has not been read yet', 'Wait a few seconds for the first sample.'),
+    };
   const advice =
     reason === 'no_auth' || reason === 'no_permission'
       ? 'Check the exporter’s Redis user, password and permissions. Its log has the details.'
       : 'Check that Redis is up and that --redis-url is right. The exporter’s log has the details.';
-  return { store, ...unknown(`Redis cannot be read (${reason ?? status})`, advice) };
+  return { store, ...unknown('not_read', `Redis cannot be read (${reason ?? status})`, advice) };
 }
 
 function otherDatabaseReasons({ status: { store }, resource, discovery }: VerdictInput): Reason[] {
@@ -278,6 +304,7 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
     store,
     database: db,
     ...unknown(
+      'not_selected',
       `database ${db} has locks, which are not monitored`,
       `Start the exporter with the settings file that the web UI offers, or with /${db} after the address. If these locks are not yours, leave them out with --ignore.`,
     ),
@@ -286,17 +313,19 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
 
 function emptyReasons({ status: { store }, resources, resource, discovery }: VerdictInput): Reason[] {
   if (discovery?.hasScanned === false)
-    return [{ store, ...unknown('the search for locks has just begun', 'Wait a few seconds.') }];
+    return [{ store, ...unknown('starting', 'the search for locks has just begun', 'Wait a few seconds.') }];
   if (resources.length > 0) return [];
   const text =
     resource === undefined
       ? unknown(
+          'no_lock',
           NO_LOCK,
           discovery
             ? 'Use your application. The exporter keeps looking, and shows its locks here.'
             : 'Start the exporter with --discover, so that it finds your locks.',
         )
       : unknown(
+          'no_lock',
           'no lock of this resource has been seen since the exporter started',
           'Check the name of the resource, and that this is the exporter that reads its Redis.',
         );
@@ -317,6 +346,7 @@ function sourceReason(
       store,
       resource,
       ...unknown(
+        'not_selected',
         'locks were found that are not monitored',
         `The search cannot select them, because ${unselected.why}. Select them with --key-pattern, or leave them out with --ignore.`,
       ),
@@ -329,6 +359,7 @@ function sourceReason(
       store,
       resource,
       ...unknown(
+        'only_scanned',
         'locks are only sampled, so most expiries would be missed',
         'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why Redis does not report changes of these keys.',
       ),
@@ -338,6 +369,7 @@ function sourceReason(
     store,
     resource,
     ...unknown(
+      'not_reported',
       'a lock client does not report to this exporter',
       'Open the page of the exporter that it reports to, or give the client an emitter.',
     ),

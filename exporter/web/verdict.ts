@@ -20,7 +20,7 @@ const OPENINGS = {
 
 /** Reasons, troubles or warnings with one statement. */
 type Group = readonly [Line, ...Line[]];
-type Line = Omit<Reason, 'answer'> &
+type Line = Omit<Reason, 'answer' | 'code'> &
   Partial<Pick<Reason, 'answer'> & Pick<Trouble, 'kind' | 'held' | 'cycle' | 'free'>>;
 
 /** The answer that a page shows first. Work that hangs now matters more than a doubt about the past. */

@@ -95,6 +95,8 @@ export const REAL_TIME: Required<Mask> = {
   series: (name, value) => {
     // The recording of the client has these series, which count batches and requests.
     if (name.startsWith('redis_lock_exporter_') && value === '0') return undefined;
+    // It may be a few seconds old. The verdict of the web UI is recorded instead.
+    if (name.startsWith('redis_lock_verdict')) return undefined;
     // Whether a hold outlasted its lease does not depend on the speed of the machine. Other buckets do.
     if (name.includes('_bucket{')) return /le="1\.001"|renewals_per_hold/.test(name) ? value : undefined;
     return MEASURED_SERIES.test(name) ? '*' : value;

@@ -151,6 +151,14 @@ export const STORE_FAMILIES = {
     labels: ['store', 'mode', 'team'],
     help: 'Always 1; one series for each store of this exporter, with its --sample-mode: sweep (also for watch), held or off. The label team is absent without --team.',
   },
+  verdict: {
+    sources: [],
+    type: 'gauge',
+    created: 'lazy',
+    unit: 'rank',
+    labels: ['store', 'resource', 'reason'],
+    help: 'The verdict of the web UI on the last 15 minutes, with one series for each reason. The value ranks the reason: from 500 unsafe, from 400 work is blocked, from 300 not known, from 200 at risk, from 100 safe, and 0 not judged. A reason that concerns no known resource lacks that label.',
+  },
   state_file_up: {
     ...GAUGE,
     created: 'lazy',

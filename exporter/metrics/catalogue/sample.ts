@@ -112,6 +112,14 @@ export const SAMPLE_FAMILIES = {
     merge: Math.max,
     value: { resource: ({ oldestRenewedHoldS }) => oldestRenewedHoldS },
   },
+  oldest_mutex_hold_seconds: {
+    ...RESOURCE_GAUGE,
+    created: 'lazy',
+    unit: 'seconds',
+    help: 'The same as redis_lock_oldest_hold_seconds of the keys that are taken for mutexes, so without leaders, throttles and markers. Absent without any.',
+    merge: Math.max,
+    value: { blocked: ({ oldestMutexHoldS }) => oldestMutexHoldS },
+  },
   observed_renewals_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,

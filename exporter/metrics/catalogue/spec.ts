@@ -40,11 +40,12 @@ export interface KeyStandings {
   readonly orphans: number | undefined;
 }
 
-/** Locks of one resource that need attention, by their trouble, or the callers that wait for its locks. */
+/** Locks of one resource that need attention, by their trouble; the callers that wait; or its longest running work. */
 export interface BlockedLocks {
   readonly resource: string;
   readonly troubled?: Readonly<Record<string, number>>;
   readonly waiters?: number;
+  readonly oldestMutexHoldS?: number;
 }
 
 export type HotLockValues = Omit<
@@ -68,7 +69,15 @@ export const METRIC_PREFIX = 'redis_lock_';
  * Unit of a value. `seconds`: a duration; `timestamp_seconds`: seconds since the epoch; `ratio`: a share, which may
  * exceed 1; `boolean`: 0 or 1; `info`: always 1, the facts are in the labels; `count`: a number of things.
  */
-export type Unit = 'seconds' | 'timestamp_seconds' | 'ratio' | 'count' | 'boolean' | 'info' | 'bytes';
+export type Unit =
+  | 'seconds'
+  | 'timestamp_seconds'
+  | 'ratio'
+  | 'count'
+  | 'boolean'
+  | 'info'
+  | 'bytes'
+  | 'rank';
 
 /** When series are created. `eager`: as soon as their resource, store or process is known. `lazy`: on first use. */
 type Creation = 'eager' | 'lazy';

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { overviewPage } from '../../../../exporter/web/overview.js';
+import { readSeries } from '../metrics/page-reader.js';
 import { simulatedStore } from './simulated-store.js';
 
 const MINUTE_MS = 60_000;
@@ -67,11 +68,17 @@ describe('a leader', () => {
   );
 
   it('is judged apart from a mutex in the same resource', async () => {
-    const { usual, keep, troubles, uses } = await start();
+    const { usual, keep, troubles, uses, metrics } = await start();
+    const oldestS = async () =>
+      (await readSeries(metrics)).get(
+        'redis_lock_oldest_mutex_hold_seconds{store="default",resource="default"}',
+      );
     await usual('lock:report');
     await keep(LEADER, 10 * MINUTE_MS, RENEWING);
     expect([troubles(), uses()]).toEqual([[], ['leader', 'mutex']]);
+    expect(await oldestS()).toBeUndefined();
     await keep('lock:report', 2 * MINUTE_MS, RENEWING);
+    expect(Math.round(((await oldestS()) ?? 0) / 60)).toBe(2);
     expect(troubles()).toEqual(['stuck']);
   });
 

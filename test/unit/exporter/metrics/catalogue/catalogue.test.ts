@@ -24,6 +24,7 @@ const SUFFIX: Record<FamilySpec['unit'], RegExp> = {
   timestamp_seconds: /_timestamp_seconds$/,
   ratio: /_ratio$/,
   count: /^(?!.*_(seconds|ratio|bytes|info)$)/,
+  rank: /_verdict$/,
   boolean: /(_up|_truncated|_incomplete|_watching|_tracing|_listed|_only|_successful|_would_page|_expected)$/,
   info: /_info$/,
   bytes: /_bytes(_total)?$/,
@@ -113,7 +114,7 @@ describe('the page and the catalogue agree', () => {
       ],
     });
     metrics.publishSample(sample);
-    metrics.publishBlocked([{ resource: 'stock', troubled: { stuck: 1 }, waiters: 2 }]);
+    metrics.publishBlocked([{ resource: 'stock', troubled: { stuck: 1 }, waiters: 2, oldestMutexHoldS: 3 }]);
     metrics.publishRefusals([{ cause: 'readonly', risingMs: 0 }]);
     metrics.watchChanged('ok', 1_796_000_000_000);
     for (const kind of ['ghost_holder', 'zombie_renewal', 'fence_regression'] as const)
@@ -134,6 +135,7 @@ describe('the page and the catalogue agree', () => {
       () => true,
     );
     metrics.publishExpectedRefusals([['stock', true]]);
+    metrics.publishVerdict([['stock', 'safe']]);
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishSaving('ok');
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);

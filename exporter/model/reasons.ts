@@ -1,0 +1,117 @@
+import type { CountName } from './counts.js';
+import { TROUBLES, type TroubleKind, UNJUDGED, VERDICT_COUNTERS } from './verdict.js';
+
+/** One reason for a verdict, as `redis_lock_verdict` and the dashboards show it. */
+export interface ReasonRow {
+  /** The value of the gauge; larger is more urgent. Ranks never change, because Prometheus stores them. */
+  readonly rank: number;
+  readonly text: string;
+  readonly advice: string;
+  /** It only says that one exporter cannot see the locks, so it does not count where another can. */
+  readonly isLocal?: true;
+}
+
+/** The lowest rank of each level. As in the web UI, work that is blocked now comes before a doubt about the past. */
+export const LEVELS = { unsafe: 500, blocked: 400, unknown: 300, risk: 200, safe: 100 } as const;
+
+function unknown(rank: number, brief: string, advice: string): ReasonRow {
+  return { rank, text: `Not known: ${brief}`, advice };
+}
+
+function local(rank: number, brief: string, advice: string): ReasonRow {
+  return { ...unknown(rank, brief, advice), isLocal: true };
+}
+
+function trouble(rank: number, kind: TroubleKind): ReasonRow {
+  return { rank, text: `Needs attention: ${TROUBLES[kind].brief}`, advice: TROUBLES[kind].advice };
+}
+
+function counted(rank: number, name: CountName): ReasonRow {
+  const counter = VERDICT_COUNTERS.find(({ count }) => count === name);
+  if (counter === undefined) throw new Error(`the verdict does not read the count ${name}`);
+  const { answer, brief, advice } = counter;
+  return answer === 'unsafe' ? { rank, text: `Unsafe: ${brief}`, advice } : unknown(rank, brief, advice);
+}
+
+/** The reasons that an exporter publishes, by the value of the label `reason`. */
+export const REASONS = {
+  overlap: counted(550, 'overlaps'),
+  split_brain: counted(540, 'splitBrains'),
+  duplicate: counted(530, 'duplicates'),
+  lost: counted(520, 'lost'),
+  fence_regression: counted(510, 'fenceRegressions'),
+  refusing: trouble(490, 'refusing'),
+  deadlock: trouble(480, 'deadlock'),
+  stuck: trouble(470, 'stuck'),
+  left_over: trouble(460, 'left_over'),
+  overdue: trouble(450, 'overdue'),
+  dead_waiters: trouble(440, 'dead_waiters'),
+  wrong_token: trouble(430, 'wrong_token'),
+  saturated: {
+    rank: 425,
+    text: 'Saturated: a lock is nearly always held',
+    advice: 'Split the lock into several keys, or shorten the work under it. The web UI names its key.',
+  },
+  failing_calls: trouble(420, 'failing_calls'),
+  blocking: trouble(410, 'blocking'),
+  not_read: unknown(380, 'a Redis is not read', 'Check Redis, and the exporter’s password and rights.'),
+  likely_split_brain: counted(370, 'likelySplitBrains'),
+  likely_lost: counted(365, 'likelyLost'),
+  expired: counted(360, 'expired'),
+  abandoned: counted(355, 'abandoned'),
+  zombie_renewal: counted(350, 'zombieRenewals'),
+  missing_events: counted(345, 'missingEvents'),
+  unknown_ends: counted(340, 'unknownEnds'),
+  gap: counted(335, 'unwatchedS'),
+  not_selected: unknown(330, 'some locks are not monitored', 'The web UI offers settings that select them.'),
+  only_scanned: local(325, 'locks are only scanned', 'Use --sample-mode watch, or read why in the log.'),
+  not_reported: local(320, 'a lock client is not heard', 'Check that the clients reach their exporter.'),
+  sampling_off: local(315, 'sampling is off', 'Start the exporter without --sample-mode off.'),
+  starting: local(310, 'the exporter is starting', 'Wait a few seconds.'),
+  no_lock: local(305, 'no lock was seen', 'Use your application, and start the exporter with --discover.'),
+  never_released: unknown(
+    300,
+    'keys nearly always expire',
+    'If they are meant to expire, give the resource the kind cron.',
+  ),
+  no_expiry: trouble(220, 'no_expiry'),
+  near_lease: trouble(210, 'near_lease'),
+  safe_since_start: {
+    rank: 110,
+    text: 'Safe since monitoring began',
+    advice: 'Nothing to fix. These locks have been monitored for less than 15 minutes.',
+  },
+  safe: { rank: 100, text: 'Safe in the last 15 minutes', advice: 'Nothing to fix.' },
+  unjudged: {
+    rank: 0,
+    text: `Not judged: ${UNJUDGED}`,
+    advice: 'Nothing to fix, if these locks are really meant to expire.',
+  },
+} as const satisfies Readonly<Record<string, ReasonRow>>;
+
+export type ReasonCode = keyof typeof REASONS;
+
+/** The reasons that no exporter can know. A recording rule and the dashboards add them. */
+export const PROMETHEUS_REASONS = {
+  unsafe_earlier: {
+    rank: 395,
+    text: 'Unsafe earlier in this time range',
+    advice: 'The graphs show when. The findings in the web UI name the key and the holder.',
+  },
+  paging: { rank: 400, text: 'Needs attention: an alert pages', advice: 'Follow the runbook of the alert.' },
+  exporter_down: unknown(390, 'an exporter is down', 'Find it in Exporter health, and read its log.'),
+  exporter_old: unknown(375, 'an exporter is too old', 'Upgrade it. Exporter health shows the versions.'),
+  no_rules: {
+    rank: 190,
+    text: 'Not known: the rules are not loaded',
+    advice: 'Load the output of "redis-lock-exporter rules" into Prometheus.',
+  },
+} as const satisfies Readonly<Record<string, ReasonRow>>;
+
+/** The local reasons, as a regular expression. */
+export const LOCAL_REASONS = Object.entries<ReasonRow>(REASONS)
+  .flatMap(([code, { isLocal }]) => (isLocal ? [code] : []))
+  .join('|');
+
+/** The recording rule with the most urgent reason of each resource, over all exporters. */
+export const VERDICT_RULE = 'resource:redis_lock_verdict:max';

@@ -1,0 +1,71 @@
+import type { Clock } from '../../contract/clock.js';
+import { WHOLE_STORE } from '../metrics/totals.js';
+import { groupBy } from '../model/basics.js';
+import { RECENT_MS, STEP_MS } from '../model/figures.js';
+import type { ReasonCode } from '../model/reasons.js';
+import { blocksWork } from '../model/verdict.js';
+import { createAnswers } from './answers.js';
+import { statusOfStores } from './status.js';
+import type { Store } from './store.js';
+import type { Stores } from './stores.js';
+import { concerns, type Verdict, withoutEmpty } from './verdict.js';
+
+/**
+ * Publishes the web UI's verdict as `redis_lock_verdict`, so that the dashboards need no rules of their own for it.
+ * @param producers the number of connected lock clients, by store
+ */
+export function publishVerdicts(
+  stores: Pick<Stores, 'byName' | 'isAdded'>,
+  producers: ReadonlyMap<string, number>,
+  clock: Pick<Clock, 'monoMs' | 'wallMs'>,
+): void {
+  const all = [...stores.byName.values()];
+  // If judging fails, no old "safe" may stay behind.
+  for (const store of all) store.metrics.publishVerdict([]);
+  const each = all.flatMap((store) =>
+    statusOfStores([store], producers).stores.map((status) => createAnswers(store, clock).verdict(status)),
+  );
+  const verdicts = all.some((store) => stores.isAdded(store)) ? withoutEmpty(each) : each;
+  for (const [at, store] of all.entries()) {
+    const verdict = verdicts[at];
+    if (verdict) store.metrics.publishVerdict(reasonsByResource(verdict, store, clock.monoMs()));
+  }
+}
+
+/** A reason of the whole store stands with each of its resources, and alone only if it concerns none. */
+function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [string, ReasonCode][] {
+  const { reasons, resources } = verdict;
+  const saturated = saturatedResources(verdict, store);
+  const ofResources = resources.flatMap(({ resource, answer }) => {
+    const codes = reasons.filter((one) => concerns(one, one.store, resource)).map(({ code }) => code);
+    if (answer === 'safe') codes.push(isNew(store, resource, monoMs) ? 'safe_since_start' : 'safe');
+    if (answer === 'unjudged') codes.push('unjudged');
+    if (saturated.has(resource)) codes.push('saturated');
+    return codes.map((code): [string, ReasonCode] => [resource, code]);
+  });
+  const others = reasons
+    .filter((one) => !resources.some(({ resource }) => concerns(one, one.store, resource)))
+    // Findings may name resources beyond the limit on series.
+    .map(({ resource = WHOLE_STORE, code }): [string, ReasonCode] => [
+      store.coverage.all.has(resource) ? resource : WHOLE_STORE,
+      code,
+    ]);
+  return [...groupBy([...ofResources, ...others], String).values()].map(([first]) => first);
+}
+
+/** Whether "safe" covers less than the usual period. */
+function isNew({ history, coverage }: Store, resource: string, monoMs: number): boolean {
+  const followedMs = monoMs - (coverage.of(resource).watchedSinceMs ?? monoMs);
+  return Math.min(history.periodMs(monoMs), followedMs) < RECENT_MS - STEP_MS;
+}
+
+/** A lock that one holder keeps is not saturated: its work is long, or hangs. */
+function saturatedResources({ troubles }: Verdict, store: Store): Set<string> {
+  const hanging = new Set(troubles.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
+  return new Set(
+    store
+      .hotLocks()
+      .locks.filter(({ isSaturated, holds, lock }) => isSaturated && holds > 0 && !hanging.has(lock))
+      .map(({ resource }) => resource),
+  );
+}
