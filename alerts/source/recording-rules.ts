@@ -10,6 +10,7 @@ import {
   STORE,
 } from './promql.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
+import { verdictRule } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
 const HOUR = 60 * 60;
@@ -21,6 +22,7 @@ export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
     ...failureRules(),
     ...eventRules(),
     ...leaseRules(),
+    verdictRule(),
     {
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
