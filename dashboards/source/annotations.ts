@@ -1,8 +1,9 @@
 import { rate, sumBy } from './expressions.js';
 import type { PromAnnotation } from './grafana-types.js';
 import { COLOURS } from './meaning.js';
-import { alerts, family, target } from './metrics.js';
+import { alerts, family, lookup, target } from './metrics.js';
 import { DATA_SOURCE, type Due } from './panel-source.js';
+import { unlessOtherTeam } from './teams.js';
 
 /** How often the expression of an annotation is evaluated: an event shorter than that is still seen, counters remember. */
 const STEP = '60s';
@@ -27,8 +28,8 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
   {
     name: 'Pages',
     // One region however many fire: in an incident a region for each would drown the graphs in red.
-    expr: `max(${alerts('page="true"')})`,
-    colour: COLOURS.overlap,
+    expr: `max(${unlessOtherTeam(alerts('page="true"'))})`,
+    colour: COLOURS.bad,
     title: 'Somebody is paged',
     text: 'The overview lists the alerts',
     tags: '',
@@ -36,7 +37,7 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
   },
   {
     name: 'Restarts',
-    expr: `${target('process_start_time_seconds')} * 1000 and on (cluster, namespace, job, instance) ${family('exporter_build_info')}`,
+    expr: `${target('process_start_time_seconds')} * 1000 and on (cluster, namespace, job, instance) ${lookup('exporter_build_info')}`,
     colour: 'blue',
     title: 'Exporter started',
     text: '{{job}} {{instance}}',
@@ -46,8 +47,9 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
   },
   {
     name: 'Failovers',
-    expr: `${sumBy(['store', 'reason'], rate(family('acquire_failures_total', FAILOVER_REASONS)))} > 0 or max by (store, reason) (${family('up')}) == 0`,
-    colour: COLOURS.stolen,
+    // Grafana draws only values above 0.
+    expr: `${sumBy(['store', 'reason'], rate(family('acquire_failures_total', FAILOVER_REASONS)))} > 0 or 1 - max by (store, reason) (${family('up', 'reason!="starting"')}) > 0`,
+    colour: COLOURS.warn,
     title: 'Redis failed over or is away',
     text: '{{store}}: {{reason}}',
     tags: 'store,reason',
@@ -61,7 +63,7 @@ export function annotations(): readonly PromAnnotation[] {
     name: source.name,
     datasource: DATA_SOURCE,
     enable: true,
-    hide: false,
+    hide: true,
     iconColor: source.colour,
     target: {
       refId: 'Anno',

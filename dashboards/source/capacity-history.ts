@@ -1,25 +1,22 @@
-import { attempts } from './common-queries.js';
-import { BY_RESOURCE, increaseAtEnd, maxBy, rate, share, sumBy, topTen } from './expressions.js';
+import { attempts, busyNow, NAMED } from './common-queries.js';
+import { BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
 import { counts, family, recorded, sums } from './metrics.js';
 import type { Section } from './panel-source.js';
 import { BUSY } from './steps.js';
+import { mutexesOfTeam, ofTeam } from './teams.js';
 
-const NAMED = '{{store}} {{resource}}';
 const NO_DAYS = 'No days yet, or the daily recording rules are not loaded';
 
 /** How busy locks are over the time shown, and what that costs their callers. */
 export function busyLocks(): Section {
   const unmet = 'reason=~"contended|wait_limit|deadline"';
-  const byTime = sumBy(BY_RESOURCE, increaseAtEnd(sums('hold_seconds')));
-  const byCalls = sumBy(BY_RESOURCE, increaseAtEnd(family('acquire_total')));
   const mean = (name: string) =>
-    `${sumBy(BY_RESOURCE, rate(sums(name)))} / (${sumBy(BY_RESOURCE, rate(counts(name)))} > 0)`;
-  const hottest = maxBy(BY_RESOURCE, sumBy([...BY_RESOURCE, 'lock'], family('hot_busy_ratio')));
+    `${sumBy(ONE_RESOURCE, rate(sums(name)))}\n  / (${sumBy(ONE_RESOURCE, rate(counts(name)))} > 0)`;
   const graph = { width: 12, noData: NOTHING.traffic } as const;
   return {
-    title: 'How busy are they? The ten busiest resources',
+    title: 'How busy are they?',
     panels: [
       timeseries({
         ...graph,
@@ -29,7 +26,7 @@ export function busyLocks(): Section {
         unit: 'percentunit',
         softMax: 1,
         steps: BUSY,
-        queries: [{ legend: NAMED, expr: topTen(hottest, byTime), due: 'minutes' }],
+        queries: [{ legend: NAMED, expr: busyNow(), due: 'minutes' }],
       }),
       timeseries({
         ...graph,
@@ -41,7 +38,7 @@ export function busyLocks(): Section {
         queries: [
           {
             legend: NAMED,
-            expr: topTen(`(${mean('acquire_wait_seconds')}) / (${mean('hold_seconds')} > 0)`, byTime),
+            expr: mutexesOfTeam(`(${mean('acquire_wait_seconds')})\n/ (${mean('hold_seconds')} > 0)`),
           },
         ],
       }),
@@ -49,22 +46,24 @@ export function busyLocks(): Section {
         ...graph,
         title: 'Contention by resource',
         description:
-          'Good: low and steady. Share of acquires that met a holder and went without the lock. Rising with steady traffic: holds get longer. Near 100 % is by design for leader election and cron jobs.',
+          'Good: low and steady. Share of acquires that met a holder and went without the lock. Rising with steady traffic: holds get longer. It is high by design for a job that only one instance runs.',
         unit: 'percentunit',
         softMax: 0.05,
         queries: [
           {
             legend: NAMED,
-            expr: topTen(
-              share(sumBy(BY_RESOURCE, rate(family('acquire_failures_total', unmet))), attempts(BY_RESOURCE)),
-              byCalls,
+            expr: mutexesOfTeam(
+              share(
+                sumBy(ONE_RESOURCE, rate(family('acquire_failures_total', unmet))),
+                attempts(ONE_RESOURCE),
+              ),
             ),
           },
         ],
       }),
       timeseries({
         ...graph,
-        title: 'Skew',
+        title: 'Skew of the whole store',
         description:
           'Good: below 60 % with five resources or more. Share of a store’s acquires that go to its busiest resource or, of its ten hottest locks, to the hottest: the one to split first.',
         unit: 'percentunit',
@@ -98,11 +97,11 @@ export function growing(): Section {
         unit: 'ops',
         width: 24,
         queries: [
-          { legend: 'now', meaning: 'line', expr: attempts() },
+          { legend: 'now', meaning: 'line', expr: sumBy([], ofTeam(rate(family('acquire_total')))) },
           {
             legend: 'a week before',
             meaning: 'unknown',
-            expr: sumBy([], `rate(${family('acquire_total')}[$__rate_interval] offset 7d)`),
+            expr: sumBy([], ofTeam(`rate(${family('acquire_total')}[$__rate_interval] offset 7d)`)),
             due: 'weeks',
           },
         ],
@@ -112,61 +111,58 @@ export function growing(): Section {
 }
 
 /** The daily rules keep a sample an hour, which is too old for an instant query between two samples. */
-function daily(name: `resource:${string}`, at = ''): string {
-  return `last_over_time(${recorded(name)}[2h]${at})`;
+function daily(name: `resource:${string}`): string {
+  return `last_over_time(${recorded(name)}[2h])`;
 }
 
 /** Graphs of the daily recording rules, with one value a day. */
 export function lastDays(): Section {
   const shown = { width: 12, timeFrom: '90d', noData: NO_DAYS } as const;
-  const top = (name: `resource:${string}`) =>
-    topTen(maxBy(BY_RESOURCE, daily(name)), maxBy(BY_RESOURCE, daily(name, ' @ end()')));
-  const lost = sumBy(BY_RESOURCE, daily('resource:redis_lock_lost:increase1d'));
-  const overlaps = sumBy(BY_RESOURCE, daily('resource:redis_lock_overlaps:increase1d'));
+  const each = (name: `resource:${string}`) => maxBy(BY_RESOURCE, ofTeam(daily(name)));
+  const peak = maxBy(BY_RESOURCE, mutexesOfTeam(daily('resource:redis_lock_hot_busy_ratio:peak_hour1d')));
   return {
     title: 'The last 90 days',
+    collapsed: true,
     panels: [
       timeseries({
         ...shown,
         title: 'Busy share of the hottest lock in the peak hour of each day',
         description:
-          'Good: flat, and below 70 %. Where the trend meets 100 % is when the lock is full: plan the split before. The ten busiest resources of today.',
+          'Good: flat, and below 70 %. Where the trend meets 100 % is when the lock is full: plan the split before.',
         unit: 'percentunit',
         softMax: 1,
         steps: BUSY,
-        queries: [
-          { legend: NAMED, expr: top('resource:redis_lock_hot_busy_ratio:peak_hour1d'), due: 'daily' },
-        ],
+        queries: [{ legend: NAMED, expr: peak, due: 'daily' }],
       }),
       timeseries({
         ...shown,
-        title: 'Lost locks and overlaps of each day',
+        title: 'Lost locks of each day',
         description:
-          'Good: none. Red: overlaps; orange: lost locks. A resource that loses locks every few days has a lease that does not fit, or work that hangs.',
+          'Good: none. A resource that loses locks every few days has a lease that does not fit, or work that hangs.',
         unit: 'locale',
         bars: true,
         barEvery: '1d',
-        shades: 'stolen',
+        noData: 'None recorded',
+        shades: 'bad',
         queries: [
-          { legend: `${NAMED} lost`, expr: `${lost} > 0`, due: 'daily' },
-          { legend: `${NAMED} overlaps`, meaning: 'overlap', expr: `${overlaps} > 0`, due: 'daily' },
+          { legend: NAMED, expr: `${each('resource:redis_lock_lost:increase1d')} > 0`, due: 'daily' },
         ],
       }),
       timeseries({
         ...shown,
-        title: 'Hold P99 of each day',
+        title: 'Hold P99 of each day, estimated from buckets',
         description:
-          'Good: flat. A slow rise is a lease that will be too short one day: compare with the leases above. The ten slowest resources of today.',
+          'Good: flat. A slow rise is a lease that will be too short one day: compare with the leases above.',
         unit: 's',
-        queries: [{ legend: NAMED, expr: top('resource:redis_lock_hold_seconds:p99_1d'), due: 'daily' }],
+        queries: [{ legend: NAMED, expr: each('resource:redis_lock_hold_seconds:p99_1d'), due: 'daily' }],
       }),
       timeseries({
         ...shown,
         title: 'Acquires of each day',
         description:
-          'Good: in step with the business. The growth that the headroom has to carry; a sudden step needs an owner. The ten busiest resources of today.',
+          'Good: in step with the business. The growth that the headroom has to carry; a sudden step needs an owner.',
         unit: 'locale',
-        queries: [{ legend: NAMED, expr: top('resource:redis_lock_acquire:increase1d'), due: 'daily' }],
+        queries: [{ legend: NAMED, expr: each('resource:redis_lock_acquire:increase1d'), due: 'daily' }],
       }),
     ],
   };

@@ -1,15 +1,15 @@
 import { busyLocks, growing, lastDays } from './capacity-history.js';
-import { among, FIXED_LEASE } from './common-queries.js';
-import { BY_RESOURCE, increaseShown, maxBy, quantileShown, sumBy } from './expressions.js';
-import { RESOURCE_LINK } from './links.js';
+import { BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, quantileShown, sumBy } from './expressions.js';
+import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { counts, family } from './metrics.js';
+import { counts, family, lookup, recorded } from './metrics.js';
 import type { DashboardSource, PanelSource } from './panel-source.js';
+import { FROM_BUCKETS } from './quantile-panel.js';
 import { stat } from './stat-panel.js';
 import { BUSY, LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
+import { everMutexesOfTeam, everOfTeam, mutexesOfTeam } from './teams.js';
 
-const ROWS = 50;
 const BY_LOCK = [...BY_RESOURCE, 'lock'] as const;
 
 /** Fewer holds than this say little about their 99th percentile. */
@@ -34,27 +34,42 @@ export function capacityReview(): DashboardSource {
 }
 
 /**
- * Busy share of each hot lock without its busiest minutes, because one saturated minute is not a capacity problem. The
- * sum is over exporters, since each knows the holds of its own clients.
+ * The share of the monitored time in which the busiest lock was held. A lock has a series only while it is hot, so its
+ * sum is divided by all scrapes of its exporter. Exporters add up by the time that each ran, which is right both for
+ * sidecars and for one that replaced another.
  */
 function busy(by: readonly string[]): string {
-  const usual = `quantile_over_time(0.95, ${family('hot_busy_ratio')}[$__range])`;
-  return maxBy(by, sumBy(BY_LOCK, usual));
+  const store = lookup('store_info');
+  const exporter = ['cluster', 'namespace', 'job', 'instance', 'store'];
+  const place = ['cluster', 'namespace', 'store'];
+  const steps = (labels: readonly string[]) =>
+    `count_over_time(${maxBy(labels, store)}[$__range:$__interval])`;
+  const share = [
+    `sum_over_time(${family('hot_busy_ratio')}[$__range])`,
+    `/ on (${exporter.join(', ')}) group_left () (${sumBy(exporter, `count_over_time(${store}[$__range])`)} > 0)`,
+    `* on (${exporter.join(', ')}) group_left () ${steps(exporter)}`,
+    `/ on (${place.join(', ')}) group_left () (${steps(place)} > 0)`,
+  ].join('\n');
+  return `clamp_max(${maxBy(by, everMutexesOfTeam(sumBy([...ONE_RESOURCE, 'lock'], share)))}, 1)`;
 }
 
-function acquires(offset = ''): string {
-  return sumBy([], `increase(${family('acquire_total')}[7d]${offset})`);
+function acquires(by: readonly string[], offset = ''): string {
+  return sumBy(by, everOfTeam(`increase(${family('acquire_total')}[7d]${offset})`));
+}
+
+function p99(name: 'lease_peak_use_ratio' | 'hold_seconds'): string {
+  return maxBy(BY_RESOURCE, everOfTeam(quantileShown(0.99, name, ONE_RESOURCE)));
 }
 
 function numbers(): PanelSource[] {
   const tile = { width: 6, height: 3, noData: NOTHING.traffic } as const;
-  const tooNear = `${quantileShown(0.99, 'hold_lease_ratio', BY_RESOURCE, FIXED_LEASE)}`;
+  const tooNear = p99('lease_peak_use_ratio');
   return [
     stat({
       ...tile,
       title: 'Busiest lock',
       description:
-        'Good: below 70 %. Share of its time that the busiest single lock is held, but in its busiest minutes. What is missing to 100 % is its headroom: at 80 % a caller waits for four holds on average.',
+        'Good: below 70 %. Share of the time shown in which the busiest single lock was held. Leaders and throttles are left out. At 80 % a caller waits for four holds on average.',
       unit: 'percentunit',
       decimals: 0,
       steps: BUSY,
@@ -64,10 +79,10 @@ function numbers(): PanelSource[] {
       ...tile,
       title: 'Leases too short',
       description:
-        'Good: 0. Resources whose 99th percentile of the hold time uses more than 80 % of the lease. The last table names them.',
+        'Good: 0. Resources whose 99th percentile of the hold time uses more than 80 % of the lease. The table of leases names them.',
       unit: 'locale',
       decimals: 0,
-      steps: [[0.5, 'stolen']],
+      steps: [[0.5, 'warn']],
       queries: [{ expr: `count((${tooNear}) > 0.8) or 0 * count(${tooNear})` }],
     }),
     stat({
@@ -76,7 +91,7 @@ function numbers(): PanelSource[] {
       description: 'Good: in step with the business. Calls to get a lock in the last seven days.',
       unit: 'locale',
       decimals: 0,
-      queries: [{ expr: acquires() }],
+      queries: [{ expr: acquires([]) }],
     }),
     stat({
       ...tile,
@@ -86,22 +101,26 @@ function numbers(): PanelSource[] {
       noData: 'No data of the week before',
       unit: 'suffix:×',
       decimals: 2,
-      queries: [{ expr: `${acquires()} / (${acquires(' offset 7d')} > 0)`, due: 'weeks' }],
+      queries: [{ expr: `${acquires([])} / (${acquires([], ' offset 7d')} > 0)`, due: 'weeks' }],
     }),
   ];
 }
 
 function headroom(): PanelSource {
-  const now = sumBy(BY_RESOURCE, `increase(${family('acquire_total')}[7d])`);
-  const before = sumBy(BY_RESOURCE, `increase(${family('acquire_total')}[7d] offset 7d)`);
+  const now = acquires(BY_RESOURCE);
+  const before = acquires(BY_RESOURCE, ' offset 7d');
+  const hours = recorded('resource:redis_lock_hot_busy_ratio:avg1h');
+  const peak = maxBy(BY_RESOURCE, everMutexesOfTeam(`max_over_time(${hours}[$__range])`));
   return table({
     title: 'Headroom and growth by resource',
     description:
-      'Good: more headroom than growth. Headroom is what the hottest lock of the resource leaves of its time; with 30 % left, 1.4 × more is all there is. “–”: none of its locks is among the ten hottest, so there is headroom. Growth compares the last seven days with the seven before, whatever time is shown.',
+      'Good: more headroom than growth. Busy is the share of the time shown in which the resource’s busiest lock was held. Headroom is what it left in its busiest hour; with 30 % left, 1.4 × more is all there is. “–”: a leader, or none of its locks was among the ten hottest. Growth compares the last seven days with the seven before, whatever time is shown.',
     noData: NOTHING.traffic,
     width: 24,
-    rows: BY_RESOURCE,
-    link: RESOURCE_LINK,
+    height: 7,
+    rows: ['resource', 'store'],
+    widths: { 'Headroom in the peak hour': 210 },
+    links: [RESOURCE_LINK],
     columns: [
       {
         title: 'Busy',
@@ -112,11 +131,11 @@ function headroom(): PanelSource {
         due: 'minutes',
       },
       {
-        title: 'Headroom',
+        title: 'Headroom in the peak hour',
         unit: 'percentunit',
         decimals: 0,
-        expr: `1 - clamp_max(${busy(BY_RESOURCE)}, 1)`,
-        due: 'minutes',
+        expr: `1 - clamp_max(${peak}, 1)`,
+        due: 'daily',
       },
       { title: 'Acquires in 7 days', unit: 'locale', decimals: 0, expr: now },
       { title: '7 days before', unit: 'locale', decimals: 0, expr: before, due: 'weeks' },
@@ -133,77 +152,73 @@ function headroom(): PanelSource {
 
 function hotLocks(): PanelSource {
   return table({
-    title: 'Hot locks',
+    title: 'Hot locks of the last minute',
     description:
-      'Good: busy below 70 %. The busiest single locks of the last minute by their id (see the exporter’s page for their keys). Near 100 % more callers only wait longer: split the key, or shorten the work under it.',
+      'Good: busy below 70 %. The busiest single locks of the last minute by their id, which leads to the key in the web UI. Near 100 % more callers only wait longer: split the key, or shorten the work under it.',
     noData: 'None yet: there are some after a full minute of traffic',
     width: 13,
     rows: ['resource', 'store', 'lock'],
-    widths: { store: 60, lock: 160 },
-    link: RESOURCE_LINK,
+    widths: { store: 70, lock: 160 },
+    links: [RESOURCE_LINK, LOCK_LINK],
     columns: [
       {
         title: 'Busy',
         unit: 'percentunit',
         decimals: 0,
         steps: BUSY,
-        expr: maxBy(BY_LOCK, family('hot_busy_ratio')),
+        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_busy_ratio'))),
         due: 'minutes',
       },
       {
-        title: 'Attempts',
+        title: 'Holds',
         unit: 'locale',
         decimals: 0,
-        expr: sumBy(BY_LOCK, family('hot_attempts')),
+        expr: sumBy(BY_LOCK, mutexesOfTeam(family('hot_holds'))),
         due: 'minutes',
       },
       {
-        title: 'Contended',
+        title: 'Refused',
         unit: 'percentunit',
         decimals: 0,
-        expr: maxBy(BY_LOCK, family('hot_contended_ratio')),
+        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_contended_ratio'))),
         due: 'minutes',
       },
-      { title: 'Mean hold', unit: 's', expr: maxBy(BY_LOCK, family('hot_hold_seconds')), due: 'minutes' },
+      {
+        title: 'Mean hold',
+        unit: 's',
+        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_hold_seconds'))),
+        due: 'minutes',
+      },
     ],
   });
 }
 
 function leases(): PanelSource {
-  const holds = sumBy(BY_RESOURCE, increaseShown(counts('hold_seconds')));
-  const top = among(ROWS, holds);
+  const holds = sumBy(BY_RESOURCE, everOfTeam(increaseShown(counts('hold_seconds'))));
   return table({
     title: 'Lease against measured P99',
-    description:
-      'Good: hold ÷ lease and peak use between 20 % and 80 %, from a thousand holds or more (fewer are yellow). Above: lengthen the lease. Far below: a crashed holder blocks others for longer than it need. 1000 % is the largest bucket and may be anything above.',
+    description: `Good: hold ÷ lease below 80 %, from a thousand holds or more (fewer are grey). Above: lengthen the lease. Far below: a crashed holder blocks others for longer than needed. ${FROM_BUCKETS}`,
     noData: NOTHING.traffic,
     width: 11,
     rows: ['resource', 'store'],
-    widths: { store: 60, 'Hold ÷ lease': 110 },
-    link: RESOURCE_LINK,
+    widths: { store: 70, 'Hold ÷ lease': 120, 'P99, up to about': 130 },
+    links: [RESOURCE_LINK],
     columns: [
       {
         title: 'Hold ÷ lease',
         unit: 'percentunit',
         decimals: 0,
         steps: LEASE_USE,
-        expr: `${quantileShown(0.99, 'hold_lease_ratio', BY_RESOURCE, FIXED_LEASE)} ${top}`,
+        expr: p99('lease_peak_use_ratio'),
       },
-      {
-        title: 'Peak use',
-        unit: 'percentunit',
-        decimals: 0,
-        steps: LEASE_USE,
-        expr: `${quantileShown(0.99, 'lease_peak_use_ratio', BY_RESOURCE)} ${top}`,
-      },
-      { title: 'Hold P99', unit: 's', expr: `${quantileShown(0.99, 'hold_seconds', BY_RESOURCE)} ${top}` },
+      { title: 'P99, up to about', unit: 's', expr: p99('hold_seconds') },
       {
         title: 'Holds',
         unit: 'locale',
         decimals: 0,
         steps: ENOUGH,
-        base: 'expired',
-        expr: `topk(${ROWS}, ${holds}) > 0`,
+        base: 'unknown',
+        expr: `${holds} > 0`,
       },
     ],
   });

@@ -1,6 +1,10 @@
 import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
-import { sumBy } from './expressions.js';
-import { family, target } from './metrics.js';
+import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { family, lookup, target } from './metrics.js';
+import { mutexesOfTeam } from './teams.js';
+
+/** The name of a resource's line. */
+export const NAMED = '{{resource}} ({{store}})';
 
 /** Reasons that are a failure of service. */
 export const FAILED = matchersOf(COUNTS.failedCalls).join(', ');
@@ -8,22 +12,14 @@ export const FAILED = matchersOf(COUNTS.failedCalls).join(', ');
 /** Losses that were not given up on purpose by a hold's own limit. */
 export const UNWANTED = matchersOf(COUNTS.lost).join(', ');
 
-/** Holds that were never extended: for these, hold time divided by lease must stay below 1. */
-export const FIXED_LEASE = 'renewed="false"';
-
 /** 1 or 0 for each target that was an exporter within a day. Applications may be scraped under the same job. */
 export function exporterTargets(): string {
-  return `${target('up')} and on (cluster, namespace, job, instance) last_over_time(${family('exporter_build_info')}[1d])`;
+  return `${target('up')} and on (cluster, namespace, job, instance) last_over_time(${lookup('exporter_build_info')}[1d])`;
 }
 
-/** How many of a set fulfil a condition: 0 where the set is there and none does, nothing where the set is not there. */
+/** How many of a set fulfil a condition: 0 where the set is there and none does, nothing where the set is not there. @param condition such as `== 0` */
 export function countWhere(set: string, condition: string): string {
-  return `count(${set} ${condition}) or 0 * count(${set})`;
-}
-
-/** The first of `count` rows by `expression`, to be joined with `and`: only for tables as of now. */
-export function among(count: number, expression: string): string {
-  return `and on (store, resource) topk(${count}, ${expression})`;
+  return `sum(${set} ${condition.replace(' ', ' bool ')})`;
 }
 
 /**
@@ -32,11 +28,35 @@ export function among(count: number, expression: string): string {
  */
 export function sampleAge(): string {
   const latest = family('sample_timestamp_seconds');
-  const sweeps = `on (cluster, namespace, job, instance, store) ${family('store_info', 'mode="sweep"')}`;
+  const sweeps = `on (cluster, namespace, job, instance, store) ${lookup('store_info', 'mode="sweep"')}`;
   return `time() - (max by (store) (${latest} and ${sweeps}) or max by (store) (${latest}))`;
 }
 
 /** Acquires per second, the whole of every share. */
 export function attempts(by: readonly string[] = []): string {
   return sumBy(by, `rate(${family('acquire_total')}[$__rate_interval])`);
+}
+
+/** The share of each resource's calls that failed. @param over `rate`, or the increase in the time shown */
+export function failureRate(over: (selector: string) => string): string {
+  const calls = sumBy(ONE_RESOURCE, over(family('acquire_total')));
+  return share(sumBy(ONE_RESOURCE, over(family('acquire_failures_total', FAILED))), calls);
+}
+
+/** A resource's first renewal creates its counter. Until then it has 0, if a source would see one. */
+export function renewalsPerMinute(): string {
+  const sources = family('resource_source_info', 'source=~"client|trace_always|watch"');
+  const renewals = `60 * ${sumBy(ONE_RESOURCE, rate(family('renewals_total')))} > 0`;
+  return `(${anyOf(renewals, `0 * ${maxBy(ONE_RESOURCE, sources)}`)})`;
+}
+
+/** The callers that wait now, by resource. */
+export function waiters(): string {
+  return sumBy(BY_RESOURCE, mutexesOfTeam(maxBy(ONE_RESOURCE, family('waiters'))));
+}
+
+/** The busy share of each resource's hottest lock. Exporters add up, because each knows the holds of its own clients. */
+export function busyNow(): string {
+  const each = sumBy([...ONE_RESOURCE, 'lock'], family('hot_busy_ratio'));
+  return `clamp_max(${maxBy(BY_RESOURCE, mutexesOfTeam(each))}, 1)`;
 }

@@ -1,7 +1,7 @@
 import { increase, maxBy, perBar, rate, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
-import { family, target } from './metrics.js';
+import { family, lookup, target } from './metrics.js';
 import type { Due, Section } from './panel-source.js';
 
 /** Resource usage of the exporters. Dashed lines are their limits. */
@@ -14,10 +14,10 @@ export function cost(): Section {
       timeseries({
         title: 'Series of each scrape',
         description:
-          'Good: about 110 for each resource, and flat. Growing with traffic: too many resources; write a resource rule that names classes and not single locks.',
+          'Good: about 130 for each resource, and flat. Growing with traffic: too many resources; write a resource rule that names classes and not single locks.',
         noData: NOTHING.exporter,
-        steps: [[25_000, 'expired']],
-        softMax: 27_000,
+        steps: [[30_000, 'warn']],
+        softMax: 32_000,
         unit: 'locale',
         width: 8,
         queries: [
@@ -29,7 +29,7 @@ export function cost(): Section {
         description:
           'Good: no overflow. The line adds up the stores of an exporter; the limit is 200 resources in each, or 1,000 in all. Above, further ones are counted together as __other__ and cannot be told apart: write a resource rule.',
         noData: NOTHING.exporter,
-        steps: [[200, 'expired']],
+        steps: [[200, 'warn']],
         softMax: 220,
         unit: 'locale',
         width: 8,
@@ -42,7 +42,7 @@ export function cost(): Section {
         title: 'Scrape duration',
         description: 'Good: below 0.1 s. Above the scrape timeout the target counts as down.',
         noData: NOTHING.exporter,
-        steps: [[0.1, 'expired']],
+        steps: [[0.1, 'warn']],
         softMax: 0.11,
         unit: 's',
         width: 8,
@@ -55,7 +55,7 @@ export function cost(): Section {
         description:
           'Good: below 300 MB with 100,000 live locks, and flat. Growing for hours: report it, with the number of resources and clients.',
         noData: NOTHING.exporter,
-        steps: [[300e6, 'expired']],
+        steps: [[300e6, 'warn']],
         softMax: 330e6,
         unit: 'bytes',
         width: 8,
@@ -69,7 +69,7 @@ export function cost(): Section {
         description:
           'Good: below 20 ms. Above, the exporter answers late: batches and scrapes pile up. Give it more CPU, or fewer clients.',
         noData: NOTHING.exporter,
-        steps: [[0.02, 'expired']],
+        steps: [[0.02, 'warn']],
         softMax: 0.022,
         unit: 's',
         width: 8,
@@ -83,7 +83,7 @@ export function cost(): Section {
         description:
           'Good: well below 1, which is one core. The exporter uses one core at most for its own work.',
         noData: NOTHING.exporter,
-        steps: [[1, 'expired']],
+        steps: [[1, 'warn']],
         softMax: 1.1,
         unit: 'percentunit',
         width: 8,
@@ -98,11 +98,11 @@ export function cost(): Section {
         title: 'Faults of the exporter itself',
         description:
           'Good: no bars. Values that were refused or families that could not be rendered: a defect of the exporter. Report it with the name of the family.',
-        noData: 'None',
-        shades: 'overlap',
+        noData: 'None seen',
+        shades: 'bad',
         unit: 'locale',
         width: 24,
-        height: 6,
+        height: 5,
         bars: true,
         queries: [
           line(
@@ -127,5 +127,5 @@ function exporterOnly(name: string): string {
 }
 
 function byBuild(): string {
-  return maxBy(['instance'], family('exporter_build_info'));
+  return lookup('exporter_build_info');
 }

@@ -21,7 +21,7 @@ export function sampling(): Section {
         description:
           'Good: below twice the sample interval. Growing: samples fail or do not run, and what Redis holds is not known. See the errors and Redis itself.',
         noData: NOTHING.sample,
-        steps: [[60, 'expired']],
+        steps: [[60, 'warn']],
         softMax: 70,
         unit: 's',
         width: 8,
@@ -32,7 +32,7 @@ export function sampling(): Section {
         description:
           'Good: well below the sample interval. Growing with the number of keys of the whole Redis: raise the interval, or sample held keys only.',
         noData: NOTHING.sample,
-        steps: [[10, 'stolen']],
+        steps: [[10, 'bad']],
         softMax: 11,
         unit: 's',
         width: 8,
@@ -45,7 +45,7 @@ export function sampling(): Section {
         description:
           'Good: below the limit given by --sample-duty; its default of 1 % is 3 s in 5 minutes. How long each exporter spent sampling; an estimate from below when it samples more often than it is scraped.',
         noData: NOTHING.sample,
-        steps: [[3, 'expired']],
+        steps: [[3, 'warn']],
         softMax: 3.5,
         unit: 's',
         width: 8,
@@ -58,7 +58,7 @@ export function sampling(): Section {
         noData: NOTHING.sample,
         unit: 'none',
         width: 12,
-        words: { '0': ['whole', 'fine'], '1': ['cut short', 'expired'] },
+        words: { '0': ['whole', 'line'], '1': ['cut short', 'warn'] },
         queries: [{ legend: '{{store}}', expr: maxBy(BY_STORE, family('sample_truncated')), due: 'alive' }],
       }),
       timeseries({
@@ -66,7 +66,7 @@ export function sampling(): Section {
         description:
           'Good: no bars. Why samples, or parts of one, failed. connection, command_timeout: the way to Redis. no_permission, no_auth: the account’s rights, see the documented minimum.',
         noData: NOTHING.sample,
-        shades: 'stolen',
+        shades: 'bad',
         unit: 'locale',
         width: 12,
         height: 6,
@@ -87,15 +87,16 @@ export function sampling(): Section {
 /** Whether exporters hear from their clients. */
 export function events(): Section {
   return {
-    title: 'Do they hear their clients?',
+    title: 'With the lock client: are its events heard?',
+    collapsed: true,
     panels: [
       timeseries({
         title: 'Batches by answer',
         description:
           'Good: accepted, a few duplicates after resends. overloaded: too many events for one exporter. Anything that starts with bad_, unauthorized, wrong_store: a client is set up wrongly; its log says what to change.',
         noData: NOTHING.exporter,
-        meanings: { accepted: 'fine', duplicate: 'unknown' },
-        shades: 'stolen',
+        meanings: { accepted: 'line', duplicate: 'unknown' },
+        shades: 'bad',
         unit: 'ops',
         width: 12,
         queries: [
@@ -126,7 +127,7 @@ export function events(): Section {
         description:
           'Good: no bars. dropped: the client’s queue was full or the exporter away for too long. gap: a batch never came. refused: the event breaks the contract, as with a client of another version. Each makes the counts too low.',
         noData: NOTHING.exporter,
-        shades: 'stolen',
+        shades: 'bad',
         unit: 'locale',
         width: 12,
         bars: true,

@@ -21,7 +21,7 @@ export function tracing(): Section {
         noData: 'Change notifications are off',
         unit: 'none',
         width: 12,
-        words: { '0': ['limited', 'expired'], '1': ['watching', 'fine'] },
+        words: { '0': ['limited', 'warn'], '1': ['watching', 'line'] },
         queries: [
           {
             legend: '{{store}} {{reason}}',
@@ -37,7 +37,7 @@ export function tracing(): Section {
         noData: OFF,
         unit: 'none',
         width: 12,
-        words: { '0': ['limited', 'expired'], '1': ['as asked', 'fine'] },
+        words: { '0': ['limited', 'warn'], '1': ['as asked', 'line'] },
         queries: [
           {
             legend: '{{store}} {{mode}} {{reason}}',
@@ -78,7 +78,7 @@ export function tracing(): Section {
           'Good: no bars. The trace did not wait long enough for the holder, so a loss may have been missed. The runbook of RedisLockNotTraced explains each reason.',
         unit: 'locale',
         bars: true,
-        shades: 'expired',
+        shades: 'warn',
         queries: [
           {
             legend: '{{store}}: {{reason}}',

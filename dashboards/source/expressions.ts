@@ -6,6 +6,20 @@ export type By = readonly string[];
 /** Labels that identify a resource in graphs. */
 export const BY_RESOURCE = ['store', 'resource'] as const;
 
+/** Staging may use the names of production, so joins include the cluster and the namespace. */
+export const ONE_RESOURCE = ['cluster', 'namespace', ...BY_RESOURCE] as const;
+
+/** The union of several results, with one on each line. Of series with the same labels, the first is kept. */
+export function anyOf(...parts: string[]): string {
+  return parts.join('\nor ');
+}
+
+/** A body of several lines is indented, so that it can be read in Grafana's editor. */
+function aggregate(operator: string, by: By, body: string): string {
+  const inner = body.includes('\n') ? `\n  ${body.replaceAll('\n', '\n  ')}\n` : body;
+  return by.length === 0 ? `${operator}(${inner})` : `${operator} by (${by.join(', ')}) (${inner})`;
+}
+
 /** Per second, over a window that always spans at least four scrapes. */
 export function rate(selector: string): string {
   return `rate(${selector}[$__rate_interval])`;
@@ -31,17 +45,17 @@ export function increaseShown(selector: string): string {
 
 /** A sum, after the rate: a restart of one exporter is then no spike. */
 export function sumBy(by: By, expression: string): string {
-  return by.length === 0 ? `sum(${expression})` : `sum by (${by.join(', ')}) (${expression})`;
+  return aggregate('sum', by, expression);
 }
 
 /** The largest, by labels. */
 export function maxBy(by: By, expression: string): string {
-  return by.length === 0 ? `max(${expression})` : `max by (${by.join(', ')}) (${expression})`;
+  return aggregate('max', by, expression);
 }
 
 /** 1 for each combination of the labels that has a result. */
 export function groupBy(by: By, expression: string): string {
-  return by.length === 0 ? `group(${expression})` : `group by (${by.join(', ')}) (${expression})`;
+  return aggregate('group', by, expression);
 }
 
 /**
@@ -70,25 +84,7 @@ export function saturatedQuantile(q: number, name: FamilyName, by: By = [], ...m
   return quantile(q, name, by, ...more).replace(/>= 0$/, `>= ${largestBucket(name)}`);
 }
 
-/**
- * Only the lines of the ten resources with the largest `ranking`, as of the end of the time shown: the members do not change
- * along the graph.
- */
-export function topTen(expression: string, ranking: string): string {
-  return `${expression} and on (store, resource) topk(10, ${ranking})`;
-}
-
-/** {@link increaseShown} as of the end of the time shown, at every point of a graph. */
-export function increaseAtEnd(selector: string): string {
-  return `increase(${selector}[$__range] @ end())`;
-}
-
 /** A share with equal labels on both sides; no result where there was no traffic, 0 where nothing was found. */
 export function share(part: string, whole: string): string {
-  return `(${part} or 0 * ${whole}) / (${whole} > 0)`;
-}
-
-/** A share of one total, by the labels of the part; no result where there was no traffic. */
-export function shareOfTotal(part: string, total: string): string {
-  return `${part} / on () group_left () (${total} > 0)`;
+  return `(${part}\n  or 0 * ${whole})\n/ (${whole} > 0)`;
 }

@@ -1,5 +1,5 @@
 import type { FieldOverride } from './grafana-types.js';
-import { COLOURS, type Meaning } from './meaning.js';
+import { COLOURS, type Meaning, thresholds } from './meaning.js';
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
 import { dueOf, type PanelSource, type QuerySource, refId, targets } from './panel-source.js';
 
@@ -14,9 +14,9 @@ interface GraphWords extends WithQueries {
   readonly softMax?: number;
   /** Always shows this much time, whatever is chosen at the top: `90d`. */
   readonly timeFrom?: string;
-  /** Each line has the colour of its last value by `steps`, so that the culprit stands out. */
+  /** Each of many lines has the colour of its largest value by `steps`, so that the culprit stands out. */
   readonly judged?: boolean;
-  /** All lines mean the same, and have shades of its colour. */
+  /** All lines mean the same, and have shades of its colour. Default: blue. */
   readonly shades?: Meaning;
   /** Colours of lines by their names. */
   readonly meanings?: Readonly<Record<string, Meaning>>;
@@ -24,6 +24,8 @@ interface GraphWords extends WithQueries {
 
 /** More bars than this are illegible at half the width of a small screen. */
 const BARS = 60;
+/** The legend of a narrower graph has room for one number. */
+const WIDE = 8;
 
 /**
  * Lines over time, the largest first in the legend; `steps` are drawn as dashed lines. Where there is no value the line has a
@@ -46,19 +48,20 @@ export function timeseries(words: GraphWords): PanelSource {
       targets: targets(words.queries, { instant: false, format: 'time_series' }),
       options: {
         legend: {
-          calcs: words.bars ? ['sum'] : ['lastNotNull', 'max'],
+          calcs: words.bars ? ['sum'] : words.width < WIDE ? ['max'] : ['lastNotNull', 'max'],
           displayMode: 'table',
           placement: 'bottom',
           showLegend: true,
           // Grafana's names of the calculations, not their ids.
-          sortBy: words.bars ? 'Total' : 'Last *',
+          sortBy: words.bars ? 'Total' : 'Max',
           sortDesc: true,
         },
-        tooltip: { mode: 'multi', sort: 'desc' },
+        tooltip: { mode: words.judged ? 'single' : 'multi', sort: 'desc' },
       },
       fieldConfig: {
         defaults: {
-          ...fieldDefaults(words, 'palette-classic'),
+          ...fieldDefaults(words, 'thresholds'),
+          thresholds: thresholds(words.steps ?? [], 'line'),
           ...lineColour(words),
           ...(words.bars ? { decimals: 0 } : {}),
           min: 0,
@@ -72,7 +75,7 @@ export function timeseries(words: GraphWords): PanelSource {
             showPoints: words.bars ? 'never' : 'auto',
             spanNulls: false,
             stacking: { mode: isFilled ? 'normal' : 'none', group: 'A' },
-            thresholdsStyle: { mode: words.steps ? 'dashed' : 'off' },
+            thresholdsStyle: { mode: words.steps && !words.bars ? 'dashed' : 'off' },
           },
         },
         overrides: [...queryColours(words.queries), ...nameColours(words.meanings), SATURATED],
@@ -81,9 +84,9 @@ export function timeseries(words: GraphWords): PanelSource {
   };
 }
 
-function lineColour({ judged, shades }: GraphWords) {
-  if (judged) return { color: { mode: 'thresholds', seriesBy: 'last' } as const };
-  return shades ? { color: { mode: 'shades', fixedColor: COLOURS[shades] } as const } : {};
+function lineColour({ judged, shades = 'line' }: GraphWords) {
+  if (judged) return { color: { mode: 'thresholds', seriesBy: 'max' } as const };
+  return { color: { mode: 'shades', fixedColor: COLOURS[shades] } as const };
 }
 
 function queryColours(queries: readonly QuerySource[]): FieldOverride[] {
@@ -107,7 +110,7 @@ function fixed(meaning: Meaning) {
 const SATURATED: FieldOverride = {
   matcher: { id: 'byRegexp', options: '/beyond the largest bucket/' },
   properties: [
-    fixed('overlap'),
+    fixed('bad'),
     { id: 'custom.drawStyle', value: 'points' },
     { id: 'custom.pointSize', value: 8 },
   ],

@@ -22,9 +22,19 @@ const TOOLTIPS: Readonly<Record<DashboardUid, string>> = {
 const DETAIL: DashboardUid = 'redis-lock-resource';
 
 /** Variables that every link keeps. */
-const KEPT = ['datasource', 'cluster', 'namespace', 'job', 'instance', 'team'];
+const KEPT = ['datasource', 'cluster', 'namespace', 'job', 'instance', 'team', 'web_ui'];
 
 const kept = (names: readonly string[]) => names.map((name) => `\${${name}:queryparam}`).join('&');
+
+const WEB_UI = {
+  title: 'Keys',
+  tooltip: 'The web UI of the exporter, with the keys and their holders',
+  url: `\${web_ui:raw}`,
+  icon: 'external link',
+  includeVars: false,
+  keepTime: false,
+  targetBlank: true,
+};
 
 /**
  * Links to the other dashboards, which carry the variables and the time. The resource is neither carried to the detail, which
@@ -32,21 +42,19 @@ const kept = (names: readonly string[]) => names.map((name) => `\${${name}:query
  */
 export function links(from: DashboardUid): readonly Link[] {
   const others = Object.entries(DASHBOARD_TITLES).filter(([uid]) => uid !== from);
-  return others.map(([uid, title]) => {
+  const dashboards = others.map(([uid, title]) => {
     const dropsResource = from === DETAIL || uid === DETAIL;
     return {
       title: title.replace('Redis locks / ', ''),
       tooltip: TOOLTIPS[uid as DashboardUid],
-      type: 'link',
       url: dropsResource ? `/d/${uid}?${kept([...KEPT, 'store'])}` : `/d/${uid}`,
       icon: 'dashboard',
       includeVars: !dropsResource,
       keepTime: true,
       targetBlank: false,
-      asDropdown: false,
-      tags: [],
     };
   });
+  return [...dashboards, WEB_UI].map((link) => ({ ...link, type: 'link', asDropdown: false, tags: [] }));
 }
 
 /** A link on the cells of a column, or on a number. */
@@ -64,8 +72,25 @@ export const RESOURCE_LINK: CellLink = {
   url: `/d/${DETAIL}?${kept(KEPT)}&var-store=\${__data.fields.store:percentencode}&var-resource=\${__data.fields.resource:percentencode}&\${__url_time_range}`,
 };
 
-/** Where every blind spot is listed. */
-export const HEALTH_LINK = {
-  title: 'Exporter health',
-  url: `/d/redis-lock-exporter?${kept([...KEPT, 'store', 'resource'])}&\${__url_time_range}`,
-} as const;
+/** {@link RESOURCE_LINK} for a line of a graph or of a tile. */
+export const SERIES_LINK = ofSeries(RESOURCE_LINK);
+
+/** The page of a row's resource in the web UI. */
+export const KEYS_LINK: CellLink = {
+  label: 'Verdict',
+  title: 'Keys and holders in the web UI',
+  url: `${WEB_UI.url}/?store=\${__data.fields.store:percentencode}&resource=\${__data.fields.resource:percentencode}`,
+};
+
+export const SERIES_KEYS_LINK = ofSeries(KEYS_LINK);
+
+/** The page of a row's lock in the web UI, which has its key. */
+export const LOCK_LINK: CellLink = {
+  label: 'lock',
+  title: 'Its key in the web UI',
+  url: `${WEB_UI.url}/lock/\${__data.fields.lock:percentencode}`,
+};
+
+function ofSeries({ title, url }: CellLink): Omit<CellLink, 'label'> {
+  return { title, url: url.replaceAll('__data.fields', '__field.labels') };
+}

@@ -1,19 +1,13 @@
 import type { Plain } from './grafana-types.js';
 
-/**
- * Colours by what they say, the same on every dashboard. A limit has the colour of what happens beyond it. Quantities
- * that are neither good nor bad have other colours.
- */
+/** Colours by what they say. As in the web UI, only trouble is red or yellow, and nothing is green. */
 export const COLOURS = {
-  /** Two held one lock, or nothing is left to prevent it. */
-  overlap: 'red',
-  /** A lock was lost, or became another's, while the work went on. */
-  stolen: 'orange',
-  /** A lock ended at its expiry, or is close to that. Grafana's own yellow cannot be read on white. */
-  expired: '#9c7500',
-  fine: 'green',
+  /** A lock was lost, or a limit is crossed. */
+  bad: 'red',
+  /** Work is blocked, or a limit is near. Grafana's own yellow cannot be read on white. */
+  warn: '#b87d00',
   /** Not evaluated. */
-  unknown: '#6b7280',
+  unknown: '#7b8290',
   /** Neither good nor bad: a number, one line, and another line next to it. */
   plain: 'text',
   line: 'blue',
@@ -33,18 +27,19 @@ export const NOTHING = {
   keys: 'No lock seen in Redis',
   /** Locks that are only swept may still be busy. */
   traffic: 'No traffic seen',
-  renewals: 'No lock is renewed',
-  rules: 'Rules are not loaded',
+  renewals: 'No renewal seen',
+  holds: 'No hold was measured',
+  client: 'Needs the lock client',
 } as const;
 
-/** Meanings from a value on; `fine` below the first step. */
+/** Meanings from a value on; `plain` below the first step. */
 export type Steps = readonly (readonly [from: number, meaning: Meaning])[];
 
 // Grafana's own files have null for the lowest step; the published type says number.
 type Thresholds = NonNullable<Plain<import('@grafana/schema').FieldConfig>['thresholds']>;
 
 /** Thresholds in the unit of the data, never in the unit of the display. */
-export function thresholds(steps: Steps, base: Meaning = 'fine') {
+export function thresholds(steps: Steps, base: Meaning = 'plain') {
   const rest = steps.map(([value, meaning]) => ({ color: COLOURS[meaning], value }));
   return {
     mode: 'absolute',

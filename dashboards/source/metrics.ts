@@ -7,14 +7,8 @@ export type FamilyName = string;
 /** Labels that identify a scrape target. A target without the label `cluster` or `namespace` fits `.*` as well. */
 const TARGET = ['job', 'instance', 'cluster', 'namespace'] as const;
 
-/** The hidden variable that names the resources of the chosen teams. */
-export const TEAM_RESOURCES = 'team_resources';
-/** Matches the resources of the chosen teams. With Team on All, `$team` is `.*`, so that those without a team match too. */
-export const OF_TEAM = `$${TEAM_RESOURCES}|$team`;
-
 function matchersOf(labels: readonly string[]): string[] {
-  const chosen = labels.map((label) => `${label}=~"$${label}"`);
-  return labels.includes('resource') ? [...chosen, `resource=~"${OF_TEAM}"`] : chosen;
+  return labels.map((label) => `${label}=~"$${label}"`);
 }
 
 /**
@@ -25,10 +19,9 @@ export function family(name: FamilyName, ...more: string[]): string {
   return selector(METRIC_PREFIX + name, specOf(name).labels, more);
 }
 
-/** {@link family} for all resources of the chosen stores, whichever resources are chosen. */
-export function everyResource(name: FamilyName): string {
-  const labels = specOf(name).labels.filter((label) => label !== 'resource');
-  return selector(METRIC_PREFIX + name, labels, ['resource!=""']);
+/** A family on the right of a join. It needs no variables, because the left side has them. */
+export function lookup(name: FamilyName, ...more: string[]): string {
+  return specOf(name).name + (more.length > 0 ? `{${more.join(',')}}` : '');
 }
 
 /** {@link family} for the series of a histogram's buckets. */
@@ -51,16 +44,9 @@ export function target(name: string, ...more: string[]): string {
   return selector(name, [], more);
 }
 
-/** Labels that a recording rule keeps, by the level its name starts with. None has an instance. */
-const LEVELS = {
-  job: ['job', 'cluster', 'namespace'],
-  resource: ['job', 'cluster', 'namespace', 'store', 'resource'],
-} as const;
-
-/** A selector of a recording rule: `resource:redis_lock_busy:peak_hour1d`. A test holds the name against the rules. */
-export function recorded(name: `${keyof typeof LEVELS}:${string}`): string {
-  const labels = name.startsWith('job:') ? LEVELS.job : LEVELS.resource;
-  return `${name}{${matchersOf(labels).join(', ')}}`;
+/** A selector of a recording rule, which has no instance. A test holds the name against the rules. */
+export function recorded(name: `resource:${string}`, ...more: string[]): string {
+  return `${name}{${[...matchersOf(['job', 'cluster', 'namespace', 'store', 'resource']), ...more].join(',')}}`;
 }
 
 /**
@@ -73,12 +59,7 @@ export function alerts(...more: string[]): string {
   const bridged = ['namespace', 'job', 'instance', 'store', 'resource'].map(
     (label) => `${label}=~"$${label}|"`,
   );
-  return `ALERTS{${[...own, ...bridged, `resource=~"${OF_TEAM}|"`, ...more].join(', ')}}`;
-}
-
-/** The labels `store` and `resource`, as far as a family has them. */
-export function scopeOf(name: FamilyName): string[] {
-  return ['store', 'resource'].filter((label) => specOf(name).labels.includes(label));
+  return `ALERTS{${[...own, ...bridged, ...more].join(',')}}`;
 }
 
 /** The largest finite bucket: a quantile that reaches it may in truth be anything above. */
@@ -89,7 +70,7 @@ export function largestBucket(name: FamilyName): number {
 
 function selector(name: string, labels: readonly string[], more: readonly string[]): string {
   const own = ['store', 'resource'].filter((label) => labels.includes(label));
-  return `${name}{${[...matchersOf([...TARGET, ...own]), ...more].join(', ')}}`;
+  return `${name}{${[...matchersOf([...TARGET, ...own]), ...more].join(',')}}`;
 }
 
 /** @throws Error for a name that is not in the catalogue. */

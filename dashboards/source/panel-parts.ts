@@ -1,3 +1,4 @@
+import type { CellLink } from './links.js';
 import { mappings, type Steps, thresholds, type Words } from './meaning.js';
 import { DATA_SOURCE, type PanelWords, type QuerySource } from './panel-source.js';
 
@@ -8,6 +9,7 @@ export type GrafanaUnit =
   | 'locale'
   | 'none'
   | 'ops'
+  | 'opm'
   | 'bytes'
   | 'Bps'
   | 'dateTimeAsIso'
@@ -20,6 +22,8 @@ export interface WithQueries extends PanelWords {
   readonly steps?: Steps;
   readonly decimals?: number;
   readonly words?: Words;
+  /** Where a click on a number or a line leads. */
+  readonly link?: Omit<CellLink, 'label'>;
 }
 
 /** Fields common to all panel types. */
@@ -34,7 +38,8 @@ export function fieldDefaults(words: WithQueries, colour: 'thresholds' | 'palett
     noValue: words.noData,
     ...(words.decimals === undefined ? {} : { decimals: words.decimals }),
     color: { mode: colour } as const,
-    thresholds: thresholds(words.steps ?? []),
+    thresholds: thresholds(words.steps ?? [], words.words ? 'unknown' : 'plain'),
+    ...(words.link ? { links: [{ ...words.link, targetBlank: false }] } : {}),
     mappings: mappings(words.noData, words.words),
   };
 }

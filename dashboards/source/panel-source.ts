@@ -16,7 +16,7 @@ export interface QuerySource {
   readonly legend?: string;
   /** Default `load`. */
   readonly due?: Due;
-  /** Colour of its lines in a graph. Default: one of Grafana's for each line. */
+  /** Colour of its lines in a graph. Default: that of the graph. */
   readonly meaning?: Meaning;
 }
 

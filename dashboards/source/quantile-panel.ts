@@ -3,28 +3,29 @@ import { timeseries } from './graph-panel.js';
 import type { FamilyName } from './metrics.js';
 import type { GrafanaUnit } from './panel-parts.js';
 import type { PanelSource, PanelWords } from './panel-source.js';
-import { LEASE_USE } from './steps.js';
 
-/** Median and 99th percentile, with red points where the latter is saturated. Ratios are of a lease. */
+export const FROM_BUCKETS =
+  'A P99 in seconds lies near the upper bound of its bucket, so the true value can be much lower. The web UI has the exact longest hold.';
+
+/** Median and 99th percentile, with red points where the latter is saturated. */
 export function quantiles(
   title: string,
   name: FamilyName,
   unit: GrafanaUnit,
   words: Pick<PanelWords, 'description' | 'noData'>,
-  ...more: string[]
 ): PanelSource {
   return timeseries({
     ...words,
-    title,
+    description: unit === 's' ? `${words.description} ${FROM_BUCKETS}` : words.description,
+    title: unit === 's' ? `${title}, estimated from buckets` : title,
     unit,
-    width: 12,
-    ...(unit === 'percentunit' ? { steps: LEASE_USE, softMax: 1.2 } : {}),
+    width: 8,
     queries: [
-      { legend: 'P50', meaning: 'otherLine', expr: quantile(0.5, name, [], ...more) },
-      { legend: 'P99', meaning: 'line', expr: quantile(0.99, name, [], ...more) },
+      { legend: 'P50', meaning: 'otherLine', expr: quantile(0.5, name) },
+      { legend: 'P99', meaning: 'line', expr: quantile(0.99, name) },
       {
         legend: 'P99 beyond the largest bucket',
-        expr: saturatedQuantile(0.99, name, [], ...more),
+        expr: saturatedQuantile(0.99, name),
         due: 'trouble',
       },
     ],

@@ -1,15 +1,26 @@
-import { attempts, FIXED_LEASE } from './common-queries.js';
-import { everyResourceTable, storesTable } from './coverage-tables.js';
-import { maxBy, quantileShown, rate, sampledOnce, sumBy } from './expressions.js';
+import { attempts, busyNow, NAMED } from './common-queries.js';
+import { lost, zeroIfMeasured } from './counts.js';
+import { anyOf, BY_RESOURCE, groupBy, maxBy, rate, sampledOnce, sumBy } from './expressions.js';
+import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
-import { figureTiles, redisTiles, verdictTiles } from './key-tiles.js';
+import { SERIES_KEYS_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { type FamilyName, family } from './metrics.js';
-import type { DashboardSource, PanelSource, Section } from './panel-source.js';
-import { quantiles } from './quantile-panel.js';
-import { holding, losing, renewing, waiting } from './resource-sections.js';
-import { endsInRedis, troubleBars } from './shared-graphs.js';
+import type { DashboardSource, PanelSource } from './panel-source.js';
+import { holding, ofClient, renewing, waiting } from './resource-sections.js';
+import { paging } from './resource-table.js';
 import { stat } from './stat-panel.js';
+import { countTiles, nextStepTile, verdictTile } from './state-tiles.js';
+import { ANY, BUSY } from './steps.js';
+
+/** From the best source to the weakest. */
+const SOURCES = [
+  ['client', 'Lock client'],
+  ['trace_always', 'Full trace'],
+  ['trace', 'Trace after expiries'],
+  ['watch', 'No trace'],
+  ['sweep', 'Only scanned'],
+] as const;
 
 /** Everything about one class of locks. The first screen answers most questions; the rest is closed until it is needed. */
 export function resourceDetail(): DashboardSource {
@@ -19,86 +30,149 @@ export function resourceDetail(): DashboardSource {
       'One class of locks: whether it is safe, who asks for it, how long it is waited for and held, how near that comes to the lease, how it was lost, and what Redis holds. Choose a resource at the top.',
     from: 'now-3h',
     refresh: '30s',
-    sections: [numbers(), graphs(), waiting(), holding(), renewing(), losing()],
-  };
-}
-
-function numbers(): Section {
-  const size = { width: 4, height: 3 };
-  return {
-    title: '$resource',
-    panels: [
-      ...verdictTiles(),
-      ...figureTiles(),
-      stat({
-        ...size,
-        title: 'Wait P99',
-        description:
-          'Good: well below the callers’ wait limit. The 99th percentile of the time from the call until the lock was granted or the wait timed out. 1 min is the largest bucket and may be anything above.',
-        noData: NOTHING.traffic,
-        unit: 's',
-        queries: [{ expr: quantileShown(0.99, 'acquire_wait_seconds') }],
-      }),
-      stat({
-        ...size,
-        title: 'Since the last grant',
-        description:
-          'Good: below the interval at which the lock should be taken. Longer: the job does not run, or does not reach its lock.',
-        noData: NOTHING.traffic,
-        unit: 's',
-        queries: [{ expr: `time() - ${maxBy([], family('last_acquired_timestamp_seconds'))}` }],
-      }),
-      ...redisTiles(size),
-      everyResourceTable(4),
-      storesTable({ width: 24, height: 4 }),
+    sections: [
+      { panels: [verdictTile(), nextStepTile(), ...countTiles(), ...fourNumbers(), ...facts()] },
+      {
+        title: '$resource: since when?',
+        panels: [losses(), keysAndWaiters(), busy(), attemptsByOutcome(), ends(), sinceLastGrant()],
+      },
+      ...[waiting(), holding(), renewing(), ofClient()],
     ],
   };
 }
 
-function graphs(): Section {
-  return {
-    title: '$resource: since when?',
-    panels: [
-      troubleBars(),
-      attemptsByOutcome(),
-      quantiles(
-        'Hold ÷ lease, fixed leases',
-        'hold_lease_ratio',
-        'percentunit',
+function facts(): PanelSource[] {
+  const tile = { width: 6, height: 3, unit: 'none', textPx: 17, noData: NOTHING.locks } as const;
+  const { expr, words = {} } = paging();
+  return [
+    stat({
+      ...tile,
+      title: 'Keys and holders',
+      description:
+        'Good: the link opens this resource in the web UI. If not, correct its address at the top.',
+      names: true,
+      link: SERIES_KEYS_LINK,
+      queries: [
+        { legend: 'Open {{resource}} in the web UI', expr: groupBy(BY_RESOURCE, family('resource_info')) },
+      ],
+    }),
+    stat({
+      ...tile,
+      title: 'Would a loss page?',
+      description:
+        'Good: yes. Grey: the policy of the resource asks for no page. The web UI says what to change.',
+      words,
+      queries: [{ expr: `min(${expr})` }],
+    }),
+    stat({
+      ...tile,
+      title: 'Best source',
+      description:
+        'Good: the lock client or the full trace, which give all four numbers. The trace after expiries lacks the failed calls. Without the trace, “unlock returned 0” is missing too.',
+      words: Object.fromEntries(SOURCES.map(([, text], at) => [at + 1, [text, 'plain']])),
+      queries: [
         {
-          description:
-            'Good: below 80 %. Above 100 % the work outlived its lease: lengthen the lease, shorten the work or use the watchdog. Holds that were never renewed.',
-          noData: NOTHING.traffic,
+          expr: anyOf(
+            ...SOURCES.map(
+              ([source], at) => `${at + 1} * group(${family('resource_source_info', `source="${source}"`)})`,
+            ),
+          ),
         },
-        FIXED_LEASE,
-      ),
-      quantiles('Wait', 'acquire_wait_seconds', 's', {
-        description:
-          'Good: the 99th percentile well below the callers’ wait limit. Red points: it lies beyond the largest bucket and may be anything above.',
-        noData: NOTHING.traffic,
-      }),
-      keysAndHolders(),
-      endsInRedis(),
+      ],
+    }),
+    stat({
+      ...tile,
+      title: 'Oldest hold now',
+      description:
+        'Good: about as long as the work takes. A lower bound. Leaders and throttles are left out.',
+      noData: 'None, or held by design',
+      unit: 's',
+      queries: [{ expr: maxBy([], family('oldest_mutex_hold_seconds')) }],
+    }),
+  ];
+}
+
+function losses(): PanelSource {
+  return timeseries({
+    title: 'Lost locks',
+    description:
+      'Good: no bars. Locks that ended while their work went on. Each counts once, however it was noticed.',
+    noData: NOTHING.losses,
+    unit: 'locale',
+    width: 8,
+    bars: true,
+    judged: true,
+    steps: ANY('bad'),
+    queries: [{ legend: 'lost', expr: sumBy([], zeroIfMeasured(lost('bar'))) }],
+  });
+}
+
+function busy(): PanelSource {
+  return timeseries({
+    title: 'The hottest lock',
+    description:
+      'Good: held below 70 % of each minute. From 80 %, with refused attempts or waiters, the lock is saturated: split it, or shorten the work. Leaders have no busy share.',
+    noData: 'Not among the ten hottest locks',
+    unit: 'percentunit',
+    width: 8,
+    softMax: 1,
+    steps: BUSY,
+    queries: [
+      { legend: `busy: ${NAMED}`, meaning: 'line', expr: busyNow(), due: 'minutes' },
+      {
+        legend: 'attempts refused',
+        meaning: 'otherLine',
+        expr: maxBy([], family('hot_contended_ratio')),
+        due: 'minutes',
+      },
     ],
-  };
+  });
+}
+
+function ends(): PanelSource {
+  const seen = (name: FamilyName) => sumBy([], sampledOnce(rate(family(name))));
+  return timeseries({
+    title: 'How keys ended in Redis',
+    description:
+      'Good: released, unless the keys are meant to expire. The expiries include the lost locks, and those of holders that were killed.',
+    noData: NOTHING.keys,
+    unit: 'ops',
+    width: 8,
+    queries: [
+      { legend: 'released', meaning: 'line', expr: seen('observed_released_total') },
+      { legend: 'expired', meaning: 'otherLine', expr: seen('observed_expired_total') },
+    ],
+  });
+}
+
+function sinceLastGrant(): PanelSource {
+  return timeseries({
+    title: 'Time since the last grant',
+    description:
+      'Good: below the interval at which the lock should be taken. Longer: the job does not run, or does not get its lock.',
+    noData: NOTHING.traffic,
+    unit: 's',
+    width: 8,
+    queries: [{ legend: 'time', expr: `time() - ${maxBy([], family('last_acquired_timestamp_seconds'))}` }],
+  });
 }
 
 function attemptsByOutcome(): PanelSource {
   const failures = rate(family('acquire_failures_total'));
   return timeseries({
-    title: 'Attempts by outcome',
+    title: 'Calls by outcome',
     description:
       'Good: mostly acquired; contended is a normal answer for callers that only try. wait_limit or deadline growing: too busy, see Capacity review. connection and other words of Redis: look at Redis.',
     noData: NOTHING.calls,
     unit: 'ops',
-    width: 12,
+    width: 8,
     stacked: true,
-    shades: 'stolen',
+    shades: 'otherLine',
     meanings: { 'try: contended': 'unknown', 'unknown: contended': 'unknown' },
     queries: [
       {
         legend: 'acquired',
-        meaning: 'fine',
+        meaning: 'line',
         expr: `${attempts()} - (${sumBy([], failures)} or 0 * ${attempts()})`,
       },
       { legend: '{{mode}}: {{reason}}', expr: `${sumBy(['mode', 'reason'], failures)} > 0` },
@@ -106,21 +180,30 @@ function attemptsByOutcome(): PanelSource {
   });
 }
 
-function keysAndHolders(): PanelSource {
+function keysAndWaiters(): PanelSource {
   const sampled = (name: FamilyName) => sumBy([], sampledOnce(family(name)));
   return timeseries({
-    title: 'Keys and holders',
+    title: 'Held, stuck and waiting',
+    decimals: 0,
+    softMax: 4,
     description:
-      'Good: keys and holders agree, none without expiry, no orphans. An orphan’s client is silent: its lock ends with its lease.',
+      'Good: as many held as there is work, and few waiters. Locks in trouble have a line for each reason.',
     noData: NOTHING.keys,
     unit: 'locale',
-    width: 12,
+    width: 8,
     queries: [
-      { legend: 'keys', meaning: 'line', expr: sampled('keys') },
-      { legend: 'without expiry', meaning: 'expired', expr: sampled('keys_without_expiry') },
-      { legend: 'of other libraries', meaning: 'unknown', expr: sampled('foreign_keys') },
-      { legend: 'holders', meaning: 'otherLine', expr: sumBy([], family('holders')) },
-      { legend: 'orphans', meaning: 'stolen', expr: sumBy([], family('orphan_keys')) },
+      {
+        legend: 'held',
+        meaning: 'line',
+        expr: `${sampled('keys')}\nor 0 * group(${family('resource_source_info', 'source="sweep"')})`,
+      },
+      { legend: 'waiting', meaning: 'otherLine', expr: sampled('waiters'), due: 'trouble' },
+      {
+        legend: '{{reason}}',
+        meaning: 'warn',
+        expr: maxBy(['reason'], family('troubled_keys')),
+        due: 'trouble',
+      },
     ],
   });
 }

@@ -1,4 +1,4 @@
-import { attempts, FAILED } from './common-queries.js';
+import { attempts, NAMED } from './common-queries.js';
 import {
   BY_RESOURCE,
   increase,
@@ -7,7 +7,6 @@ import {
   quantile,
   rate,
   saturatedQuantile,
-  share,
   sumBy,
 } from './expressions.js';
 import { timeseries } from './graph-panel.js';
@@ -18,13 +17,8 @@ import { heatmap } from './panels.js';
 import { quantiles } from './quantile-panel.js';
 import { LEASE_USE } from './steps.js';
 
-/** A traced call has no mode. It counts as contended if it gave up after one attempt. */
-const TRIES = 'mode=~"try|unknown"';
-const NAMED = '{{store}} {{resource}}';
-
 /** Panels about contention and wait times. */
 export function waiting(): Section {
-  const contended = rate(family('acquire_failures_total', TRIES, 'reason="contended"'));
   return {
     title: '$resource: who waits for it',
     collapsed: true,
@@ -34,25 +28,9 @@ export function waiting(): Section {
           'Good: dark at the bottom. A second band high up is a group of callers that queue behind long holds. Only acquires that were granted or timed out count.',
         noData: NOTHING.traffic,
       }),
-      timeseries({
-        title: 'Contention',
-        description:
-          'Good: low and steady. Share of tries that met a holder, and share of acquires that failed. Near 100 % is by design for leader election and for cron jobs that many start and one runs.',
-        noData: NOTHING.traffic,
-        unit: 'percentunit',
-        width: 6,
-        softMax: 0.05,
-        queries: [
-          {
-            legend: 'contended tries',
-            expr: share(sumBy([], contended), sumBy([], rate(family('acquire_total', TRIES)))),
-          },
-          {
-            legend: 'failed acquires',
-            meaning: 'stolen',
-            expr: share(sumBy([], rate(family('acquire_failures_total', FAILED))), attempts()),
-          },
-        ],
+      quantiles('Wait', 'acquire_wait_seconds', 's', {
+        description: 'Good: the 99th percentile well below the callers’ wait limit.',
+        noData: NOTHING.calls,
       }),
       timeseries({
         title: 'Retries for each acquire',
@@ -60,12 +38,12 @@ export function waiting(): Section {
           'Good: low and steady. Attempts beyond the first of each call. Rising: callers poll a lock that is held for longer, and load Redis with it.',
         noData: NOTHING.traffic,
         unit: 'suffix:×',
-        width: 6,
+        width: 8,
         softMax: 1,
         queries: [
           {
             legend: 'retries',
-            expr: share(sumBy([], rate(family('acquire_retries_total'))), attempts()),
+            expr: `${sumBy([], rate(family('acquire_retries_total')))}\n/ (${attempts()} > 0)`,
           },
         ],
       }),
@@ -89,18 +67,13 @@ export function holding(): Section {
           'Good: the 99th percentile below 80 % of the lease. Red points: it lies beyond the largest bucket and may be anything above.',
         noData: NOTHING.traffic,
       }),
-      quantiles('Lease peak use', 'lease_peak_use_ratio', 'percentunit', {
-        description:
-          'Good: near a third with the watchdog. Above 80 % renewals come late, above 100 % the lease had ended before it was extended: look at renewal lateness. Largest share of a lease used before it was extended or the work settled.',
-        noData: NOTHING.traffic,
-      }),
       timeseries({
         title: 'Last hold ÷ lease',
         description:
           'Good: below 80 %. The hold that was released last, for locks too rare for a quantile, such as a nightly job. The largest over the exporters.',
         noData: NOTHING.traffic,
         unit: 'percentunit',
-        width: 12,
+        width: 8,
         softMax: 1.2,
         steps: LEASE_USE,
         queries: [{ legend: NAMED, expr: maxBy(BY_RESOURCE, family('last_hold_lease_ratio')) }],
@@ -121,11 +94,11 @@ export function renewing(): Section {
           'Good: renewals in step with long holds, no failures. expired or stolen: the lock was gone when it was to be extended, which is a loss. connection, command_timeout: Redis did not answer; retried until the lease ends.',
         noData: NOTHING.renewals,
         unit: 'ops',
-        width: 12,
-        shades: 'stolen',
-        meanings: { 'failed: expired': 'expired' },
+        width: 8,
+        shades: 'bad',
+        meanings: { 'failed: expired': 'warn' },
         queries: [
-          { legend: 'renewed', meaning: 'fine', expr: sumBy([], rate(family('renewals_total'))) },
+          { legend: 'renewed', meaning: 'line', expr: sumBy([], rate(family('renewals_total'))) },
           { legend: 'failed: {{reason}}', expr: sumBy(['reason'], rate(family('renewal_failures_total'))) },
         ],
       }),
@@ -135,17 +108,12 @@ export function renewing(): Section {
           'Good: about 67 % with the watchdog, which renews at a third of the lease. Low values of the worst percentile mean that renewals come late: a busy event loop, a pause of the process, or a slow Redis.',
         noData: NOTHING.renewals,
         unit: 'percentunit',
-        width: 12,
+        width: 8,
         softMax: 1,
         queries: [
           { legend: 'median', expr: quantile(0.5, 'renewal_margin_ratio') },
           { legend: 'worst percentile', expr: quantile(0.01, 'renewal_margin_ratio') },
         ],
-      }),
-      quantiles('Renewal lateness', 'renewal_lateness_seconds', 's', {
-        description:
-          'Good: near 0. How much later than planned a renewal was sent: the delay of the client’s event loop while it holds the lock. Near a third of the lease: the next pause loses the lock. Find the blocking work in the client.',
-        noData: NOTHING.renewals,
       }),
       quantiles('Renewals for each hold', 'renewals_per_hold', 'locale', {
         description:
@@ -156,11 +124,11 @@ export function renewing(): Section {
   };
 }
 
-/** How losses were noticed, and what they did. */
-export function losing(): Section {
+/** Panels that need the lock client. */
+export function ofClient(): Section {
   const bars = { unit: 'locale', width: 8, bars: true } as const;
   return {
-    title: '$resource: how it was lost',
+    title: '$resource: with the lock client',
     collapsed: true,
     panels: [
       timeseries({
@@ -169,8 +137,8 @@ export function losing(): Section {
         description:
           'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction. max_hold: given up on purpose.',
         noData: NOTHING.traffic,
-        shades: 'stolen',
-        meanings: { deadline: 'expired', max_hold: 'unknown' },
+        shades: 'bad',
+        meanings: { deadline: 'warn', max_hold: 'unknown' },
         queries: [{ legend: '{{detected_by}}', expr: sumBy(['detected_by'], perBar(family('lost_total'))) }],
       }),
       timeseries({
@@ -178,42 +146,59 @@ export function losing(): Section {
         title: 'Last lines of defence',
         description:
           'Good: no bars but held. fence rejected: the store refused a stale write, so a lost holder did write. duplicate: a business action ran twice; unabsorbed means that nothing made it harmless. Checks are those before a commit.',
-        noData: 'Not used',
+        noData: 'None seen. Needs the lock client',
         meanings: {
-          'check: held': 'fine',
-          'check: expired': 'expired',
-          'check: stolen': 'stolen',
+          'check: held': 'line',
+          'check: expired': 'warn',
+          'check: stolen': 'bad',
           'check: error': 'unknown',
         },
         queries: [
           { legend: 'check: {{outcome}}', expr: sumBy(['outcome'], perBar(family('checks_total'))) },
           {
             legend: 'fence rejected',
-            meaning: 'overlap',
+            meaning: 'bad',
             expr: sumBy([], perBar(family('fence_rejections_total'))),
           },
           {
             legend: 'duplicate, absorbed: {{absorbed}}',
-            meaning: 'overlap',
+            meaning: 'bad',
             expr: sumBy(['absorbed'], perBar(family('duplicate_executions_total'))),
             due: 'trouble',
           },
         ],
       }),
       timeseries({
-        title: 'Length of overlaps',
+        title: 'Length of overlaps, estimated from buckets',
         description:
           'Good: empty. From the first grant to another until the late work settled, by the clock of Redis: the window in which data may have been written twice. Red points: it lies beyond the largest bucket and may be anything above.',
-        noData: 'No overlap',
+        noData: 'None seen. Needs the lock client',
         unit: 's',
         width: 8,
         queries: [
-          { legend: 'P99', meaning: 'overlap', expr: quantile(0.99, 'overlap_seconds') },
+          { legend: 'P99', meaning: 'bad', expr: quantile(0.99, 'overlap_seconds') },
           {
             legend: 'P99 beyond the largest bucket',
             expr: saturatedQuantile(0.99, 'overlap_seconds'),
             due: 'trouble',
           },
+        ],
+      }),
+      quantiles('Renewal lateness', 'renewal_lateness_seconds', 's', {
+        description:
+          'Good: near 0. How much later than planned a renewal was sent: the delay of the client’s event loop while it holds the lock. Near a third of the lease: the next pause loses the lock. Find the blocking work in the client.',
+        noData: NOTHING.client,
+      }),
+      timeseries({
+        title: 'Holders and orphans',
+        description:
+          'Good: as many holders as keys are held, and no orphans. An orphan’s client is silent, so its lock ends with its lease.',
+        noData: NOTHING.client,
+        unit: 'locale',
+        width: 8,
+        queries: [
+          { legend: 'holders', meaning: 'line', expr: sumBy([], family('holders')) },
+          { legend: 'orphans', meaning: 'warn', expr: sumBy([], family('orphan_keys')) },
         ],
       }),
     ],
@@ -226,5 +211,5 @@ function spread(
   words: Pick<PanelWords, 'description' | 'noData'>,
 ): PanelSource {
   const expr = sumBy(['le'], increase(buckets(name)));
-  return heatmap({ ...words, title, unit: 's', width: 12, queries: [{ legend: '{{le}}', expr }] });
+  return heatmap({ ...words, title, unit: 's', width: 8, queries: [{ legend: '{{le}}', expr }] });
 }

@@ -1,22 +1,17 @@
-import type { CellLink } from './links.js';
-import { thresholds } from './meaning.js';
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
 import { dueOf, type PanelSource, targets } from './panel-source.js';
 
 interface StatWords extends WithQueries {
-  /** Where a click on the number leads. */
-  readonly link?: Omit<CellLink, 'label'>;
   /** Shows the name of each series instead of its value. */
   readonly names?: boolean;
-  /** Has no background colour, although it has words. */
-  readonly plain?: boolean;
+  /** Shows each series on a line, with its name. */
+  readonly lists?: boolean;
   /** Font size of a sentence, which then wraps. Default: as large as fits on one line. */
   readonly textPx?: number;
 }
 
 /** One number, or one per query, as of now. It has the colour of its meaning, or none when it is neither good nor bad. */
 export function stat(words: StatWords): PanelSource {
-  const isJudged = !words.plain && (words.steps !== undefined || words.words !== undefined);
   return {
     width: words.width,
     height: words.height ?? 4,
@@ -26,25 +21,18 @@ export function stat(words: StatWords): PanelSource {
       type: 'stat',
       targets: targets(words.queries, { instant: true, format: 'time_series' }),
       options: {
-        colorMode: isJudged ? 'background' : 'value',
+        colorMode: 'value',
         graphMode: 'none',
         justifyMode: 'auto',
-        orientation: 'auto',
+        orientation: words.lists ? 'horizontal' : 'auto',
         percentChangeColorMode: 'standard',
         reduceOptions: { calcs: ['lastNotNull'], fields: '', values: false },
         showPercentChange: false,
-        ...(words.textPx === undefined ? {} : { text: { valueSize: words.textPx } }),
-        textMode: words.names ? 'name' : words.queries.length > 1 ? 'value_and_name' : 'value',
+        ...(words.textPx === undefined ? {} : { text: { titleSize: words.textPx, valueSize: words.textPx } }),
+        textMode: words.names ? 'name' : words.lists || words.queries.length > 1 ? 'value_and_name' : 'value',
         wideLayout: true,
       },
-      fieldConfig: {
-        defaults: {
-          ...fieldDefaults(words, 'thresholds'),
-          ...(isJudged ? {} : { thresholds: thresholds([], 'plain') }),
-          ...(words.link ? { links: [{ ...words.link, targetBlank: false }] } : {}),
-        },
-        overrides: [],
-      },
+      fieldConfig: { defaults: fieldDefaults(words, 'thresholds'), overrides: [] },
     },
   };
 }

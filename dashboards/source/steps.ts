@@ -8,19 +8,18 @@ export const ANY = (meaning: Meaning): Steps => [[0.5, meaning]];
  * lock ends that expired: a quantile of those may come out slightly above.
  */
 export const LEASE_USE: Steps = [
-  [0.8, 'expired'],
-  [1.001, 'overlap'],
+  [0.8, 'warn'],
+  [1.001, 'bad'],
 ];
 
 /** Share of acquires that fail. Alerts begin at 20 %, and page at 50 %. */
 export const FAILURES: Steps = [
-  [0.01, 'expired'],
-  [0.2, 'stolen'],
-  [0.5, 'overlap'],
+  [0.2, 'warn'],
+  [0.5, 'bad'],
 ];
 
 /** Share of its time that a lock is held. Above 0.8 the wait is five times the hold and rises steeply. */
 export const BUSY: Steps = [
-  [0.7, 'expired'],
-  [0.8, 'stolen'],
+  [0.7, 'warn'],
+  [0.8, 'bad'],
 ];

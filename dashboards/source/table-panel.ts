@@ -18,7 +18,7 @@ export interface Column extends QuerySource {
   readonly decimals?: number;
   readonly steps?: Steps;
   readonly words?: Words;
-  /** Below the first step. Default: fine. */
+  /** Below the first step. Default: plain. */
   readonly base?: Meaning;
 }
 
@@ -27,12 +27,9 @@ interface TableWords extends PanelWords {
   readonly rows: readonly string[];
   /** The first column is sorted by, largest first. */
   readonly columns: readonly Column[];
-  /** How many columns are sorted by, each where those before are equal. Default 1. */
-  readonly sortedBy?: number;
   /** Pixels that a column takes. Default: as much as is left. */
   readonly widths?: Readonly<Record<string, number>>;
-  /** A link on the cells of one label. */
-  readonly link?: CellLink;
+  readonly links?: readonly CellLink[];
 }
 
 /** Narrower columns cut off their numbers. With Grafana's default of 150 the last ones are out of sight on a small screen. */
@@ -53,9 +50,7 @@ export function table(words: TableWords): PanelSource {
         cellHeight: 'sm',
         frameIndex: 0,
         showHeader: true,
-        sortBy: words.columns
-          .slice(0, words.sortedBy ?? 1)
-          .map(({ title }) => ({ displayName: title, desc: true })),
+        sortBy: words.columns.slice(0, 1).map(({ title }) => ({ displayName: title, desc: true })),
       },
       fieldConfig: {
         defaults: {
@@ -73,7 +68,7 @@ export function table(words: TableWords): PanelSource {
         overrides: [
           ...words.columns.map(columnOverride),
           ...widthOverrides(words.widths),
-          ...linkOverride(words.link),
+          ...(words.links ?? []).map(linkOverride),
         ],
       },
     },
@@ -95,7 +90,6 @@ function organised({ rows, columns }: TableWords) {
 
 function columnOverride(column: Column): FieldOverride {
   const decimals = column.decimals === undefined ? [] : [{ id: 'decimals', value: column.decimals }];
-  const isJudged = column.steps !== undefined || column.words !== undefined;
   return {
     matcher: { id: 'byName', options: column.title },
     properties: [
@@ -103,10 +97,11 @@ function columnOverride(column: Column): FieldOverride {
       // The text for "no rows at all" would fill every empty cell.
       { id: 'noValue', value: '–' },
       ...decimals,
+      ...(column.words ? [{ id: 'custom.align', value: 'left' }] : []),
       { id: 'mappings', value: mappings('–', column.words) },
       {
         id: 'thresholds',
-        value: thresholds(column.steps ?? [], column.base ?? (isJudged ? 'fine' : 'plain')),
+        value: thresholds(column.steps ?? [], column.base ?? (column.words ? 'unknown' : 'plain')),
       },
       { id: 'color', value: { mode: 'thresholds' } },
       { id: 'custom.cellOptions', value: { type: 'color-text' } },
@@ -121,9 +116,7 @@ function widthOverrides(widths: TableWords['widths'] = {}): FieldOverride[] {
   }));
 }
 
-function linkOverride(link: CellLink | undefined): FieldOverride[] {
-  if (!link) return [];
-  const { label, ...target } = link;
-  const value = [{ ...target, targetBlank: false }];
-  return [{ matcher: { id: 'byName', options: label }, properties: [{ id: 'links', value }] }];
+function linkOverride({ label, ...target }: CellLink): FieldOverride {
+  const value = [{ ...target, targetBlank: !target.url.startsWith('/') }];
+  return { matcher: { id: 'byName', options: label }, properties: [{ id: 'links', value }] };
 }

@@ -1,14 +1,11 @@
 import type { Variable } from './grafana-types.js';
 import type { DashboardUid } from './links.js';
-import { OF_TEAM, TEAM_RESOURCES } from './metrics.js';
 import { DATA_SOURCE } from './panel-source.js';
 
 /** Always there while an exporter is scraped, also before any lock was taken. */
 const ALIVE = 'redis_lock_exporter_build_info';
-/** Older exporters have no `store_info`: their store is known by its sample or by its clients. */
-const STORES = '__name__=~"redis_lock_store_info|redis_lock_up|redis_lock_acquire_total"';
-const RESOURCES = '__name__=~"redis_lock_keys|redis_lock_acquire_total|redis_lock_resource_source_info"';
-
+const STORES = 'redis_lock_store_info';
+/** Every resource has it. */
 const OWNERS = 'redis_lock_resource_info';
 
 /** Each narrows down those after it. */
@@ -28,25 +25,26 @@ const DESCRIPTIONS: Readonly<Record<Name, string>> = {
 
 /** The variables, the same on every dashboard, so that links can carry them. Only the detail begins with one resource. */
 export function variables(uid: DashboardUid): readonly Variable[] {
-  const chain = CHAIN.flatMap((name) => {
-    const variable = queryVariable(name);
-    if (name !== 'resource') return [variable];
-    return [teamResources(variable), uid === 'redis-lock-resource' ? withoutAll(variable) : variable];
-  });
-  return [dataSourceVariable(), ...chain];
+  const chain = CHAIN.map(queryVariable).map((variable) =>
+    variable.name === 'resource' && uid === 'redis-lock-resource' ? withoutAll(variable) : variable,
+  );
+  return [dataSourceVariable(), ...chain, webUiVariable()];
 }
 
-/** Only one metric has the label `team`, so a hidden variable names the team's resources. Its All is the list of its values. */
-function teamResources({ allValue: _, ...resource }: Variable): Variable {
-  const selector = `${OWNERS}{${matchersBefore('team')}, team=~"$team", team!=""}`;
+/** Prometheus does not know this address. The `dashboards` command and the chart replace the default. */
+function webUiVariable(): Variable {
+  const address = 'http://127.0.0.1:9723';
+  const current = { selected: true, text: address, value: address };
   return {
-    ...resource,
-    name: TEAM_RESOURCES,
-    label: 'Resources of the team',
-    description: 'Follows Team.',
-    query: labelValues(selector, 'resource'),
-    hide: 2,
-    skipUrlSync: true,
+    name: 'web_ui',
+    label: 'Web UI',
+    description: 'The address of the exporter’s web UI, for the links to keys. Leave out the final slash.',
+    type: 'textbox',
+    query: address,
+    current,
+    options: [current],
+    hide: 0,
+    skipUrlSync: false,
   };
 }
 
@@ -109,14 +107,13 @@ function labelValues(selector: string, label: string): NonNullable<Variable['que
 
 function matchersBefore(name: Name): string {
   return CHAIN.slice(0, CHAIN.indexOf(name))
-    .map((label) => (label === 'team' ? `resource=~"${OF_TEAM}"` : `${label}=~"$${label}"`))
+    .map((label) => `${label}=~"$${label}"`)
     .join(', ');
 }
 
 function source(name: Name): string {
   const matchers = matchersBefore(name);
-  if (name === 'team') return `${OWNERS}{${matchers}}`;
-  if (name === 'store') return `{${STORES}, ${matchers}}`;
-  if (name === 'resource') return `{${RESOURCES}, ${matchers}}`;
+  if (name === 'team' || name === 'resource') return `${OWNERS}{${matchers}}`;
+  if (name === 'store') return `${STORES}{${matchers}}`;
   return matchers === '' ? ALIVE : `${ALIVE}{${matchers}}`;
 }

@@ -1,21 +1,50 @@
-import { type By, groupBy } from './expressions.js';
-import type { Meaning, Words } from './meaning.js';
+import {
+  LEVELS,
+  LOCAL_REASONS,
+  PROMETHEUS_REASONS,
+  REASONS,
+  type ReasonRow,
+  VERDICT_RULE,
+} from '../../exporter/model/reasons.js';
+import { anyOf, type By, groupBy, maxBy, ONE_RESOURCE } from './expressions.js';
+import { type Meaning, NOTHING, type Words } from './meaning.js';
+import { family, recorded } from './metrics.js';
+import { unlessOtherTeam } from './teams.js';
 
-/** One answer to a question, with the query that has a result only where the answer is true. */
-export interface Answer {
-  readonly when: string;
-  readonly text: string;
-  readonly meaning: Meaning;
+const ROWS: readonly ReasonRow[] = [...Object.values(REASONS), ...Object.values(PROMETHEUS_REASONS)];
+
+export const NO_VERDICT = `Not known: ${NOTHING.exporter.toLowerCase()} for these filters`;
+
+/** The words for each rank. A rank that a newer exporter adds is shown as a grey number. */
+export const VERDICTS: Words = Object.fromEntries(
+  ROWS.map(({ rank, text }) => [rank, [text, meaningOf(rank)]]),
+);
+export const NEXT_STEPS: Words = Object.fromEntries(
+  ROWS.map(({ rank, advice }) => [rank, [advice, 'plain']]),
+);
+
+function meaningOf(rank: number): Meaning {
+  if (rank >= LEVELS.unsafe || rank === PROMETHEUS_REASONS.unsafe_earlier.rank) return 'bad';
+  if (rank >= LEVELS.blocked || (rank >= LEVELS.risk && rank < LEVELS.unknown)) return 'warn';
+  return rank === REASONS.safe.rank || rank === REASONS.safe_since_start.rank ? 'plain' : 'unknown';
 }
 
-/** The first true answer, as a number for a query and as words for that number. Earlier answers have larger numbers. */
-export function firstTrue(
-  answers: readonly Answer[],
-  by: By = [],
-): { readonly expr: string; readonly words: Words } {
-  const coded = answers.map((answer, index) => ({ ...answer, code: answers.length - index }));
-  return {
-    expr: coded.map(({ when, code }) => `${code} * ${groupBy(by, when)}`).join(' or '),
-    words: Object.fromEntries(coded.map(({ text, meaning, code }) => [code, [text, meaning]])),
-  };
+/**
+ * The rank of the most urgent reason. The gauge is fresher than the rule, and only the gauge can say "safe", so that
+ * this answer ends with the exporter's last scrape.
+ * @param by no labels for the verdict on everything, which includes reasons that name no resource
+ */
+export function verdict(by: By): string {
+  const { unsafe_earlier: earlier, no_rules: noRules } = PROMETHEUS_REASONS;
+  const ofResources = by.length > 0 ? ['resource!=""'] : [];
+  const chosen = recorded(VERDICT_RULE, ...ofResources);
+  const rule = by.length > 0 ? chosen : chosen.replace(/\$(store|resource)/g, '$&|');
+  const withoutRule = `${family('verdict', ...ofResources)} unless on (cluster, namespace, job) ${VERDICT_RULE}`;
+  const reasons = anyOf(
+    family('verdict', ...ofResources, `reason!~"${LOCAL_REASONS}"`),
+    `${rule} >= ${LEVELS.risk}`,
+    `${earlier.rank} * ${groupBy(ONE_RESOURCE, `max_over_time(${chosen}[$__range]) >= ${LEVELS.unsafe}`)}`,
+    `${noRules.rank} * ${groupBy(ONE_RESOURCE, withoutRule)}`,
+  );
+  return maxBy(by, unlessOtherTeam(`(${reasons})`));
 }

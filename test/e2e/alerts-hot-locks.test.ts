@@ -84,14 +84,14 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   await script.until(`count(redis_lock_hot_attempts) == ${HOT.length}`);
 
   const ask = (expr: string) => monitoring.prometheus.query(expr);
-  const askHot = (expr: string) => ask(substitute(expr, SHORT_RUN, { store: 'hot' }));
-  const byColumn = await readTable('Hot locks', 'lock', askHot);
-  for (const [key, count, contended, hasEnded] of HOT) {
+  const askHot = (expr: string) => ask(substitute(expr, { ...SHORT_RUN, intervalMs: 10 }, { store: 'hot' }));
+  const byColumn = await readTable('Hot locks of the last minute', 'lock', askHot);
+  for (const [key, count, contended, hasEnded] of HOT.filter(([key]) => !key.includes('throne'))) {
     const lock = lockId('hot', key);
     const shown = (column: string) => byColumn[column]?.get(lock);
     const report = locks.find((one) => one.lock === lock);
-    expect(shown('Attempts'), key).toBe(count);
-    expect(shown('Contended'), key).toBe(contended);
+    expect(shown('Holds'), key).toBe(hasEnded ? count : 0);
+    expect(shown('Refused'), key).toBe(contended);
     expect(shown('Busy'), key).toBeCloseTo(report?.busyRatio ?? -1, 3);
     expect(shown('Mean hold') !== undefined, key).toBe(hasEnded);
     // A timer may be a millisecond early.
@@ -105,9 +105,11 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
     expect(others).toEqual([]);
     return sample?.value;
   };
-  expect(await one('Skew', { store: 'hot' })).toBeCloseTo(150 / attempts, 9);
+  expect(await one('Skew of the whole store', { store: 'hot' })).toBeCloseTo(150 / attempts, 9);
   const byResource = await readTable('Headroom and growth by resource', 'resource', askHot);
-  expect(byResource.Headroom?.get('till')).toBeCloseTo(1 - till, 6);
+  expect(byResource.Busy?.get('till')).toBeCloseTo(till, 6);
+  // A leader is always held, and is not a busy lock.
+  expect([byResource.Busy?.has('throne'), byColumn.Busy?.size]).toEqual([false, HOT.length - 1]);
 
   const ticket = await desk.notified('/ticket firing RedisLockHotLockSaturated hot till');
   expect(ticket.labels).toEqual({
@@ -138,6 +140,7 @@ it.concurrent('the panels that need minutes, days, weeks or trouble have data, a
   for (const when of SLOW) expect(waiting.map(({ due }) => due)).toContain(when);
   const pay = (family: string, labels = {}) => series(family, { store: 'hot', resource: 'pay', ...labels });
   const traffic = {
+    [pay('resource_info', { kind: 'mutex' })]: 1,
     [pay('acquire_total', { mode: 'wait' })]: 1,
     [pay('acquire_failures_total', { mode: 'wait', reason: 'master_down' })]: 1,
     [pay('lost_total', { detected_by: 'release' })]: 1,

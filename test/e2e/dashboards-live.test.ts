@@ -157,7 +157,7 @@ describe('every query of every dashboard', () => {
     expect(await last('redis-lock-overview / Failovers')).toBeUndefined();
     await redis.kill();
     await until('redis-lock-exporter / Blind spots / B', 1);
-    await until('redis-lock-overview / Failovers', 0);
+    await until('redis-lock-overview / Failovers', 1);
     expect(await last('redis-lock-exporter / Blind spots / A')).toBe(0);
     await exporter.process.kill('SIGKILL');
     await until('redis-lock-exporter / Blind spots / A', 1);
@@ -265,7 +265,7 @@ async function heldFor(prometheus: PrometheusServer) {
   const asked = panels.flatMap(({ uid, panel }) =>
     panel.targets
       .filter(({ expr }) =>
-        /redis_lock_(last_hold_lease_ratio|hold_seconds_bucket|hold_lease_ratio_bucket)/.test(expr),
+        /redis_lock_(last_hold_lease_ratio|hold_seconds_bucket|lease_peak_use_ratio_bucket)/.test(expr),
       )
       .filter(({ expr }) => /last_hold|histogram_quantile/.test(expr))
       .map(({ expr, refId }) => ({

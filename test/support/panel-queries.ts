@@ -107,6 +107,7 @@ export function substitute(expr: string, times: Times, choice: Choice = {}): str
   return expr.replace(/\$(\w+)/g, (_, name: string) => {
     if (name === '__rate_interval') return times.rateInterval;
     if (name === '__range') return times.range;
+    if (name === '__interval') return `${times.intervalMs}ms`;
     if (name === '__interval_ms') return String(times.intervalMs);
     return chosen(choice[name]);
   });

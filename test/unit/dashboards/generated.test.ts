@@ -69,10 +69,16 @@ describe('jsonText', () => {
 });
 
 it.each([
-  ['daily', /1d\{/],
+  ['daily', /1[dh]\{/],
   ['weeks', /offset 7d/],
 ] as const)('queries that are due %s ask for %s', (due, asks) => {
   const queries = listQueries().filter((query) => query.due === due);
   expect(queries.length).toBeGreaterThan(0);
   expect(queries.filter(({ expr }) => !asks.test(expr)).map(({ where }) => where)).toEqual([]);
+});
+
+it('has queries that a person can read: none above 2,000 characters, and most below 300', () => {
+  const queries = listQueries().filter(({ kind }) => kind === 'panel');
+  expect(queries.filter(({ expr }) => expr.length > 2000).map(({ where }) => where)).toEqual([]);
+  expect(queries.filter(({ expr }) => expr.length < 300).length).toBeGreaterThan(queries.length / 2);
 });

@@ -1,18 +1,13 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Answer } from '../../../exporter/model/verdict.js';
+import { publishVerdicts } from '../../../exporter/store/verdict-gauge.js';
 import { overviewPage } from '../../../exporter/web/overview.js';
-import { queryPanels, shippedDashboards, substitute } from '../../support/panel-queries.js';
-import { promtool } from '../../support/promtool.js';
-import { makeTempDir } from '../../support/temp-dir.js';
 import { readSeries } from '../exporter/metrics/page-reader.js';
 import { acquired, BATCH, HOLD, lost, release } from '../exporter/sources/client/events.js';
 import { simulatedStore } from '../exporter/store/simulated-store.js';
+import { expectOfRules, type Shown, shows } from './shown.js';
 
-const RULES = fileURLToPath(new URL('../../../alerts/alert-rules.yml', import.meta.url));
 const TARGET = 'job="redis-lock",instance="a:9722"';
 const SCRAPE_MS = 30_000;
 const SCRAPES = 20;
@@ -34,6 +29,9 @@ interface Situation {
   readonly answer: Answer;
   /** Words of the dashboard's tile. */
   readonly tile: string;
+  /** What other panels show, and words of the web UI that say the same. */
+  readonly panels?: Shown;
+  readonly webUi?: string;
   readonly pages?: readonly string[];
   readonly tickets?: readonly string[];
 }
@@ -61,32 +59,61 @@ const HEALTHY_CLIENT = reports(acquired(), IN_TIME);
 const failedCalls = (failure: object) =>
   reports(...Array.from({ length: 10 }, () => ({ ...acquired(), mode: 'wait', ...failure })));
 const expiries = (bench: Bench) => [1, 2, 3].map((id) => take(bench, 2000, `lock:stock:${id}`));
-const LOST = { answer: 'unsafe', tile: 'Unsafe: locks were lost', pages: ['Lost'] } as const;
+const SAFE = 'Safe since monitoring began';
+const LOST = {
+  answer: 'unsafe',
+  tile: 'Unsafe: locks were lost',
+  pages: ['Lost'],
+  panels: { Lost: { stock: 1 } },
+  webUi: '<span class="bad">1</span>',
+} as const;
 const MISSED = { answer: 'unknown', tile: 'Not known: some ends were missed' } as const;
 const EXPIRED = { once: expiries, answer: 'unknown', tile: 'Not known: locks expired' } as const;
 
 const SITUATIONS: Readonly<Record<string, Situation>> = {
-  'healthy holds': { answer: 'safe', tile: 'Safe: no lock expired' },
+  'healthy holds': {
+    answer: 'safe',
+    tile: SAFE,
+    panels: { 'Where, and why?': {}, Lost: {}, 'Stuck now': {} },
+  },
+  'a saturated lock': {
+    always: (bench) => {
+      const hold = { owner: `${bench.clock.monoMs()}`.padStart(HOLD.owner.length, '0'), leaseMs: 90_000 };
+      reports({ ...acquired(), ...hold }, { ...acquired(), mode: 'try', outcome: 'contended' })(bench);
+      for (let atMs = 3000; atMs < 27_000; atMs += 3000)
+        bench.clock.setTimer(
+          () => bench.store.heartbeat({ ...BATCH, receivedMonoMs: bench.clock.monoMs() }),
+          atMs,
+        );
+      bench.clock.setTimer(() => reports({ ...IN_TIME, ...hold, holdMs: 27_000 })(bench), 27_000);
+    },
+    answer: 'safe',
+    tile: 'Saturated: a lock is nearly always held',
+    panels: { 'Resources / Busy': { stock: 0.9 } },
+    webUi: 'was held 90% of the last minute',
+  },
   'a flush of another database': {
     once: whileHeld(({ server }) => {
       server.flush('other');
     }),
     always: ({ server }) => server.release('lock:stock:1', TOKEN),
     answer: 'safe',
-    tile: 'Safe: no lock expired',
+    tile: SAFE,
   },
   'a reload': {
     once: whileHeld(({ reload }) => reload('key-pattern: ["other:*"]')),
     always: ({ server }) => server.release('lock:stock:1', TOKEN),
     answer: 'safe',
-    tile: 'Safe: no lock expired',
+    tile: SAFE,
   },
   'a flush': { once: whileHeld(({ server }) => server.flush('own')), ...LOST },
   'a restart without data': { once: whileHeld(({ server }) => server.replace('empty', 2000)), ...LOST },
   'a flush of a lock that is no mutex': {
     policy: 'kind: leader',
     once: whileHeld(({ server }) => server.flush('own')),
-    ...MISSED,
+    answer: 'unknown',
+    tile: 'Not known: a loss is likely',
+    webUi: 'Redis probably dropped a lock',
   },
   'a flush that pages nobody': {
     policy: 'page: false',
@@ -138,14 +165,22 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     policy: 'expiry: none',
     once: (bench) => take(bench, Infinity),
     answer: 'safe',
-    tile: 'Safe: no lock expired',
+    tile: SAFE,
   },
   'a lock that must have an expiry': {
     policy: 'expiry: required',
     once: (bench) => take(bench, Infinity),
     answer: 'trouble',
-    tile: 'Needs attention: a required expiry is missing',
+    tile: 'Needs attention: a lock has no expiry',
     pages: ['WithoutExpiry'],
+  },
+  'a leader': {
+    policy: 'kind: leader',
+    once: (bench) => take(bench, 60_000),
+    always: ({ server }) => server.renew('lock:stock:1', TOKEN, 60_000),
+    answer: 'safe',
+    tile: SAFE,
+    panels: { 'Resources / Oldest': {}, 'Resources / Busy': {} },
   },
   'a stuck holder': {
     once: (bench) => {
@@ -155,6 +190,11 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     },
     answer: 'trouble',
     tile: 'Needs attention: a holder may be stuck',
+    panels: {
+      'Stuck now': { stock: 1 },
+      'Where, and why?': { stock: 'Needs attention: a holder may be stuck' },
+    },
+    webUi: 'a holder may be stuck',
     tickets: ['WatchdogRunaway'],
   },
   'a lock beyond its hold limit': {
@@ -170,7 +210,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     tile: 'Needs attention: leases are nearly used up',
     tickets: ['LastHoldNearLease'],
   },
-  'a healthy client': { always: HEALTHY_CLIENT, answer: 'safe', tile: 'Safe: no lock was lost' },
+  'a healthy client': { always: HEALTHY_CLIENT, answer: 'safe', tile: SAFE },
   'a loss of a client': { once: reports(acquired(), lost(), { ...IN_TIME, lost: true }), ...LOST },
   'a hold given up on purpose': {
     once: reports(acquired(), lost({ by: 'max_hold' }), IN_TIME),
@@ -199,7 +239,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   'calls that their callers abort': {
     always: failedCalls({ outcome: 'aborted', reason: 'signal' }),
     answer: 'safe',
-    tile: 'Safe: no lock was lost',
+    tile: SAFE,
   },
   'dropped events': {
     once: ({ metrics }) => metrics.count('exporter_seq_gaps_total', 1),
@@ -219,6 +259,11 @@ async function play({ policy = '', config = '', before, once, always }: Partial<
   let promised: { row: string | undefined; gauge: boolean } | undefined;
   // Counters that appear late show 0 first, as --first-increment-hold makes them.
   for (let scrape = 0; scrape <= SCRAPES; scrape += 1) {
+    publishVerdicts(
+      { byName: new Map([['default', bench.store]]), isAdded: () => false },
+      bench.producers,
+      clock,
+    );
     const series = await readSeries(metrics);
     for (const name of series.keys())
       if (!values.has(name))
@@ -259,24 +304,6 @@ async function play({ policy = '', config = '', before, once, always }: Partial<
   };
 }
 
-function tileQuery(words: string) {
-  const overview = shippedDashboards().find(({ uid }) => uid === 'redis-lock-overview');
-  const tile = overview && queryPanels(overview).find(({ title }) => title === 'Are the locks safe?');
-  const texts = Object.entries(tile?.fieldConfig.defaults.mappings?.[0]?.options ?? {}) as [
-    string,
-    { text: string },
-  ][];
-  const expr = substitute(tile?.targets[0]?.expr ?? '', {
-    rateInterval: '2m',
-    range: '10m',
-    intervalMs: SCRAPE_MS,
-  });
-  return {
-    expr,
-    exp_samples: [{ labels: '{}', value: Number(texts.find(([, { text }]) => text === words)?.[0]) }],
-  };
-}
-
 function alertsQuery(matcher: string, names: readonly string[]) {
   return {
     expr: `group by (alertname) (ALERTS{alertstate="firing",${matcher}})`,
@@ -296,11 +323,13 @@ it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %
   const { answer, tile, pages = [], tickets } = situation;
   const shown = await play(situation);
   expect([shown.answer, /class="verdict (\w+)"/.exec(shown.page)?.[1]]).toEqual([answer, answer]);
-  expect(tile.startsWith(OPENINGS[answer]) && !(answer === 'safe' && pages.length > 0)).toBe(true);
+  if (situation.webUi) expect(shown.page).toContain(situation.webUi);
+  const opening = shown.page.includes('<b>Saturated:</b>') ? 'Saturated' : OPENINGS[answer];
+  expect(tile.startsWith(opening) && !(answer === 'safe' && pages.length > 0)).toBe(true);
   if (answer === 'safe') expect(shown.page).toContain('Next step:</b> none');
 
   const queries = [
-    tileQuery(tile),
+    ...shows({ 'Are the locks safe?': tile, 'Resources / Verdict': { stock: tile }, ...situation.panels }),
     alertsQuery('page="true"', pages),
     ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
   ];
@@ -344,17 +373,3 @@ it.each<[string, Partial<Situation>, string | undefined]>([
     await expectOfRules(shown.input_series, [alertsQuery('page="true"', pages ? [alert] : [])]);
   },
 );
-
-async function expectOfRules(input_series: readonly object[], queries: readonly object[]): Promise<void> {
-  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: '10m' }));
-  const tests = [{ interval: '30s', input_series, promql_expr_test }];
-  const dir = makeTempDir('verdict');
-  try {
-    const file = join(dir.path, 'tests.yml');
-    writeFileSync(file, JSON.stringify({ rule_files: [RULES], evaluation_interval: '30s', tests }));
-    const { ok, output } = await promtool(['test', 'rules', file]);
-    expect(ok, output.replace(/expr: ".{300,}"/, 'the tile')).toBe(true);
-  } finally {
-    dir.remove();
-  }
-}

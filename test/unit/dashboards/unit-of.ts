@@ -39,6 +39,7 @@ function measure(node: SyntaxNode, text: string): Measure {
       return ofSeries(text.slice(node.from, node.to).split('{')[0] ?? '');
     case 'ParenExpr':
     case 'MatrixSelector':
+    case 'SubqueryExpr':
     case 'OffsetExpr':
     case 'StepInvariantExpr':
       return measure(first(node), text);
@@ -69,6 +70,7 @@ function ofSeries(name: string): Measure {
     case 'timestamp_seconds':
       return 'time';
     case 'ratio':
+    case 'rank':
     case 'boolean':
     case 'info':
       return NOTHING;
@@ -91,6 +93,8 @@ function ofCall(node: SyntaxNode, text: string): Measure {
       return 'time';
     case 'rate':
       return times(measure(lastArgument(node), text), PER_SECOND);
+    case 'count_over_time':
+      return NOTHING;
     case 'changes':
       return THINGS;
     case 'histogram_quantile':
@@ -98,8 +102,11 @@ function ofCall(node: SyntaxNode, text: string): Measure {
     case 'clamp_max':
     case 'clamp_min':
       return measure(firstArgument(node), text);
+    case 'round':
+    case 'sort_desc':
     case 'increase':
     case 'sum_over_time':
+    case 'min_over_time':
     case 'max_over_time':
     case 'avg_over_time':
     case 'quantile_over_time':
@@ -124,6 +131,8 @@ function ofBinary(node: SyntaxNode, text: string): Measure {
   const { firstChild: left, lastChild: right } = node;
   if (!left || !right) throw new Error('an operation without a side');
   const [a, b] = [measure(left, text), measure(right, text)];
+  // Summed up, the results of such a comparison count the series that fulfil it.
+  if (node.getChild('BoolModifier')) return THINGS;
   const op = left.nextSibling?.name ?? '';
   switch (op) {
     case 'Mul':

@@ -14,7 +14,11 @@ const lint: Lint = (dashboard) =>
     })
     .flatMap(({ title, targets }) =>
       targets
-        .filter(({ expr }) => parsePromql(expr).functions().includes('increase'))
+        .filter(({ expr }) =>
+          parsePromql(expr)
+            .selectors()
+            .some(({ within, range }) => within[0] === 'increase' && range !== '$__interval'),
+        )
         .map(({ refId }) => `${dashboard.uid} / ${title} / ${refId}: bars count twice`),
     );
 

@@ -2,13 +2,16 @@ import { parsePromql } from '../../../support/promql.js';
 import { isCumulative } from '../families.js';
 import { describeLint, graphOf, type Lint, queriesOf } from '../lint.js';
 
+/** The step of a counter is exact. It is allowed where `increase` takes over after a reset. */
+const STEP_OR_INCREASE = /(\w+)\{[^}]*\} - \1 offset \$__interval > 0 or (?=round\(increase\(\1)/g;
+
 /**
  * A counter starts again at 0 with each process: only rate and increase know that, and only directly on it. A rate
  * of a sum sees the restart of one exporter as a huge step.
  */
 const lint: Lint = (dashboard) =>
   queriesOf(dashboard).flatMap(({ where, expr }) => [
-    ...parsePromql(expr)
+    ...parsePromql(expr.replace(STEP_OR_INCREASE, ''))
       .selectors()
       .filter(({ name }) => isCumulative(name))
       .filter(({ within: [inner], range }) => !range || (inner !== 'rate' && inner !== 'increase'))

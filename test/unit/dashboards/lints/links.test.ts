@@ -3,7 +3,18 @@ import { queryPanels, shippedDashboards } from '../../../support/panel-queries.j
 import { anyDashboard, dashboardWith, describeLint, type Lint, panelWith } from '../lint.js';
 
 const DETAIL = 'redis-lock-resource';
-const VARIABLES = ['datasource', 'cluster', 'namespace', 'job', 'instance', 'team', 'store', 'resource'];
+const WEB_UI = `\${web_ui:raw}`;
+const VARIABLES = [
+  'datasource',
+  'cluster',
+  'namespace',
+  'job',
+  'instance',
+  'team',
+  'web_ui',
+  'store',
+  'resource',
+];
 
 /**
  * A link leads to a dashboard of ours and takes the variables and the time along. Only the resource is not carried to and from the
@@ -13,7 +24,8 @@ const lint: Lint = (dashboard) => [...topLinks(dashboard), ...cellLinks(dashboar
 
 const uids = () => shippedDashboards().map(({ uid }) => uid);
 
-function topLinks({ uid, links }: ClassicDashboard): string[] {
+function topLinks({ uid, links: all }: ClassicDashboard): string[] {
+  const links = all.filter(({ url }) => url !== WEB_UI);
   const others = uids().filter((other) => other !== uid);
   const led = links.map(({ url = '' }) => /^\/d\/([\w-]+)/.exec(url)?.[1] ?? '');
   const missing = others
@@ -30,7 +42,7 @@ function topLinks({ uid, links }: ClassicDashboard): string[] {
         : [`${uid} / ${title}: drops variables or time`]),
     ];
   });
-  return [...missing, ...wrong];
+  return [...missing, ...wrong, ...(links.length < all.length ? [] : [`${uid}: no link to the web UI`])];
 }
 
 function keptIn(url: string): string[] {
@@ -46,21 +58,25 @@ function cellLinks(dashboard: ClassicDashboard): string[] {
       .flatMap(({ value }) => value);
     return [...(defaults.links ?? []), ...inCells].map((link) => (link as { url: string }).url);
   });
-  return urls.flatMap((url) => {
-    const carried = [
-      ...url.matchAll(/\$\{(\w+):queryparam\}|[?&]var-(\w+)=\$\{__data\.fields\.(\w+):percentencode\}/g),
-    ];
-    const names = carried.map(([, kept, set]) => kept ?? set ?? '');
-    return [
-      ...(uids().includes(/^\/d\/([\w-]+)\?/.exec(url)?.[1] ?? '')
-        ? []
-        : [`${dashboard.uid}: leads nowhere: ${url}`]),
-      ...VARIABLES.filter((name) => !names.includes(name)).map(
-        (name) => `${dashboard.uid}: a link drops $${name}`,
-      ),
-      ...(url.endsWith(`&\${__url_time_range}`) ? [] : [`${dashboard.uid}: a link drops the time`]),
-    ];
-  });
+  return urls
+    .filter((url) => !url.startsWith(`${WEB_UI}/`))
+    .flatMap((url) => {
+      const carried = [
+        ...url.matchAll(
+          /\$\{(\w+):queryparam\}|[?&]var-(\w+)=\$\{(?:__data\.fields|__field\.labels)\.(\w+):percentencode\}/g,
+        ),
+      ];
+      const names = carried.map(([, kept, set]) => kept ?? set ?? '');
+      return [
+        ...(uids().includes(/^\/d\/([\w-]+)\?/.exec(url)?.[1] ?? '')
+          ? []
+          : [`${dashboard.uid}: leads nowhere: ${url}`]),
+        ...VARIABLES.filter((name) => !names.includes(name)).map(
+          (name) => `${dashboard.uid}: a link drops $${name}`,
+        ),
+        ...(url.endsWith(`&\${__url_time_range}`) ? [] : [`${dashboard.uid}: a link drops the time`]),
+      ];
+    });
 }
 
 function topLink(change: object): ClassicDashboard {

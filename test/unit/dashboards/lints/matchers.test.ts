@@ -7,9 +7,11 @@ const lint: Lint = (dashboard) =>
   queriesOf(dashboard).flatMap(({ where, expr }) =>
     parsePromql(expr)
       .selectors()
+      .filter(
+        ({ name, matchers }) => matchers.some(({ label }) => label === 'job') || !joinedIn(expr).has(name),
+      )
       .flatMap(({ name, matchers }) =>
         required(name)
-          .filter((label) => !(label === 'resource' && asksForEveryResource(name, matchers)))
           .filter(
             (label) =>
               !matchers.some(
@@ -23,14 +25,17 @@ const lint: Lint = (dashboard) =>
       ),
   );
 
-/** Whether a store has any lock does not depend on the chosen resources. */
-function asksForEveryResource(
-  name: string,
-  matchers: readonly { label: string; op: string; value: string }[],
-): boolean {
-  return (
-    name === 'redis_lock_resource_source_info' &&
-    matchers.some(({ label, op, value }) => label === 'resource' && op === '!=' && value === '')
+/** The names on the right of a join. They need no variables, because the left side has them. */
+function joinedIn(expr: string): Set<string> {
+  const joins = parsePromql(expr)
+    .binaries()
+    .filter(({ op, on = [] }) => op === '-' || (op !== 'or' && on.length > 0));
+  return new Set(
+    joins.flatMap(({ right }) =>
+      parsePromql(right)
+        .selectors()
+        .map(({ name }) => name),
+    ),
   );
 }
 

@@ -8,7 +8,7 @@ import { describeLint, graphOf, type Lint } from '../lint.js';
  */
 const lint: Lint = (dashboard) =>
   queryPanels(dashboard)
-    .filter(({ type, targets }) => type !== 'table' || targets.some(({ instant }) => !instant))
+    .filter(({ targets }) => targets.some(({ instant }) => !instant))
     .flatMap(({ title, targets }) =>
       targets
         .filter(({ expr }) =>

@@ -13,6 +13,8 @@ const lint: Lint = (dashboard) =>
 
 /** Of a heatmap, the cells count and the axis is in the unit of what was observed. */
 function faultsOf(panel: QueryPanel, expr: string, refId: string): string[] {
+  if ((unitOf(panel, refId) === 'opm') !== expr.includes('60 * sum'))
+    return ['minutes and seconds are mixed up'];
   if (panel.type !== 'heatmap') return judge(() => measureOf(expr), unitOf(panel, refId));
   const { cellValues, yAxis } = panel.options;
   return [
@@ -54,6 +56,7 @@ function fits(measured: Measure, unit: string): boolean {
     case 'Bps':
       return powers === 's-1 bytes1 things0';
     case 'ops':
+    case 'opm':
       return powers === 's-1 bytes0 things1';
     case 'locale':
       return powers === 's0 bytes0 things1';

@@ -12,7 +12,7 @@ const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'resource'];
 const lint: Lint = (dashboard) => {
   const { uid, templating } = dashboard;
   const names = templating.list.map(({ name }) => name);
-  const expected = ['datasource', ...CHAIN.slice(0, -1), 'team', 'team_resources', 'resource'];
+  const expected = ['datasource', ...CHAIN.slice(0, -1), 'team', 'resource', 'web_ui'];
   const order = names.join() === expected.join() ? [] : [`${uid}: variables ${names.join()}`];
   return [...order, ...templating.list.flatMap((variable) => faultsOf(uid, variable)), ...chain(dashboard)];
 };
@@ -22,11 +22,14 @@ function faultsOf(uid: string, variable: Variable): string[] {
     const free = variable.query === 'prometheus' && variable.current?.value === 'default';
     return free ? [] : [`${uid} / ${variable.name}: not any Prometheus`];
   }
+  if (variable.type === 'textbox') return [];
+  if (JSON.stringify(variable.query).includes('__name__'))
+    return [`${uid} / ${variable.name}: matches names`];
   const isOne = uid === 'redis-lock-resource' && variable.name === 'resource';
   const begins = isOne
     ? variable.includeAll === false && variable.current === undefined
     : variable.includeAll === true &&
-      variable.allValue === (variable.hide ? undefined : '.*') &&
+      variable.allValue === '.*' &&
       variable.current?.value.toString() === '$__all';
   const right = variable.type === 'query' && variable.refresh === 2 && variable.multi === true && begins;
   return right ? [] : [`${uid} / ${variable.name}: not several values, All as .*, refreshed with the time`];
@@ -52,6 +55,11 @@ function changed(name: string, change: Partial<Variable>) {
 describeLint('variables are the same and take several values', lint, [
   { what: 'a missing variable', dashboard: dashboardWith({ templating: { list: [] } }), fault: 'variables ' },
   { what: 'All as a list of every name', dashboard: changed('store', { allValue: '' }), fault: 'All as .*' },
+  {
+    what: 'a regular expression on names, which some managed services refuse',
+    dashboard: changed('store', { query: { query: 'label_values({__name__=~"a|b"}, store)' } }),
+    fault: 'matches names',
+  },
   { what: 'a single value', dashboard: changed('resource', { multi: false }), fault: 'not several values' },
   {
     what: 'values of the page load only',

@@ -1,0 +1,54 @@
+import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
+import { anyOf, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { family, lookup } from './metrics.js';
+
+/** `shown`: the whole time shown. `bar`: the time since the bar before. */
+export type Period = 'shown' | 'bar';
+
+const AT_TARGET = [...ONE_RESOURCE, 'instance'];
+
+/**
+ * The whole number of events in each series. A rate would spread one event over several bars, so a bar is the counter's
+ * step; `increase` stands in where the counter began, ended or was reset within the bar.
+ */
+function events(name: CountName, period: Period): string {
+  const [metric] = COUNTS[name].metrics;
+  const counter = family(metric, ...matchersOf(COUNTS[name]));
+  if (period === 'shown') return `round(${increaseShown(counter)})`;
+  const step = `${counter} - ${lookup(metric)} offset $__interval`;
+  return `(${step} > 0 or round(increase(${counter}[$__interval])))`;
+}
+
+/**
+ * The events of each resource, each counted once. Clients and applications report their own parts, which add up. An
+ * exporter that reads Redis sees the same events again, so the larger number is taken.
+ */
+export function counted(name: CountName, period: Period): string {
+  return maxBy(ONE_RESOURCE, anyOf(...views(name, period)));
+}
+
+function views(name: CountName, period: Period): string[] {
+  const each = events(name, period);
+  const reports = lookup('resource_source_info', 'source=~"client|application"');
+  const reporters = `last_over_time(${reports}[$__range] @ end())`;
+  return [
+    sumBy(ONE_RESOURCE, `${each}\nand on (instance, store, resource) ${reporters}`),
+    sumBy(AT_TARGET, each),
+  ];
+}
+
+/** The unlocks that returned 0 by a bug, by resource and cause. Every exporter that traces sees the same ones. */
+export function unmatched(period: Period): string {
+  return `${maxBy([...ONE_RESOURCE, 'cause'], events('unmatched', period))} > 0`;
+}
+
+/** The lost locks of each resource. As in the web UI, an overrun is another proof of the same loss. */
+export function lost(period: Period): string {
+  return maxBy(ONE_RESOURCE, anyOf(...views('lost', period), events('overruns', period)));
+}
+
+/** Keeps the counts above 0, and shows 0 only where a source would see a loss now. */
+export function zeroIfMeasured(count: string): string {
+  const sources = family('resource_source_info', 'source=~"client|application|trace"');
+  return `(${count} > 0\nor 0 * ${maxBy(ONE_RESOURCE, sources)})`;
+}

@@ -1,0 +1,99 @@
+import { LEASE_USE as LEASE } from '../../exporter/model/counts.js';
+import { VERDICT_RULE } from '../../exporter/model/reasons.js';
+import { busyNow, failureRate, renewalsPerMinute, waiters } from './common-queries.js';
+import { counted, lost, unmatched, zeroIfMeasured } from './counts.js';
+import {
+  anyOf,
+  BY_RESOURCE,
+  increaseShown,
+  maxBy,
+  ONE_RESOURCE,
+  quantileShown,
+  sumBy,
+} from './expressions.js';
+import { KEYS_LINK, RESOURCE_LINK } from './links.js';
+import { NOTHING } from './meaning.js';
+import { family } from './metrics.js';
+import type { PanelSource } from './panel-source.js';
+import { ANY, LEASE_USE } from './steps.js';
+import { type Column, table } from './table-panel.js';
+import { everOfTeam, ofTeam, unlessOtherTeam } from './teams.js';
+import { VERDICTS, verdict } from './verdict.js';
+
+const COUNT = { unit: 'locale', decimals: 0 } as const;
+const SHARE = { unit: 'percentunit', decimals: 0 } as const;
+
+/** The verdict and the figures of each resource. */
+export function resourceTable(): PanelSource {
+  return table({
+    title: 'Resources',
+    description:
+      'Good: safe, and a loss pages. The most urgent first. Lost, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Busy is the share of the last minute in which the hottest lock was held. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
+    noData: NOTHING.locks,
+    width: 24,
+    height: 10,
+    rows: ['resource', 'store'],
+    widths: {
+      ...{ store: 70, Verdict: 300, Lost: 60, Failed: 65, 'Hold ÷ lease': 100, 'Unlock = 0': 90 },
+      ...{ Renewals: 90, Busy: 60, Waiting: 70, Oldest: 70, 'Loss pages': 92 },
+    },
+    links: [RESOURCE_LINK, KEYS_LINK],
+    columns: [
+      { title: 'Verdict', unit: 'none', words: VERDICTS, expr: verdict(BY_RESOURCE) },
+      ...ofTimeShown(),
+      ...ofNow(),
+      paging(),
+    ],
+  });
+}
+
+function ofTimeShown(): Column[] {
+  const total = (count: string) => sumBy(BY_RESOURCE, unlessOtherTeam(count));
+  const worst = (figure: string) => maxBy(BY_RESOURCE, everOfTeam(figure));
+  return [
+    { ...COUNT, title: 'Lost', steps: ANY('bad'), expr: total(zeroIfMeasured(lost('shown'))) },
+    { ...SHARE, title: 'Failed', decimals: 1, expr: worst(failureRate(increaseShown)) },
+    {
+      ...SHARE,
+      title: 'Hold ÷ lease',
+      steps: LEASE_USE,
+      expr: worst(quantileShown(LEASE.quantile, LEASE.metric, ONE_RESOURCE)),
+    },
+    {
+      ...COUNT,
+      title: 'Unlock = 0',
+      steps: ANY('bad'),
+      expr: total(`(${anyOf(zeroIfMeasured(counted('notOwned', 'shown')), unmatched('shown'))})`),
+    },
+  ];
+}
+
+function ofNow(): Column[] {
+  return [
+    { title: 'Renewals', unit: 'opm', decimals: 0, expr: sumBy(BY_RESOURCE, ofTeam(renewalsPerMinute())) },
+    { ...SHARE, title: 'Busy', expr: busyNow(), due: 'minutes' },
+    { ...COUNT, title: 'Waiting', expr: waiters(), due: 'trouble' },
+    {
+      title: 'Oldest',
+      unit: 's',
+      decimals: 0,
+      expr: maxBy(BY_RESOURCE, ofTeam(family('oldest_mutex_hold_seconds'))),
+    },
+  ];
+}
+
+/** One exporter that would page is enough, but without the rules nothing pages. A "No" that is intended is grey. */
+export function paging(): Column {
+  const ruled = `${family('loss_would_page')} and on (cluster, namespace, job) ${VERDICT_RULE}`;
+  const each = anyOf(
+    `0.5 + ${family('loss_would_page', 'reason="settings"')}`,
+    ruled,
+    `0 * ${family('loss_would_page')}`,
+  );
+  return {
+    title: 'Loss pages',
+    unit: 'none',
+    words: { '0': ['No', 'warn'], '0.5': ['No', 'unknown'], '1': ['Yes', 'plain'] },
+    expr: `min by (${BY_RESOURCE.join(', ')}) (${ofTeam(maxBy(ONE_RESOURCE, each))})`,
+  };
+}

@@ -1,0 +1,69 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect } from 'vitest';
+import { type Choice, queryPanels, shippedDashboards, substitute } from '../../support/panel-queries.js';
+import { promtool } from '../../support/promtool.js';
+import { makeTempDir } from '../../support/temp-dir.js';
+
+const TIMES = { rateInterval: '2m', range: '10m', intervalMs: 60_000 };
+const PANELS = shippedDashboards().flatMap(queryPanels);
+
+type Value = string | number;
+/** By the title of a panel, or by `table / column`: its one value, or the value of each resource. */
+export type Shown = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>;
+
+/** The query of a panel or column, and the words for its values. */
+export function queryOf(place: string, choice: Choice = {}) {
+  const [title, column] = place.split(' / ');
+  const panel = PANELS.find((one) => one.title === title);
+  const at = column
+    ? (panel?.fieldConfig.overrides.findIndex((one) => one.matcher.options === column) ?? -1)
+    : 0;
+  const target = panel?.targets[at];
+  if (!panel || !target) throw new Error(`no panel ${place}`);
+  const { defaults, overrides } = panel.fieldConfig;
+  const mappings = column
+    ? overrides[at]?.properties.find(({ id }) => id === 'mappings')?.value
+    : defaults.mappings;
+  const words = Object.entries(
+    (mappings as { options: Record<string, { text: string }> }[])[0]?.options ?? {},
+  );
+  return { expr: substitute(target.expr, TIMES, choice), words };
+}
+
+/** Tests for promtool, which pass if the panels show exactly this. */
+export function shows(shown: Shown, choice?: Choice) {
+  return Object.entries(shown).map(([place, expected]) => {
+    const { expr, words } = queryOf(place, choice);
+    const rows = typeof expected === 'object' ? Object.entries(expected) : [['', expected] as const];
+    return {
+      expr: `round(sum by (resource) (${expr}), 0.01) # ${place}`,
+      exp_samples: rows.map(([resource, value]) => ({
+        labels: resource ? `{resource="${resource}"}` : '{}',
+        value:
+          typeof value === 'number' ? value : Number(words.find(([, { text }]) => text === value)?.[0] ?? -1),
+      })),
+    };
+  });
+}
+
+/** Runs the tests after ten minutes of these series, which have a value every 30 s. */
+export async function expectOfRules(
+  input_series: readonly object[],
+  queries: readonly object[],
+  rules: readonly string[] = ['alert-rules.yml', 'recording-rules.yml'],
+): Promise<void> {
+  const rule_files = rules.map((name) => fileURLToPath(new URL(`../../../alerts/${name}`, import.meta.url)));
+  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: '10m' }));
+  const tests = [{ interval: '30s', input_series, promql_expr_test }];
+  const dir = makeTempDir('verdict');
+  try {
+    const file = join(dir.path, 'tests.yml');
+    writeFileSync(file, JSON.stringify({ rule_files, evaluation_interval: '30s', tests }));
+    const { ok, output } = await promtool(['test', 'rules', file]);
+    expect(ok, output.replace(/expr: ".* # /g, '"')).toBe(true);
+  } finally {
+    dir.remove();
+  }
+}
