@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { page } from './markdown.js';
+import { PROMETHEUS_REASONS, REASONS } from '../../exporter/model/reasons.js';
+import { page, table } from './markdown.js';
 
 const TITLES = {
   'running.md': 'Details of operation',
@@ -16,6 +17,13 @@ const TITLES = {
 export function writtenPages(): [name: string, text: string][] {
   return Object.entries(TITLES).map(([name, title]) => {
     const text = readFileSync(join(process.cwd(), 'docs', 'generator', name), 'utf8');
-    return [name, page(title, text.trimEnd())];
+    return [name, page(title, text.replace('<!-- reasons -->', reasonsTable).trimEnd())];
   });
+}
+
+function reasonsTable(): string {
+  const rows = Object.entries({ ...REASONS, ...PROMETHEUS_REASONS })
+    .sort(([, a], [, b]) => b.rank - a.rank)
+    .map(([code, { rank, text }]) => [String(rank), code in REASONS ? `\`${code}\`` : '–', text]);
+  return table(['value', '`reason`', 'shown as'], rows);
 }
