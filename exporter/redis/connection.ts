@@ -235,9 +235,10 @@ export class SampleRedis {
     if (answers.some((answer) => !(answer instanceof Error))) {
       this.#lastError = undefined;
       this.#ignoredPassword = undefined;
-    } else
-      this.#lastError =
-        answers.map(redisReasonOf).find((reason) => FATAL_REASONS.has(reason)) ?? this.#lastError;
+    }
+    // Also after a reply, because Redis may stop in the middle of a batch.
+    this.#lastError =
+      answers.map(redisReasonOf).find((reason) => FATAL_REASONS.has(reason)) ?? this.#lastError;
   }
 }
 

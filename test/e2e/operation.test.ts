@@ -84,6 +84,8 @@ describe('a Redis that stands still', () => {
       });
     await up(1);
     await httpPost(`${exporter.localUrl}/v1/events`, batch(1));
+    // On a busy machine the first sample can fail before the connection is made, so only later errors count.
+    const before = await exporter.metrics();
     await redis.pause();
     await up(0);
     const page = await httpGet(`${exporter.metricsUrl}/metrics`);
@@ -92,11 +94,14 @@ describe('a Redis that stands still', () => {
     // Each look meets a command that is not answered, also while the silent connection is given up for a new one.
     const family = 'redis_lock_sample_errors_total';
     const reason = { reason: 'command_timeout' };
-    await waitFor(async () => ((await exporter.value(family, reason)) ?? 0) >= 4, {
-      what: 'more looks',
-    });
-    const later = await exporter.metrics();
-    expect(sumOf(later, family)).toBe(sumOf(later, family, reason));
+    await waitFor(
+      async () => ((await exporter.value(family, reason)) ?? 0) >= sumOf(before, family, reason) + 4,
+      {
+        what: 'more looks',
+      },
+    );
+    const otherErrors = (metrics: string) => sumOf(metrics, family) - sumOf(metrics, family, reason);
+    expect(otherErrors(await exporter.metrics())).toBe(otherErrors(before));
     expect(page.body).toContain('redis_lock_up{store="default",reason="command_timeout"} 0');
     await redis.resume();
     await up(1);

@@ -62,3 +62,11 @@ it('where an ACL refuses the name, the connection works without', async () => {
   await new Promise<void>((resolve) => redis.onReady(resolve));
   expect(await redis.batch([['TIME']])).toEqual([[expect.any(Buffer), expect.any(Buffer)]]);
 });
+
+it('a batch that Redis answers only in part leaves its timeout as the cause of the next failure', async () => {
+  const redis = connect((await start()).port);
+  await new Promise<void>((resolve) => redis.onReady(resolve));
+  const answers = await redis.batch([['PING'], ['BLPOP', 'empty', 0]]);
+  expect(answers.at(-1)).toBeInstanceOf(Error);
+  expect(redis.explain('connection')).toBe('command_timeout');
+});
