@@ -1,0 +1,50 @@
+# Receivers for Slack. They replace the section `receivers` of alertmanager.yml; see docs/operations/notifications.md.
+# Each secret file holds the URL of an incoming webhook, which decides the channel.
+templates:
+  - /etc/alertmanager/redis-lock.tmpl
+
+receivers:
+  - name: lock-page-events
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-pages
+        send_resolved: false
+        <<: &slack
+          title: '{{ template "redis_lock.slack.title" . }}'
+          fallback: '{{ template "redis_lock.slack.title" . }}'
+          title_link: '{{ template "redis_lock.slack.link" . }}'
+          text: '{{ template "redis_lock.slack.text" . }}'
+          color: '{{ template "redis_lock.slack.color" . }}'
+          # Not the text, so that * and _ in a name stay as they are. An empty list would mean the default.
+          mrkdwn_in: [pretext]
+  - name: lock-page-states
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-pages
+        send_resolved: true
+        <<: *slack
+  - name: example-page-events
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-example
+        send_resolved: false
+        <<: *slack
+  - name: example-page-states
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-example
+        send_resolved: true
+        <<: *slack
+  - name: lock-ticket-events
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-tickets
+        send_resolved: false
+        <<: *slack
+  - name: lock-tickets
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-tickets
+        send_resolved: true
+        <<: *slack
+  - name: lock-notes
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-tickets
+        send_resolved: false
+        <<: *slack
+  - name: nobody
+  - name: other

@@ -1,0 +1,201 @@
+// The shipped routes, receivers and template in a real Alertmanager. A local server stands in for Slack and PagerDuty.
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { startAlertmanager } from '../support/alertmanager-server.js';
+import { httpPost } from '../support/http.js';
+import { makeTempDir } from '../support/temp-dir.js';
+import { waitFor } from '../support/wait-for.js';
+import { ALERTS, readAlertsFile } from '../unit/alerts/shipped.js';
+
+type Texts = Record<string, string>;
+
+interface Alert {
+  labels: Texts;
+  annotations: Texts;
+}
+
+interface Messages {
+  slack: { path: string; attachments: [Texts] };
+  pagerduty: { dedup_key: string; links?: Texts[]; payload: { summary: string; custom_details: Texts } };
+}
+
+function alert(name: string, summary: string, labels: Texts, annotations: Texts): Alert {
+  const page = { job: 'redis-lock', severity: 'critical', page: 'true', signal: 'state' };
+  return {
+    labels: { alertname: `RedisLock${name}`, ...page, ...labels },
+    annotations: { summary, ...annotations },
+  };
+}
+
+const COMMAND = "redis-lock-exporter findings --store='main' --resource='stock'";
+const LINKS = {
+  findings_url: 'https://locks.example.com/?store=main&resource=stock',
+  runbook_url: 'https://wiki.example.com/RedisLockLost.md',
+  dashboard_url: 'https://grafana.example.com/d/redis-lock-resource',
+};
+const LOST = alert(
+  'Lost',
+  'A lock was lost',
+  { signal: 'event', cluster: 'eu1', namespace: 'shop', store: 'main', resource: 'stock' },
+  {
+    description: `Its holder worked on. Run: ${COMMAND}`,
+    command: COMMAND,
+    seen_by: 'sidecar pod-1',
+    ...LINKS,
+  },
+);
+const LOST_TITLE = '[stock] A lock was lost (eu1, shop, store main)';
+const ABSENT = alert(
+  'ExporterAbsent',
+  'No exporter',
+  { severity: 'warning', page: 'false' },
+  { description: 'Check the job.' },
+);
+const deadlock = (resource: string, store = 'main') =>
+  alert('Deadlock', 'A deadlock', { store, resource }, { description: `${resource} hangs.` });
+const GROUP = [...'abcdefg'].map((resource) => deadlock(resource));
+const ODD = '<!here> R&D "锁" *_x_* {{.}} %s $1';
+const SINCE = 'since Mar 4 03:12 UTC';
+
+async function startMock<Message>() {
+  const messages: Message[] = [];
+  const server = createServer(async (request, response) => {
+    messages.push({ path: request.url, ...((await json(request)) as Message) });
+    response.setHeader('connection', 'close').end('ok');
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(async () => void (await once(server.close(), 'close')));
+  return { messages, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+}
+
+/** Installs the receivers as the manual says. Returns a function that posts alerts and waits for a title. */
+async function install<Service extends keyof Messages>(service: Service) {
+  const { messages, url } = await startMock<Messages[Service]>();
+  const { path, remove } = makeTempDir('receivers');
+  onTestFinished(remove);
+  copyFileSync(join(ALERTS, 'receivers', 'redis-lock.tmpl'), join(path, 'redis-lock.tmpl'));
+  mkdirSync(join(path, 'secrets'));
+  for (const name of ['pages', 'tickets', 'example'])
+    writeFileSync(join(path, 'secrets', `${service}-${name}`), service === 'slack' ? `${url}/${name}` : name);
+  const routes = readAlertsFile('alertmanager.yml')
+    .replace(/^receivers:.*/ms, '')
+    .replaceAll(/(group_wait|group_interval): \w+/g, '$1: 100ms');
+  const receivers = readAlertsFile(`receivers/${service}.yml`).replaceAll('/etc/alertmanager', path);
+  const server = await startAlertmanager(`global: { pagerduty_url: "${url}" }\n${routes}${receivers}`);
+  onTestFinished(() => server.stop());
+  return async (title: string, firing: Alert[], resolved: Alert[] = []) => {
+    messages.length = 0;
+    const alerts = [...firing, ...resolved.map((one) => ({ ...one, endsAt: new Date().toISOString() }))];
+    const body = alerts.map((one) => ({ ...one, startsAt: '2024-03-04T04:12:00+01:00' }));
+    expect((await httpPost(`http://${server.target}/api/v2/alerts`, body)).status).toBe(200);
+    const hasTitle = (message: unknown) => JSON.stringify(message).includes(JSON.stringify(title));
+    return await waitFor(() => messages.find(hasTitle), { what: `a message with the title ${title}` });
+  };
+}
+
+it.each(['slack', 'pagerduty'])('%s says "resolved" for the same receivers as the webhooks', (service) => {
+  const resolving = (file: string, kind: string) => {
+    const receivers: Record<string, { send_resolved?: boolean }[]>[] = parse(readAlertsFile(file)).receivers;
+    return receivers.map((one) => [one.name, one[`${kind}_configs`]?.[0]?.send_resolved ?? false]);
+  };
+  expect(resolving(`receivers/${service}.yml`, service)).toEqual(resolving('alertmanager.yml', 'webhook'));
+});
+
+describe('Slack', () => {
+  it('gets title, text and the links that exist, and names stay text', async () => {
+    const notify = await install('slack');
+    const text = `Its holder worked on.
+Seen by: sidecar pod-1
+Run: ${COMMAND}
+<https://locks.example.com/?store=main&amp;resource=stock|Keys and holders> · <${LINKS.runbook_url}|Runbook> · <${LINKS.dashboard_url}|Dashboard> · RedisLockLost, ${SINCE}
+`;
+    expect(await notify(LOST_TITLE, [LOST])).toMatchObject({
+      path: '/pages',
+      attachments: [
+        { title: LOST_TITLE, fallback: LOST_TITLE, title_link: LINKS.findings_url, color: 'danger', text },
+      ],
+    });
+    expect(await notify('No exporter (job redis-lock)', [ABSENT])).toMatchObject({
+      path: '/tickets',
+      attachments: [
+        {
+          title_link: expect.stringContaining('/#/alerts'),
+          color: 'warning',
+          text: `Check the job.\nRedisLockExporterAbsent, ${SINCE}\n`,
+        },
+      ],
+    });
+    const escaped = '&lt;!here&gt; R&amp;D "锁" *_x_* {{.}} %s $1';
+    expect(await notify(`[${escaped}] A deadlock (store ${escaped})`, [deadlock(ODD, ODD)])).toMatchObject({
+      attachments: [{ text: `${escaped} hangs.\nRedisLockDeadlock, ${SINCE}\n`, mrkdwn_in: ['pretext'] }],
+    });
+  });
+
+  it('gets five alerts of a group, and is green only when all are resolved', async () => {
+    const notify = await install('slack');
+    const [all] = (await notify('[a] A deadlock (store main), and 6 more', GROUP)).attachments;
+    expect(all.text?.match(/^\w(?= hangs)/gm)).toEqual([...'abcde']);
+    expect(all.text).toContain('\n\n[b] A deadlock (store main)\nb hangs.');
+    expect(all.text).toContain('|2 more in Alertmanager>');
+    const [some] = (await notify('[b] A deadlock (store main), and 5 more', [], GROUP.slice(0, 1)))
+      .attachments;
+    expect(some).toMatchObject({
+      color: 'danger',
+      text: expect.stringMatching(/\nResolved: \[a\] A deadlock/),
+    });
+    await notify('[x] A deadlock (store other)', [deadlock('x', 'other')]);
+    const [none] = (await notify('Resolved: [x] A deadlock (store other)', [], [deadlock('x', 'other')]))
+      .attachments;
+    expect(none).toMatchObject({ color: 'good', text: '' });
+  });
+});
+
+describe('PagerDuty', () => {
+  it('gets title, text and the links that exist, and names stay text', async () => {
+    const notify = await install('pagerduty');
+    const firing = `Its holder worked on.
+Seen by: sidecar pod-1
+Run: ${COMMAND}
+RedisLockLost, ${SINCE}
+
+Resolve this incident by hand. While it is open, the same alert cannot notify you again.`;
+    expect(await notify(LOST_TITLE, [LOST])).toMatchObject({
+      routing_key: 'pages',
+      event_action: 'trigger',
+      payload: {
+        summary: LOST_TITLE,
+        severity: 'critical',
+        source: 'eu1, shop, store main',
+        custom_details: { firing },
+      },
+      links: Object.values(LINKS).map((href) => ({ href })),
+    });
+    const ticket = await notify('No exporter (job redis-lock)', [ABSENT]);
+    expect(ticket).toMatchObject({ routing_key: 'tickets', payload: { severity: 'warning' } });
+    expect(ticket.links).toBeUndefined();
+    const odd = await notify(`[${ODD}] A deadlock (store ${ODD})`, [deadlock(ODD, ODD)]);
+    expect(odd.payload.custom_details.firing).toBe(`${ODD} hangs.\nRedisLockDeadlock, ${SINCE}`);
+  });
+
+  it('gets one incident for a group, which ends with its last alert', async () => {
+    const notify = await install('pagerduty');
+    const [a, b] = [deadlock('a'), deadlock('b')];
+    const { dedup_key, payload } = await notify('[a] A deadlock (store main), and 1 more', [a, b]);
+    expect(payload.custom_details.firing?.match(/^\w(?= hangs)/gm)).toEqual(['a', 'b']);
+    expect(await notify('[b] A deadlock (store main)', [], [a])).toMatchObject({
+      dedup_key,
+      event_action: 'trigger',
+      payload: { custom_details: { resolved: '[a] A deadlock (store main)\n' } },
+    });
+    expect(await notify('Resolved: [b] A deadlock (store main)', [], [b])).toMatchObject({
+      dedup_key,
+      event_action: 'resolve',
+    });
+  });
+});
