@@ -20,6 +20,7 @@ COPY --from=build /app/package.json ./package.json
 COPY --from=build /app/dist/alerts ./dist/alerts
 COPY --from=build /app/dist/client ./dist/client
 COPY --from=build /app/dist/contract ./dist/contract
+COPY --from=build /app/dist/dashboards ./dist/dashboards
 COPY --from=build /app/dist/exporter ./dist/exporter
 COPY --from=build /app/dist/lua ./dist/lua
 # For the commands of the runbooks, by `docker exec` or `kubectl exec`.

@@ -1,4 +1,6 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { systemClock } from '../contract/clock.js';
 import { askExporter, fetchAnswer } from './cli/ask.js';
@@ -36,6 +38,10 @@ export function runProgram(version = packageVersion()): Promise<number> {
     clock,
     writeOut: (text) => void process.stdout.write(text),
     writeError: (text) => void process.stderr.write(text),
+    writeFile: (path, text) => {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    },
     start: (settings, log) =>
       startExporter(settings, { clock, random: Math.random, log, version, readFile: readRegularFile }),
     ask: askExporter,

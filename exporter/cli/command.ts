@@ -25,6 +25,8 @@ export interface CommandTools extends ConfigSources {
   readonly clock: Clock;
   readonly writeOut: (text: string) => void;
   readonly writeError: (text: string) => void;
+  /** Writes or replaces a file, and creates its folder. Throws Node's own errors. */
+  readonly writeFile: (path: string, text: string) => void;
   readonly ask: AskExporter;
   /** Fetches a URL, and follows no redirect. Rejects when there is no response. */
   readonly fetchAnswer: (url: string, headers: Readonly<Record<string, string>>) => Promise<HttpAnswer>;

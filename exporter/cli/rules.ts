@@ -25,6 +25,10 @@ const LINK = orEmpty({
   read: (text, warn) => ADDRESS.read(text.trim(), warn).replace(/\/+$/, ''),
 });
 
+export const WEB_UI_FLAG = valueFlag('--exporter URL', LINK, {
+  description: 'the web UI, as the people on call reach it',
+});
+
 /** Labels that the alerts set or carry themselves. A fixed value would break routing, or make two alerts one. */
 const OWN_LABELS = [
   ...['alertname', 'alertstate', 'severity', 'page', 'subject', 'signal', 'sign'],
@@ -46,13 +50,13 @@ const LABEL: ValueType<readonly [name: string, value: string]> = {
 };
 
 const FLAGS = {
-  all: switchFlag('--all', 'every alert, and the recording rules that the dashboards need'),
+  all: switchFlag('--all', 'every alert, not only the starter alerts'),
   job: valueFlag('--job NAME', JOB, {
     count: 'one',
     default: DEFAULT_OPTIONS.job,
     description: 'the job under which Prometheus scrapes the exporters',
   }),
-  exporter: valueFlag('--exporter URL', LINK, { description: 'the web UI, as the people on call reach it' }),
+  exporter: WEB_UI_FLAG,
   runbooks: valueFlag('--runbooks URL', LINK, {
     description: 'where the folder alerts/runbooks of this package is published',
   }),
@@ -75,6 +79,7 @@ export const RULES: Command = {
   purpose: 'prints the alerts for Prometheus',
   help: `Prints one file for rule_files of Prometheus 2.42 or later. It has the starter alerts: a lost lock,
 a lease that is too short or missing, failing calls, and an exporter that sees nothing.
+It also has the recording rules that the dashboards need.
 Each address becomes a link in the alerts. A link without an address is left out.
 
 ${flagsHelp(FLAGS)}

@@ -10,6 +10,7 @@ import { suggest } from '../config/values.js';
 import { createLog, type Log } from '../model/log.js';
 import { TRACE } from './audit/command.js';
 import { type Command, type CommandTools, runCommand } from './command.js';
+import { DASHBOARDS } from './dashboards.js';
 import { DISCOVER } from './discover.js';
 import { FINDINGS } from './findings.js';
 import { HOT } from './hot.js';
@@ -31,6 +32,7 @@ export const COMMANDS: readonly Command[] = [
   HOT,
   REPORT,
   RULES,
+  DASHBOARDS,
   DISCOVER,
   TRACE,
 ];

@@ -35,6 +35,14 @@ async function checkHealth(args: string[], address: string) {
   return (await child.exited).code;
 }
 
+it('the image writes the dashboards', async () => {
+  const { path, entrypoint } = image();
+  const out = join(path, 'out');
+  const child = await spawnChild(process.execPath, { args: [...entrypoint, 'dashboards', '--out', out] });
+  expect((await child.exited).code, child.stderr.text()).toBe(0);
+  expect(existsSync(join(out, 'redis-lock-overview.json'))).toBe(true);
+});
+
 it('the Compose demo runs: the exporter is healthy, hears the workers and traces the other libraries', async () => {
   const redis = await startRedis({ args: services.redis.command.slice(1) });
   onTestFinished(() => redis.stop());

@@ -17,6 +17,7 @@ it('the package has what its users need, and nothing that lacks its other half',
     expect.arrayContaining([
       'alerts/alert-rules.yml',
       'alerts/starter-rules.yml',
+      'alerts/receivers/redis-lock.tmpl',
       'docs/client/README.md',
       'LICENSE',
     ]),

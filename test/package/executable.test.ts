@@ -81,6 +81,14 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     expect((await runToEnd('rules', '--job=locks')).out).toContain('job="locks"');
   });
 
+  it('writes the dashboards', async () => {
+    const out = join(dir.path, 'grafana', 'locks');
+    expect(await runToEnd('dashboards', '--out', out)).toMatchObject({ code: 0, error: '' });
+    const overview = (path: string) =>
+      JSON.parse(readFileSync(join(path, 'redis-lock-overview.json'), 'utf8'));
+    expect(overview(out)).toEqual(overview(join(ROOT, 'dashboards', 'import')));
+  });
+
   it('discovers a lock', async () => {
     // A short search may end before its first sweep on a busy machine.
     await expect.poll(async () => (await runToEnd('discover', '--for=1s')).out).toContain('mutex:');

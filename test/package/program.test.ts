@@ -66,6 +66,7 @@ describe('packed from a git address and installed with --global', () => {
       expect(await exporter.process.stop()).toEqual({ code: 0, signal: null });
 
       expect(await run(program, ['rules', '--all'], dir.path, env)).toContain('alert: RedisLockLost');
+      expect(await run(program, ['dashboards'], dir.path, env)).toContain('redis-lock-overview.json');
 
       for (const app of ['esm/app.mjs', 'commonjs/app.js'])
         expect(await run('node', [app], join(prefix, 'lib', 'projects'), env)).toMatch(/^work done/);

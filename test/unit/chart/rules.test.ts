@@ -80,5 +80,23 @@ it.each([
   return expectSameRules({ ui, links: { exporter } }, ['--all', `--exporter=${address}`]);
 });
 
+it.each([
+  [{}, ''],
+  [{ links: { exporter: 'https://edge.example.net/r&d/' } }, 'https://edge.example.net/r&d'],
+  [
+    { ui: { enabled: true, loginByProxy: true, ingress: { host: 'locks.example.net' } } },
+    'http://locks.example.net',
+  ],
+])('gives the dashboards the variables that the command writes: %j', async (values, address) => {
+  const written = new Map<string, string>();
+  await runCli(['dashboards', '--out=.', `--exporter=${address}`], {
+    writeFile: (path, text) => written.set(path, text),
+  });
+  const installed = new Map((await render(values)).flatMap(({ data }) => Object.entries(data ?? {})));
+  expect(written.size).toBe(4);
+  for (const [name, text] of written)
+    expect(JSON.parse(installed.get(name) ?? '{}').templating).toEqual(JSON.parse(text).templating);
+});
+
 it('has no link to an Ingress that is not installed', () =>
   expectSameRules({ ui: { ingress: { host: 'locks.example.net' } } }, ['--all']));

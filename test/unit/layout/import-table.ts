@@ -60,6 +60,7 @@ const RULES: readonly Rule[] = [
     path: 'exporter/cli/rules.ts',
     ours: ['alerts/source/', 'exporter/config/', 'exporter/cli/', 'exporter/model/'],
   },
+  { path: 'exporter/cli/dashboards.ts', ours: ['dashboards/source/', 'exporter/cli/'] },
   ...LAYER_RULES,
   { path: 'exporter/', ours: ['contract/'] },
   {

@@ -1,5 +1,13 @@
 {{- if and .Values.dashboards.enabled (not (include "rle.dashboardsProvider" .)) }}
+{{- $webUi := get (.Values.links | default dict) "exporter" | default (include "rle.ingressAddress" .) | trimSuffix "/" }}
 {{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
+{{- $dashboard := $.Files.Get $path | mustFromJson }}
+{{- range $dashboard.templating.list }}
+{{- if and $webUi (eq .name "web_ui") }}
+{{- $current := dict "selected" true "text" $webUi "value" $webUi }}
+{{- $_ := mergeOverwrite . (dict "query" $webUi "current" $current "options" (list $current)) }}
+{{- end }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -15,6 +23,6 @@ metadata:
 data:
   {{- /* Without indentation, because kubectl apply takes at most 256 KB for an object. */}}
   {{ base $path }}: |
-    {{- $.Files.Get $path | mustFromJson | mustToRawJson | nindent 4 }}
+    {{- $dashboard | mustToRawJson | nindent 4 }}
 {{- end }}
 {{- end }}

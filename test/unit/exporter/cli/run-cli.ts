@@ -35,6 +35,9 @@ export async function runCli(argv: string[], tools: Partial<CliTools> = {}) {
     inspect: () => {
       throw new Error('not expected');
     },
+    writeFile: () => {
+      throw new Error('not expected');
+    },
     audit: () => {
       throw new Error('not expected');
     },
