@@ -1,5 +1,6 @@
 # An example for Alertmanager 0.25 and later: what to page on, what belongs together, what mutes what.
 # Put in your own receivers; keep the routes and the inhibition, which the tests of this pack prove.
+# The folder receivers/ has receivers for Slack and PagerDuty.
 #
 # Two Alertmanagers: give each the other's address (--cluster.peer), and list both in Prometheus. Never put a load
 # balancer between Prometheus and Alertmanager: each must hear of every alert, they agree on who notifies.
@@ -59,7 +60,7 @@ inhibit_rules:
   # One bad hold is seen by every detector; the worst finding speaks. Nothing mutes an overlap.
   - source_matchers: ['alertname="RedisLockOverlap"']
     target_matchers:
-      - 'alertname=~"RedisLock(Lost|ReleaseNotOwned|GhostHolder|AbandonedTakenOver|HoldBeyondLease|LastHoldNearLease)"'
+      - 'alertname=~"RedisLock(Lost|DuplicateExecution|ReleaseNotOwned|GhostHolder|AbandonedTakenOver|HoldBeyondLease|LastHoldNearLease)"'
     equal: [cluster, namespace, store, resource]
   - source_matchers: ['alertname="RedisLockLost"']
     target_matchers: ['alertname=~"RedisLock(ReleaseNotOwned|GhostHolder|HoldBeyondLease|LastHoldNearLease|LocksExpired|ForeignExpired)"']

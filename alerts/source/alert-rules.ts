@@ -17,19 +17,14 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): AlertR
   return alertSpecs(thresholds, options).flatMap((spec) => toRules(spec, thresholds, options));
 }
 
-/** Alerts to begin with: a lost lock by any source, a lease that is too short or missing, work that hangs or fails, and a blind exporter. */
+/**
+ * Alerts to begin with: a lost lock by any source, damage that our client proves, a lease that is too short or missing,
+ * work that hangs or fails, and a blind exporter.
+ */
 const STARTERS = [
-  ...[
-    'Overlap',
-    'Lost',
-    'Failover',
-    'LikelyLost',
-    'Overrun',
-    'LocksExpired',
-    'WithoutExpiry',
-    'HoldNearLease',
-    'AcquireFailing',
-  ],
+  ...['Lost', 'Failover', 'LikelyLost', 'Overrun', 'LocksExpired'],
+  ...['Overlap', 'SplitBrain', 'FenceRegression', 'DuplicateExecution'],
+  ...['WithoutExpiry', 'HoldNearLease', 'AcquireFailing'],
   ...['Deadlock', 'WatchdogRunaway', 'RedisRefusing'],
   ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
   ...['CannotPage', 'FindingsNotSaved'],
@@ -124,8 +119,13 @@ const OWN = `{{ $own := printf "cluster=%q,namespace=%q,job=%q,store=%q,resource
 
 const LIBRARY = `${OWN}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ if . | first | label "guessed" }}perhaps {{ end }}{{ . | first | label "library" }}.{{ end }}`;
 
-const VARIABLES =
-  'var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}';
+/**
+ * A missing label is left out, so that its variable stays on All. An empty value would match nothing in a central
+ * store, whose series have external labels that a rule does not see.
+ */
+const ifPresent = (label: string) => `{{ with $labels.${label} }}var-${label}={{ . | urlquery }}&{{ end }}`;
+
+const VARIABLES = `${ifPresent('cluster')}${ifPresent('namespace')}var-job={{ $labels.job | urlquery }}`;
 const STORE_VARIABLES = `${VARIABLES}&var-store={{ $labels.store | urlquery }}`;
 
 const DASHBOARDS: Readonly<Record<Scope, string>> = {

@@ -1,5 +1,5 @@
 import { alertRules } from './alert-rules.js';
-import { groupsText, ruleGroups, starterGroups } from './groups.js';
+import { groupsText, ruleGroups, starterAlertGroups, starterGroups } from './groups.js';
 import { proofFiles } from './proofs/proofs.js';
 import { DEFAULT_OPTIONS, type RuleGroup, type RuleOptions } from './rule.js';
 import { THRESHOLDS, type Thresholds } from './thresholds.js';
@@ -18,7 +18,7 @@ export function ruleFiles(
   return new Map([...ruleGroups(thresholds, options, hour)].map(([name, groups]) => [name, toYaml(groups)]));
 }
 
-/** The text of `starter-rules.yml`, which is loaded instead of `alert-rules.yml`, never beside it. */
+/** The text of `starter-rules.yml`, which is loaded instead of the other rule files. */
 export function starterFile(
   thresholds: Thresholds = THRESHOLDS,
   options: RuleOptions = DEFAULT_OPTIONS,
@@ -34,9 +34,9 @@ export function chartFiles(): Map<string, string> {
   const withoutKeep = { ...DEFAULT_OPTIONS, lacksKeepFiringFor: true };
   return new Map([
     ...ruleFiles(),
-    ['starter/alert-rules.yml', starterFile()],
+    ['starter/alert-rules.yml', toYaml(starterAlertGroups(THRESHOLDS, DEFAULT_OPTIONS))],
     ['no-keep-firing-for/alert-rules.yml', ruleFiles(THRESHOLDS, withoutKeep).get('alert-rules.yml') ?? ''],
-    ['starter-no-keep-firing-for/alert-rules.yml', starterFile(THRESHOLDS, withoutKeep)],
+    ['starter-no-keep-firing-for/alert-rules.yml', toYaml(starterAlertGroups(THRESHOLDS, withoutKeep))],
   ]);
 }
 

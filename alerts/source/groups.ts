@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 import { alertMemory, alertSpecs, isStarter, toRules } from './alert-rules.js';
 import { duration } from './promql.js';
 import { dailyRules, recordingRules } from './recording-rules.js';
-import type { AlertRule, AlertSpec, Rule, RuleGroup, RuleOptions, Subject } from './rule.js';
+import type { AlertRule, AlertSpec, RecordingRule, Rule, RuleGroup, RuleOptions, Subject } from './rule.js';
 import { withTeam } from './team.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -34,13 +34,17 @@ export function ruleGroups(
   const specs = alertSpecs(thresholds, options);
   return new Map([
     ['alert-rules.yml', alertGroups('redis-lock-alerts', specs, thresholds, options)],
-    ['recording-rules.yml', [recordingRules(options)]],
-    ['recording-rules-daily.yml', [dailyRules(hour)]],
+    ...recordingFiles(options, hour),
   ]);
 }
 
-/** The starter alerts, which need no recording rule. */
+/** The starter alerts, and the recording rules that the dashboards need. */
 export function starterGroups(thresholds: Thresholds, options: RuleOptions): RuleGroup<Rule>[] {
+  return [...starterAlertGroups(thresholds, options), ...[...recordingFiles(options).values()].flat()];
+}
+
+/** The starter alerts alone, which read no recorded series. */
+export function starterAlertGroups(thresholds: Thresholds, options: RuleOptions): RuleGroup<Rule>[] {
   const specs = alertSpecs(thresholds, options).filter(isStarter);
   return alertGroups('redis-lock-starter', specs, thresholds, options);
 }
@@ -48,6 +52,25 @@ export function starterGroups(thresholds: Thresholds, options: RuleOptions): Rul
 /** The text of a rule file. */
 export function groupsText(groups: readonly RuleGroup<object>[]): string {
   return stringify({ groups }, { lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+function recordingFiles(options: RuleOptions, hour = 3600): Map<string, RuleGroup<Rule>[]> {
+  const daily = dailyRules(hour);
+  return new Map([
+    ['recording-rules.yml', [recordingRules(options)]],
+    ['recording-rules-daily.yml', [{ ...daily, rules: daily.rules.map((rule) => onceAnHour(rule, hour)) }]],
+  ]);
+}
+
+/**
+ * Skips an hourly increase that another copy of the rule has recorded, as when the starter rules are loaded beside
+ * `recording-rules-daily.yml`. These samples are added up, so a second copy would double the daily figures.
+ */
+function onceAnHour(rule: RecordingRule, hour: number): RecordingRule {
+  if (!rule.record.endsWith(':increase1h')) return rule;
+  // Just under an hour, so that the rule does not find its own last sample.
+  const window = duration((hour * 59) / 60);
+  return { ...rule, expr: `(${rule.expr})\nunless\nlast_over_time(${rule.record}[${window}])` };
 }
 
 function alertGroups(

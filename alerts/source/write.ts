@@ -33,8 +33,8 @@ const links = { runbooks: base(runbooks), grafana: base(grafana), exporter: base
 const thresholds = scaleDurations(THRESHOLDS, factor);
 const options = { job: values.job, links };
 const files = ruleFiles(thresholds, options);
-// A Prometheus that loads a whole folder must not find an alert in two files.
-if (values.starter && values.out !== 'alerts') files.delete('alert-rules.yml');
+// A Prometheus that loads a whole folder must not find a rule in two files.
+if (values.starter && values.out !== 'alerts') files.clear();
 if (values.starter || values.out === 'alerts')
   files.set('starter-rules.yml', starterFile(thresholds, options));
 for (const [name, text] of files) writeFileSync(join(values.out, name), text);

@@ -31,7 +31,7 @@ tests:
               summary: Prometheus knows no redis-lock-exporter at all
               description: "Job redis-lock: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-              dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=&var-namespace=&var-job=redis-lock
+              dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-job=redis-lock
   - name: "fires: only applications are left"
     interval: 1m
     input_series:

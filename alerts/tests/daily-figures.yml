@@ -38,3 +38,22 @@ tests:
         exp_samples:
           - labels: '{cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock"}'
             value: 1
+  - name: "an hour counts once, also while a second copy of these rules runs at 40 minutes past"
+    interval: 20m
+    input_series:
+      - series: 'redis_lock_acquire_total{cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", outcome="acquired"}'
+        values: "0+4x15"
+      - series: 'resource:redis_lock_acquire:increase1h{cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock"}'
+        values: "_ _ 8 _ _ 12 _ _ 12"
+    promql_expr_test:
+      - expr: "round(resource:redis_lock_acquire:increase1d)"
+        eval_time: 3h
+        exp_samples:
+          - labels: '{cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock"}'
+            value: 32
+      # The second copy was removed, and this one takes over.
+      - expr: "round(resource:redis_lock_acquire:increase1d)"
+        eval_time: 5h
+        exp_samples:
+          - labels: '{cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock"}'
+            value: 56

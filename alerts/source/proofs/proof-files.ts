@@ -42,7 +42,7 @@ const SCOPES = {
   absent: {
     labels: { job: 'redis-lock' },
     says: 'Job redis-lock',
-    dashboard: `${GRAFANA}/redis-lock-exporter?var-cluster=&var-namespace=&var-job=redis-lock`,
+    dashboard: `${GRAFANA}/redis-lock-exporter?var-job=redis-lock`,
   },
 } as const;
 

@@ -184,7 +184,7 @@ rulesConfigMap:
 
 # For both prometheusRule and rulesConfigMap.
 alerts:
-  # true: only the starter alerts, without the recording rules that some panels of the dashboards need.
+  # true: only the starter alerts. The recording rules for the dashboards are installed either way.
   starterOnly: false
   # Added to every alert, such as env: production. team, cluster and namespace apply only where an alert has none.
   labels: {}
@@ -198,7 +198,7 @@ links:
   # Where the folder alerts/runbooks is published.
   runbooks: ''
   grafana: ''
-  # The web UI, as the people on call reach it. Empty: the address of ui.ingress.
+  # The web UI, as the people on call reach it. The dashboards link to it too. Empty: the address of ui.ingress.
   exporter: ''
 
 # One ConfigMap for each dashboard. The sidecar of Grafana finds them by their label.

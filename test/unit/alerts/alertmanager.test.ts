@@ -150,11 +150,14 @@ describe('inhibition', () => {
     expect(muted(source, target)).toBe(true);
   });
 
-  it('nothing mutes an overlap, a split brain, a fence regression or a duplicate', () => {
+  it.each([
+    ['Overlap', []],
+    ['SplitBrain', []],
+    ['FenceRegression', []],
+    ['DuplicateExecution', ['Overlap']],
+  ])('%s is muted only by %j', (target, sources) => {
     const names = new Set(alerts.map(({ alert }) => alert.replace('RedisLock', '')));
-    for (const target of ['Overlap', 'SplitBrain', 'FenceRegression', 'DuplicateExecution']) {
-      expect([...names].filter((source) => source !== target && muted(source, target))).toEqual([]);
-    }
+    expect([...names].filter((source) => source !== target && muted(source, target))).toEqual(sources);
   });
 
   it.each([

@@ -13,11 +13,11 @@ describe('the shipped files', () => {
     expect(readAlertsFile(name)).toBe(ruleFiles().get(name));
   });
 
-  it('starter-rules.yml has some of the proven alerts, and reads no recorded series', () => {
+  it('starter-rules.yml has some of the proven alerts, which read no recorded series', () => {
     expect(readAlertsFile('starter-rules.yml')).toBe(starterFile());
     const rules = alertsOf('starter-rules.yml');
     const names = new Set(rules.map(({ alert }) => alert));
-    expect(names.size).toBe(20);
+    expect(names.size).toBe(23);
     expect(rules).toEqual(alertsOf('alert-rules.yml').filter(({ alert }) => names.has(alert)));
     expect(rules.filter(({ expr }) => /\w:redis_lock/.test(expr))).toEqual([]);
   });

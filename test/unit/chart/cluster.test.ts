@@ -139,7 +139,12 @@ it('upgrades the previous chart with its values, then opens the web UI and close
     alerts: { starterOnly: true, labels: { env: 'production' } },
   });
   expect(notes).toContain('The web UI is at https://locks.example.net/\n');
-  expect(await names('ingresses,prometheusrules')).toEqual(['ui', 'alert-rules']);
+  expect(await names('ingresses,prometheusrules')).toEqual([
+    'ui',
+    'alert-rules',
+    'recording-rules',
+    'recording-rules-daily',
+  ]);
   expect(JSON.stringify(await cluster.list('prometheusrules'))).toContain(
     '"https://locks.example.net/?store=',
   );

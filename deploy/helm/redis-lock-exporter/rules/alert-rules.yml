@@ -34,7 +34,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverlap
         expr: |-
           (
@@ -70,7 +70,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockSplitBrain
         expr: |-
           (
@@ -98,7 +98,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -130,7 +130,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -166,7 +166,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -201,7 +201,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -236,7 +236,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockMassLost
         expr: |-
           (
@@ -267,7 +267,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLikelyLost
         expr: |-
           (
@@ -298,7 +298,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockReleaseNotOwned
         expr: |-
           (
@@ -326,7 +326,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockGhostHolder
         expr: |-
           (
@@ -354,7 +354,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAbandonedTakenOver
         expr: |-
           (
@@ -382,7 +382,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -419,7 +419,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockForeignExpired
         expr: |-
           (
@@ -494,7 +494,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -537,7 +537,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -584,7 +584,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -631,7 +631,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -682,7 +682,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -750,7 +750,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-alerts-fencing
     interval: 5s
     rules:
@@ -785,7 +785,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFenceRegression
         expr: |-
           (
@@ -821,7 +821,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDuplicateExecution
         expr: |-
           (
@@ -853,7 +853,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDuplicateExecution
         expr: |-
           (
@@ -889,7 +889,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFenceRejections
         expr: |-
           (
@@ -917,7 +917,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-leases
     interval: 5s
     rules:
@@ -960,7 +960,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDeadlock
         expr: |-
           (
@@ -1004,7 +1004,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldBeyondLease
         expr: |-
           (
@@ -1040,7 +1040,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldBeyondLease
         expr: |-
           (
@@ -1080,7 +1080,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldNearLease
         expr: |-
           (
@@ -1111,7 +1111,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLeaseNearlyUsedUp
         expr: |-
           (
@@ -1146,7 +1146,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLeaseNearlyUsedUp.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLastHoldNearLease
         expr: |-
           (
@@ -1189,7 +1189,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1221,7 +1221,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1257,7 +1257,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1310,7 +1310,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1362,7 +1362,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockRenewalFailures
         expr: |-
           (
@@ -1405,7 +1405,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRenewalFailures.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1440,7 +1440,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1479,7 +1479,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1522,7 +1522,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOrphanKeys
         expr: |-
           (
@@ -1549,7 +1549,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOrphanKeys.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockZombieRenewal
         expr: |-
           (
@@ -1576,7 +1576,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-calls
     interval: 5s
     rules:
@@ -1654,7 +1654,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1718,7 +1718,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailureRateHigh
         expr: |-
           (
@@ -1774,7 +1774,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireWaitHigh
         expr: |-
           (
@@ -1805,7 +1805,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireWaitHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockContentionHigh
         expr: |-
           (
@@ -1852,7 +1852,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockContentionHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1889,7 +1889,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockNotAcquired
         expr: |-
           (
@@ -1920,7 +1920,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotAcquired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHotLockSaturated
         expr: |-
           (
@@ -1955,7 +1955,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHotLockSkew
         expr: |-
           (
@@ -1998,7 +1998,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSkew.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-redis
     interval: 5s
     rules:
@@ -2033,7 +2033,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisRefusing
         expr: |-
           (
@@ -2081,7 +2081,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisDown
         expr: |-
           (
@@ -2112,7 +2112,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisWasDown
         expr: |-
           (
@@ -2144,7 +2144,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisWasDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockSampleStale
         expr: |-
           (
@@ -2179,7 +2179,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleStale.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockSampleTruncated
         expr: |-
           (
@@ -2206,7 +2206,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterRefused
         expr: |-
           (
@@ -2233,7 +2233,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotWatched
         expr: |-
           (
@@ -2285,7 +2285,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -2337,7 +2337,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -2364,7 +2364,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockCannotPage
         expr: |-
           (
@@ -2407,7 +2407,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-alerts-exporter
     interval: 5s
     rules:
@@ -2449,7 +2449,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockUnsureHolders
         expr: |-
           (
@@ -2492,7 +2492,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockUnsureHolders.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockEventsDropped
         expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_producer_dropped_total{reason!="shutdown"}[30m])) > 0
         for: 5m
@@ -2505,7 +2505,7 @@ groups:
           summary: Lock clients dropped events they could not deliver
           description: "Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockEventsRejected
         expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_events_rejected_total[30m])) > 0
         for: 5m
@@ -2518,7 +2518,7 @@ groups:
           summary: The exporter refuses events that break the contract
           description: "Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockSeqGaps
         expr: sum by (cluster, namespace, job) (increase(redis_lock_exporter_seq_gaps_total[30m])) > 0
         for: 10m
@@ -2531,7 +2531,7 @@ groups:
           summary: Batches of lock events were lost on the way
           description: "Job {{ $labels.job }}: batches never arrived although their client kept sending."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockLabelOverflow
         expr: sum by (cluster, namespace, job, label) (increase(redis_lock_exporter_label_overflow_total[30m])) > 0
         for: 15m
@@ -2544,7 +2544,7 @@ groups:
           summary: 'Too many names: lock metrics are folded into "__other__"'
           description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockReloadFailed
         expr: max by (cluster, namespace, job, instance) (max_over_time(redis_lock_exporter_config_last_reload_successful[2m])) == 0
         for: 10m
@@ -2557,7 +2557,7 @@ groups:
           summary: A redis-lock-exporter refused its new settings
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockFindingsNotSaved
         expr: |-
           (
@@ -2584,7 +2584,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m
@@ -2597,7 +2597,7 @@ groups:
           summary: A redis-lock-exporter cannot be scraped
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent
         expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
         for: 10m
@@ -2610,4 +2610,4 @@ groups:
           summary: Prometheus knows no redis-lock-exporter at all
           description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}

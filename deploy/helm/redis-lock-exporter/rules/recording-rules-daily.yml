@@ -4,23 +4,38 @@ groups:
     interval: 1h
     rules:
       - record: resource:redis_lock_acquire:increase1h
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[1h]))
+        expr: |-
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[1h])))
+          unless
+          last_over_time(resource:redis_lock_acquire:increase1h[59m])
       - record: resource:redis_lock_acquire:increase1d
         expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
       - record: resource:redis_lock_lost:increase1h
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]))
+        expr: |-
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h])))
+          unless
+          last_over_time(resource:redis_lock_lost:increase1h[59m])
       - record: resource:redis_lock_lost:increase1d
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]))
       - record: resource:redis_lock_overlaps:increase1h
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h]))
+        expr: |-
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))
+          unless
+          last_over_time(resource:redis_lock_overlaps:increase1h[59m])
       - record: resource:redis_lock_overlaps:increase1d
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[24h]))
       - record: resource:redis_lock_release:increase1h
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[1h]))
+        expr: |-
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[1h])))
+          unless
+          last_over_time(resource:redis_lock_release:increase1h[59m])
       - record: resource:redis_lock_release:increase1d
         expr: sum_over_time(resource:redis_lock_release:increase1h[1410m])
       - record: resource_le:redis_lock_hold_seconds_bucket:increase1h
-        expr: sum by (cluster, namespace, job, store, resource, le) (increase(redis_lock_hold_seconds_bucket[1h]))
+        expr: |-
+          (sum by (cluster, namespace, job, store, resource, le) (increase(redis_lock_hold_seconds_bucket[1h])))
+          unless
+          last_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[59m])
       - record: resource:redis_lock_hold_seconds:p99_1d
         expr: histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[1410m]))
       - record: resource:redis_lock_busy:avg1h

@@ -2,14 +2,11 @@
 {{- define "rle.ruleFiles" -}}
 {{- $alerts := .Values.alerts | default dict -}}
 {{- $files := dict -}}
-{{- $form := list -}}
-{{- if $alerts.starterOnly -}}
-{{- $form = append $form "starter" -}}
-{{- else -}}
 {{- range $path, $_ := .Files.Glob "rules/recording-*.yml" -}}
 {{- $_ := set $files (base $path) (include "rle.withJobAndLinks" (dict "text" ($.Files.Get $path) "Values" $.Values)) -}}
 {{- end -}}
-{{- end -}}
+{{- $form := list -}}
+{{- if $alerts.starterOnly }}{{ $form = append $form "starter" }}{{ end -}}
 {{- if eq (toString $alerts.keepFiringFor) "false" }}{{ $form = append $form "no-keep-firing-for" }}{{ end -}}
 {{- $text := .Files.Get (printf "rules/%s/alert-rules.yml" (join "-" $form) | clean) -}}
 {{- $text = include "rle.withJobAndLinks" (dict "text" $text "Values" .Values) -}}

@@ -49,7 +49,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverlap
         expr: |-
           (
@@ -100,7 +100,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockSplitBrain
         expr: |-
           (
@@ -143,7 +143,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -190,7 +190,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -241,7 +241,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -299,7 +299,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -357,7 +357,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockMassLost
         expr: |-
           (
@@ -407,7 +407,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLikelyLost
         expr: |-
           (
@@ -457,7 +457,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockReleaseNotOwned
         expr: |-
           (
@@ -500,7 +500,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockGhostHolder
         expr: |-
           (
@@ -543,7 +543,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAbandonedTakenOver
         expr: |-
           (
@@ -586,7 +586,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -622,7 +622,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockForeignExpired
         expr: |-
           (
@@ -697,7 +697,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -767,7 +767,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -841,7 +841,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -919,7 +919,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -1001,7 +1001,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -1068,7 +1068,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-alerts-fencing
     interval: 5s
     rules:
@@ -1118,7 +1118,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFenceRegression
         expr: |-
           (
@@ -1169,7 +1169,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDuplicateExecution
         expr: |-
           (
@@ -1216,7 +1216,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDuplicateExecution
         expr: |-
           (
@@ -1267,7 +1267,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFenceRejections
         expr: |-
           (
@@ -1310,7 +1310,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-leases
     interval: 5s
     rules:
@@ -1352,7 +1352,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDeadlock
         expr: |-
           (
@@ -1395,7 +1395,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldBeyondLease
         expr: |-
           (
@@ -1430,7 +1430,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldBeyondLease
         expr: |-
           (
@@ -1469,7 +1469,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldNearLease
         expr: |-
           (
@@ -1500,7 +1500,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLeaseNearlyUsedUp
         expr: |-
           (
@@ -1535,7 +1535,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLeaseNearlyUsedUp.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLastHoldNearLease
         expr: |-
           (
@@ -1609,7 +1609,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1660,7 +1660,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1696,7 +1696,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1748,7 +1748,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1800,7 +1800,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockRenewalFailures
         expr: |-
           (
@@ -1843,7 +1843,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRenewalFailures.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1878,7 +1878,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1917,7 +1917,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1960,7 +1960,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOrphanKeys
         expr: |-
           (
@@ -1987,7 +1987,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOrphanKeys.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockZombieRenewal
         expr: |-
           (
@@ -2014,7 +2014,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-calls
     interval: 5s
     rules:
@@ -2091,7 +2091,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -2154,7 +2154,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailureRateHigh
         expr: |-
           (
@@ -2209,7 +2209,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireWaitHigh
         expr: |-
           (
@@ -2240,7 +2240,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireWaitHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockContentionHigh
         expr: |-
           (
@@ -2287,7 +2287,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockContentionHigh.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -2323,7 +2323,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockNotAcquired
         expr: |-
           (
@@ -2354,7 +2354,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotAcquired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHotLockSaturated
         expr: |-
           (
@@ -2389,7 +2389,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHotLockSkew
         expr: |-
           (
@@ -2432,7 +2432,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSkew.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-alerts-redis
     interval: 5s
     rules:
@@ -2466,7 +2466,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisRefusing
         expr: |-
           (
@@ -2513,7 +2513,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisDown
         expr: |-
           (
@@ -2544,7 +2544,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisWasDown
         expr: |-
           (
@@ -2595,7 +2595,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisWasDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockSampleStale
         expr: |-
           (
@@ -2630,7 +2630,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleStale.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockSampleTruncated
         expr: |-
           (
@@ -2657,7 +2657,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterRefused
         expr: |-
           (
@@ -2684,7 +2684,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotWatched
         expr: |-
           (
@@ -2735,7 +2735,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -2786,7 +2786,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -2828,7 +2828,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockCannotPage
         expr: |-
           (
@@ -2871,7 +2871,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-alerts-exporter
     interval: 5s
     rules:
@@ -2913,7 +2913,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockUnsureHolders
         expr: |-
           (
@@ -2956,7 +2956,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockUnsureHolders.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockEventsDropped
         expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_producer_dropped_total{reason!="shutdown"}[30m])) > 0
         for: 5m
@@ -2969,7 +2969,7 @@ groups:
           summary: Lock clients dropped events they could not deliver
           description: "Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockEventsRejected
         expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_events_rejected_total[30m])) > 0
         for: 5m
@@ -2982,7 +2982,7 @@ groups:
           summary: The exporter refuses events that break the contract
           description: "Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockSeqGaps
         expr: sum by (cluster, namespace, job) (increase(redis_lock_exporter_seq_gaps_total[30m])) > 0
         for: 10m
@@ -2995,7 +2995,7 @@ groups:
           summary: Batches of lock events were lost on the way
           description: "Job {{ $labels.job }}: batches never arrived although their client kept sending."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockLabelOverflow
         expr: sum by (cluster, namespace, job, label) (increase(redis_lock_exporter_label_overflow_total[30m])) > 0
         for: 15m
@@ -3008,7 +3008,7 @@ groups:
           summary: 'Too many names: lock metrics are folded into "__other__"'
           description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.'
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}
       - alert: RedisLockReloadFailed
         expr: max by (cluster, namespace, job, instance) (max_over_time(redis_lock_exporter_config_last_reload_successful[2m])) == 0
         for: 10m
@@ -3021,7 +3021,7 @@ groups:
           summary: A redis-lock-exporter refused its new settings
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockFindingsNotSaved
         expr: |-
           (
@@ -3048,7 +3048,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m
@@ -3061,7 +3061,7 @@ groups:
           summary: A redis-lock-exporter cannot be scraped
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent
         expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
         for: 10m
@@ -3074,4 +3074,4 @@ groups:
           summary: Prometheus knows no redis-lock-exporter at all
           description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}

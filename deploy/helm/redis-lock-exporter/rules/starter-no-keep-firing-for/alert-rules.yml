@@ -49,7 +49,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverlap
         expr: |-
           (
@@ -100,7 +100,50 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockSplitBrain
+        expr: |-
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+              )[20m:30s])
+            )
+          )
+          * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+              )[20m:30s])
+            )
+          )
+        labels:
+          severity: critical
+          page: "true"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: "Two Redis masters grant the same lock: an old master still answers clients"
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook). Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_split_brains_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -147,7 +190,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -198,7 +241,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -256,7 +299,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -314,7 +357,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLikelyLost
         expr: |-
           (
@@ -364,7 +407,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -400,7 +443,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -470,7 +513,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -544,7 +587,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -622,7 +665,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -704,7 +747,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -771,7 +814,206 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+  - name: redis-lock-starter-fencing
+    interval: 5s
+    rules:
+      - alert: RedisLockFenceRegression
+        expr: |-
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+              )[20m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+              )[20m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        labels:
+          severity: critical
+          page: "true"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: Fencing numbers of a Redis lock went backwards
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockFenceRegression
+        expr: |-
+          (
+            (
+              (
+                (
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                )
+                or
+                last_over_time((
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                )[20m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                (
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                )
+                or
+                last_over_time((
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                )[20m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        labels:
+          severity: critical
+          page: "false"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: Fencing numbers of a Redis lock went backwards
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockDuplicateExecution
+        expr: |-
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+              )[20m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+              )
+              or
+              last_over_time((
+                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+              )[20m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        labels:
+          severity: critical
+          page: "true"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: A business action under a Redis lock ran twice
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockDuplicateExecution
+        expr: |-
+          (
+            (
+              (
+                (
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                )
+                or
+                last_over_time((
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                )[20m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                (
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                )
+                or
+                last_over_time((
+                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                )[20m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        labels:
+          severity: critical
+          page: "false"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: A business action under a Redis lock ran twice
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-leases
     interval: 5s
     rules:
@@ -813,7 +1055,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDeadlock
         expr: |-
           (
@@ -856,7 +1098,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldNearLease
         expr: |-
           (
@@ -887,7 +1129,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -938,7 +1180,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -974,7 +1216,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1026,7 +1268,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -1078,7 +1320,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1113,7 +1355,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1152,7 +1394,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -1195,7 +1437,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-calls
     interval: 5s
     rules:
@@ -1257,7 +1499,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1320,7 +1562,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1356,7 +1598,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-redis
     interval: 5s
     rules:
@@ -1390,7 +1632,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisRefusing
         expr: |-
           (
@@ -1437,7 +1679,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisDown
         expr: |-
           (
@@ -1468,7 +1710,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterRefused
         expr: |-
           (
@@ -1495,7 +1737,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotWatched
         expr: |-
           (
@@ -1546,7 +1788,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -1597,7 +1839,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -1639,7 +1881,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockCannotPage
         expr: |-
           (
@@ -1682,7 +1924,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-starter-exporter
     interval: 5s
     rules:
@@ -1712,7 +1954,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m
@@ -1725,7 +1967,7 @@ groups:
           summary: A redis-lock-exporter cannot be scraped
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent
         expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
         for: 10m
@@ -1738,4 +1980,4 @@ groups:
           summary: Prometheus knows no redis-lock-exporter at all
           description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}

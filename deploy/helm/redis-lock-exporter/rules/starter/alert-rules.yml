@@ -34,7 +34,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverlap
         expr: |-
           (
@@ -70,7 +70,35 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockSplitBrain
+        expr: |-
+          (
+            sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+          )
+          * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+          )
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "true"
+          subject: ownership
+          signal: event
+        annotations:
+          summary: "Two Redis masters grant the same lock: an old master still answers clients"
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook). Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_split_brains_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -102,7 +130,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLost
         expr: |-
           (
@@ -138,7 +166,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -173,7 +201,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockFailover
         expr: |-
           (
@@ -208,7 +236,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLikelyLost
         expr: |-
           (
@@ -239,7 +267,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -276,7 +304,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -319,7 +347,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockOverrun
         expr: |-
           (
@@ -366,7 +394,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -413,7 +441,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -464,7 +492,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -532,7 +560,146 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+  - name: redis-lock-starter-fencing
+    interval: 5s
+    rules:
+      - alert: RedisLockFenceRegression
+        expr: |-
+          (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "true"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: Fencing numbers of a Redis lock went backwards
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockFenceRegression
+        expr: |-
+          (
+            (
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "false"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: Fencing numbers of a Redis lock went backwards
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_fence_regressions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockDuplicateExecution
+        expr: |-
+          (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "true"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: A business action under a Redis lock ran twice
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+      - alert: RedisLockDuplicateExecution
+        expr: |-
+          (
+            (
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+        keep_firing_for: 20m
+        labels:
+          severity: critical
+          page: "false"
+          subject: fencing
+          signal: event
+        annotations:
+          summary: A business action under a Redis lock ran twice
+          description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.store }}'{{ if ne $labels.resource \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" $labels.resource }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}{{ range $i, $s := query (printf \"sum by (instance, role) (increase(redis_lock_duplicate_executions_total{%[1]s}[15m])) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'})\" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role \"exporter\" }} {{ $s.Labels.instance }}{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-leases
     interval: 5s
     rules:
@@ -575,7 +742,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockDeadlock
         expr: |-
           (
@@ -619,7 +786,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockHoldNearLease
         expr: |-
           (
@@ -650,7 +817,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -682,7 +849,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -718,7 +885,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -771,7 +938,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWatchdogRunaway
         expr: |-
           (
@@ -823,7 +990,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -858,7 +1025,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -897,7 +1064,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockWithoutExpiry
         expr: |-
           (
@@ -940,7 +1107,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-calls
     interval: 5s
     rules:
@@ -1003,7 +1170,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1067,7 +1234,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
       - alert: RedisLockAcquireFailing
         expr: |-
           (
@@ -1104,7 +1271,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'{{ if ne $labels.resource "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" $labels.resource }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}{{ if ne $labels.resource "__other__" }}&resource={{ $labels.resource | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}&var-resource={{ $labels.resource | urlquery }}
   - name: redis-lock-starter-redis
     interval: 5s
     rules:
@@ -1139,7 +1306,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisRefusing
         expr: |-
           (
@@ -1187,7 +1354,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockRedisDown
         expr: |-
           (
@@ -1218,7 +1385,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterRefused
         expr: |-
           (
@@ -1245,7 +1412,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotWatched
         expr: |-
           (
@@ -1297,7 +1464,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -1349,7 +1516,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockNotTraced
         expr: |-
           (
@@ -1376,7 +1543,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockCannotPage
         expr: |-
           (
@@ -1419,7 +1586,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
   - name: redis-lock-starter-exporter
     interval: 5s
     rules:
@@ -1449,7 +1616,7 @@ groups:
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-store={{ $labels.store | urlquery }}
       - alert: RedisLockExporterDown
         expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
         for: 5m
@@ -1462,7 +1629,7 @@ groups:
           summary: A redis-lock-exporter cannot be scraped
           description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent
         expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
         for: 10m
@@ -1475,4 +1642,4 @@ groups:
           summary: Prometheus knows no redis-lock-exporter at all
           description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster={{ $labels.cluster | urlquery }}&var-namespace={{ $labels.namespace | urlquery }}&var-job={{ $labels.job | urlquery }}
+          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}

@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { type Inhibition, labelsOf, mutes } from './inhibition.js';
+import { alertsOf, readAlertsFile, recordingsOf } from './shipped.js';
+
+const pagesOf = (file: string) => alertsOf(file).filter(({ labels }) => labels.page === 'true');
+const starters = pagesOf('starter-rules.yml');
+const isMissing = (name: string) => !starters.some(({ alert }) => alert === name);
+const alertsIn = (text: string): string[] => text.match(/RedisLock\w+/g) ?? [];
+
+it('the starter rules have every page, except the two that the reference names, which sum up single losses', () => {
+  const missing = new Set(
+    pagesOf('alert-rules.yml')
+      .map(({ alert }) => alert)
+      .filter(isMissing),
+  );
+  expect([...missing]).toEqual(['RedisLockMassLost', 'RedisLockHoldBeyondLease']);
+  const [, named = ''] =
+    /every alert that pages, except ([^,]+)/.exec(readAlertsFile('../docs/reference/alerts.md')) ?? [];
+  expect(alertsIn(named)).toEqual([...missing]);
+});
+
+it('every page in the table "What pages" is a page of the starter rules', () => {
+  const rows = readAlertsFile('../docs/operations/paging.md').match(/^\|.*page\*\*.*/gm) ?? [];
+  const promised = rows.flatMap(alertsIn);
+  expect(promised).toContain('RedisLockSplitBrain');
+  expect(promised.filter(isMissing)).toEqual([]);
+});
+
+it.each([
+  ['a late holder', ['Overrun', 'Lost']],
+  ['two holders', ['Overlap', 'Lost']],
+  ['an order that two holders charged', ['Overlap', 'Lost', 'DuplicateExecution']],
+])('%s is one page', (_, firing) => {
+  const rules: Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;
+  const isMuted = (target: string) =>
+    firing.some((source) =>
+      rules.some((rule) => mutes(rule, labelsOf(starters, source), labelsOf(starters, target))),
+    );
+  expect(firing.filter((name) => !isMuted(name))).toEqual([firing[0]]);
+});
+
+it('the starter rules have each recording rule of the dashboards once', () => {
+  const separate = ['recording-rules.yml', 'recording-rules-daily.yml'].flatMap(recordingsOf);
+  expect(recordingsOf('starter-rules.yml')).toEqual(separate);
+});
