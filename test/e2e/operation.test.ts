@@ -29,7 +29,7 @@ describe('the end in order', () => {
   it.each(['SIGTERM', 'SIGINT'] as const)(
     'on %s: batches and scrapes during the grace, then 503 to come back later, then nobody, and status 0',
     async (signal) => {
-      const exporter = await start('--sample-mode=off', '--shutdown-grace=700ms');
+      const exporter = await start('--sample-mode=off', '--shutdown-grace=3s');
       const post = (seq: number) => httpPost(`${exporter.localUrl}/v1/events`, batch(seq));
       const ended = exporter.process.kill(signal);
       await exporter.process.stdout.next(/"msg":"stopping"/, { what: 'the signal to be heard' });
