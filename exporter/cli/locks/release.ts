@@ -44,7 +44,7 @@ interface Request {
 export const RELEASE: Command = {
   name: 'release',
   usage: 'KEY [--owner DIGEST --yes] [--force] [--observe TIME] [options]',
-  purpose: 'frees the lock of a dead holder; refuses one that renews or reports',
+  purpose: 'frees the lock of a dead holder, unless it renews or reports',
   help: `Says who holds the lock, and whether it ends by itself. Then watches for ${DEFAULT_OBSERVE} whether somebody
 renews it, and refuses if so, or if its client still reports to the exporter. Then asks you, and frees the lock as
 its library does, unless it was renewed or granted again meanwhile. The login needs the application's permissions.

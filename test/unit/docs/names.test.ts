@@ -50,6 +50,7 @@ const OTHERS = [
   '--filename',
   '--max-tasks-per-child',
   '--alertmanager',
+  '--annotation',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
