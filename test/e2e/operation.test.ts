@@ -95,12 +95,13 @@ describe('a Redis that stands still', () => {
     const family = 'redis_lock_sample_errors_total';
     const reason = { reason: 'command_timeout' };
     await waitFor(
-      async () => ((await exporter.value(family, reason)) ?? 0) >= sumOf(before, family, reason) + 4,
+      async () => ((await exporter.value(family, reason)) ?? 0) >= (sumOf(before, family, reason) ?? 0) + 4,
       {
         what: 'more looks',
       },
     );
-    const otherErrors = (metrics: string) => sumOf(metrics, family) - sumOf(metrics, family, reason);
+    const otherErrors = (metrics: string) =>
+      (sumOf(metrics, family) ?? 0) - (sumOf(metrics, family, reason) ?? 0);
     expect(otherErrors(await exporter.metrics())).toBe(otherErrors(before));
     expect(page.body).toContain('redis_lock_up{store="default",reason="command_timeout"} 0');
     await redis.resume();
