@@ -94,6 +94,10 @@ inhibit_rules:
   - source_matchers: ['alertname="RedisLockFailover"', 'severity="critical"']
     target_matchers: ['alertname="RedisLockReleaseNotOwned"']
     equal: [cluster, namespace, store]
+  # The holders on the old master lose their locks when a split brain ends. Another team still gets its own page.
+  - source_matchers: ['alertname="RedisLockSplitBrain"']
+    target_matchers: ['alertname=~"RedisLock(Failover|Lost)"']
+    equal: [cluster, namespace, store, team]
   # Many losses at once: one page for the store instead of one for each resource.
   - source_matchers: ['alertname="RedisLockMassLost"']
     target_matchers:

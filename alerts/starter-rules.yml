@@ -85,7 +85,7 @@ groups:
           (
             sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
           )
-        keep_firing_for: 20m
+        keep_firing_for: 25m
         labels:
           severity: critical
           page: "true"

@@ -53,7 +53,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       name: 'SplitBrain',
       needs: 'client',
       severity: 'critical',
-      keep: eventPageKeep,
+      keep: durations.overlapKeep,
       scope: 'store',
       expr: happened(counted('splitBrains'), STORE),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',

@@ -36,7 +36,7 @@ export const THRESHOLDS = {
     eventPageKeep: 20 * MINUTE,
     /** Step of the subquery that stands in for `keep_firing_for`. Each step evaluates the alert once more. */
     keepStep: 30,
-    /** It mutes the loss that is part of it. */
+    /** An overlap or a split brain mutes the loss that is part of it. */
     overlapKeep: 25 * MINUTE,
     /** An overrun stops holding when the same loss is reported, and from then on must outlast the page that it mutes. */
     overrunKeep: 40 * MINUTE,

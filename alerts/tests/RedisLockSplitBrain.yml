@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# One event is enough. It is seen for the window of 15 minutes, and kept for another 20.
+# One event is enough. It is seen for the window of 15 minutes, and kept for another 25.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -38,12 +38,12 @@ tests:
               dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 102m
+        eval_time: 107m
         exp_samples:
           - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
             value: 1
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 106m
+        eval_time: 111m
         exp_samples: []
   - name: "fires: the exporter counted five before"
     interval: 1m

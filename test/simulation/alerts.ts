@@ -1,12 +1,16 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { groupsText } from '../../alerts/source/groups.js';
 import { promtool } from '../support/promtool.js';
 import { makeTempDir } from '../support/temp-dir.js';
+import { groupsOf } from '../unit/alerts/shipped.js';
 import { HOUR, SECOND } from './clock.js';
 import { labelsOf, SCRAPE_MS, type Scrapes } from './scrapes.js';
 
-/** The rules that the README installs. */
-export const STARTER_RULES = readFileSync(new URL('../../alerts/starter-rules.yml', import.meta.url), 'utf8');
+/** The alerts that the README installs. Its recording rules serve only the dashboards, and would slow promtool down. */
+export const STARTER_RULES = groupsText(
+  groupsOf('starter-rules.yml').filter(({ rules }) => rules.some((rule) => 'alert' in rule)),
+);
 
 /** A time in which one alert fired without a break. */
 export interface Firing {

@@ -156,7 +156,7 @@ function splitBrain(): Proof {
   const proof = event({
     alert: 'SplitBrain',
     counter: 'redis_lock_split_brains_total',
-    keepMinutes: 20,
+    keepMinutes: 25,
     at: AT_STORE,
     more: { certain: 'true' },
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },

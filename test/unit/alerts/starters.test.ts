@@ -30,6 +30,7 @@ it('every page in the table "What pages" is a page of the starter rules', () => 
 it.each([
   ['a late holder', ['Overrun', 'Lost']],
   ['two holders', ['Overlap', 'Lost']],
+  ['a failover with two masters', ['SplitBrain', 'Failover', 'Lost']],
   ['an order that two holders charged', ['Overlap', 'Lost', 'DuplicateExecution']],
 ])('%s is one page', (_, firing) => {
   const rules: Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;

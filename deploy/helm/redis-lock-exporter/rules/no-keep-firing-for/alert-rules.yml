@@ -111,7 +111,7 @@ groups:
               or
               last_over_time((
                 sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
-              )[20m:30s])
+              )[25m:30s])
             )
           )
           * on (cluster, namespace, job, store) group_left (team)
@@ -128,7 +128,7 @@ groups:
               or
               last_over_time((
                 sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
-              )[20m:30s])
+              )[25m:30s])
             )
           )
         labels:
