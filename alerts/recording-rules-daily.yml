@@ -45,7 +45,7 @@ groups:
       - record: resource:redis_lock_hot_busy_ratio:avg1h
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource, lock) (avg_over_time(redis_lock_hot_busy_ratio[1h]))
-          )
+            sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[3599s:1m]))
+          ) / 60
       - record: resource:redis_lock_hot_busy_ratio:peak_hour1d
         expr: max_over_time(resource:redis_lock_hot_busy_ratio:avg1h[1410m])

@@ -1706,6 +1706,28 @@ groups:
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
       - record: resource:redis_lock_busy:share_rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
+      - record: resource:redis_lock_verdict:max
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            redis_lock_verdict{reason!~"only_scanned|not_reported|sampling_off|starting|no_lock"}
+            or
+            redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock",resource!=""}
+              unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock"})
+            or
+            redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock",resource=""}
+              unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock"})
+            or
+            520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
+            or
+            400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
+            or
+            390 * group by (cluster, namespace, job, store, resource) ((up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
+              or redis_lock_verdict and on (cluster, namespace, job) (up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
+            or
+            380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
+            or
+            375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
+          )
       - record: job:redis_lock_samples:sum
         expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
   - name: redis-lock-daily
@@ -1753,7 +1775,7 @@ groups:
       - record: resource:redis_lock_hot_busy_ratio:avg1h
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource, lock) (avg_over_time(redis_lock_hot_busy_ratio[1h]))
-          )
+            sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[3599s:1m]))
+          ) / 60
       - record: resource:redis_lock_hot_busy_ratio:peak_hour1d
         expr: max_over_time(resource:redis_lock_hot_busy_ratio:avg1h[1410m])

@@ -65,7 +65,7 @@ function saturatedResources({ troubles }: Verdict, store: Store): Set<string> {
   return new Set(
     store
       .hotLocks()
-      .locks.filter(({ isSaturated, holds, lock }) => isSaturated && holds > 0 && !hanging.has(lock))
+      .locks.filter(({ isSaturated, holds, lock }) => isSaturated && holds > 1 && !hanging.has(lock))
       .map(({ resource }) => resource),
   );
 }
