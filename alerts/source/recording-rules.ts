@@ -129,9 +129,10 @@ function peakHours(hour: number, day: string): RecordingRule[] {
       expr: `max_over_time(resource:redis_lock_${name}:avg1h[${day}])`,
     },
   ];
-  // A lock has a series only while it is hot, so its other minutes count as idle. The window has 60 of them.
-  const minutes = `[${duration(hour - hour / 3600)}:${duration(hour / 60)}]`;
+  // A lock has a series only while it is hot, so its other minutes count as idle.
+  const minutes = `[${duration(hour)}:${duration(hour / 60)}]`;
   const held = `sum by (${RESOURCE}, lock) (sum_over_time(redis_lock_hot_busy_ratio${minutes}))`;
-  const busyLock = `max by (${RESOURCE}) (\n  ${held}\n) / 60`;
+  const monitored = `count_over_time(group by (${STORE}) (redis_lock_store_info)${minutes})`;
+  const busyLock = `max by (${RESOURCE}) (\n  ${held}\n)\n/ on (${STORE}) group_left ()\n${monitored}`;
   return [...peak('busy', rates('hold_seconds_sum', hour)), ...peak('hot_busy_ratio', busyLock)];
 }
