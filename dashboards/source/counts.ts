@@ -30,11 +30,13 @@ export function counted(name: CountName, period: Period): string {
 function views(name: CountName, period: Period): string[] {
   const each = events(name, period);
   const reports = lookup('resource_source_info', 'source=~"client|application"');
-  const reporters = `last_over_time(${reports}[$__range] @ end())`;
-  return [
-    sumBy(ONE_RESOURCE, `${each}\nand on (instance, store, resource) ${reporters}`),
-    sumBy(AT_TARGET, each),
-  ];
+  const reporters = `on (instance, store, resource) last_over_time(${reports}[$__range] @ end())`;
+  // Over a long time, exporters may have replaced each other. The label `job` only keeps the two sums apart.
+  const seen =
+    period === 'shown'
+      ? sumBy([...ONE_RESOURCE, 'job'], `${each}\nunless ${reporters}`)
+      : sumBy(AT_TARGET, each);
+  return [sumBy(ONE_RESOURCE, `${each}\nand ${reporters}`), seen];
 }
 
 /** The unlocks that returned 0 by a bug, by resource and cause. Every exporter that traces sees the same ones. */

@@ -160,6 +160,10 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     },
     { Lost: { stock: 2 } },
   ],
+  'a loss before and one after the exporter was replaced': [
+    { ...TRACED, ...once('lost'), ...one('lost_total', lock('old'), '0x3 1x3 stale') },
+    { Lost: { stock: 2 } },
+  ],
   'a loss, and an unlock by a bug': [
     {
       ...TRACED,
