@@ -63,7 +63,8 @@ export function annotations(): readonly PromAnnotation[] {
     name: source.name,
     datasource: DATA_SOURCE,
     enable: true,
-    hide: true,
+    // The other switches would take a further line of the first screen.
+    hide: source.name !== 'Pages',
     iconColor: source.colour,
     target: {
       refId: 'Anno',

@@ -2,7 +2,7 @@ import { busyLocks, growing, lastDays } from './capacity-history.js';
 import { BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, quantileShown, sumBy } from './expressions.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { counts, family, lookup, recorded } from './metrics.js';
+import { counts, type FamilyName, family, lookup, recorded } from './metrics.js';
 import type { DashboardSource, PanelSource } from './panel-source.js';
 import { FROM_BUCKETS } from './quantile-panel.js';
 import { stat } from './stat-panel.js';
@@ -57,13 +57,14 @@ function acquires(by: readonly string[], offset = ''): string {
   return sumBy(by, everOfTeam(`increase(${family('acquire_total')}[7d]${offset})`));
 }
 
-function p99(name: 'lease_peak_use_ratio' | 'hold_seconds'): string {
-  return maxBy(BY_RESOURCE, everOfTeam(quantileShown(0.99, name, ONE_RESOURCE)));
+function p99(name: FamilyName, ...more: string[]): string {
+  return maxBy(BY_RESOURCE, everOfTeam(quantileShown(0.99, name, ONE_RESOURCE, ...more)));
 }
 
 function numbers(): PanelSource[] {
   const tile = { width: 6, height: 3, noData: NOTHING.traffic } as const;
-  const tooNear = p99('lease_peak_use_ratio');
+  // Some libraries renew late by design, which no longer lease would change.
+  const tooNear = p99('hold_lease_ratio', 'renewed="false"');
   return [
     stat({
       ...tile,
@@ -79,7 +80,7 @@ function numbers(): PanelSource[] {
       ...tile,
       title: 'Leases too short',
       description:
-        'Good: 0. Resources whose 99th percentile of the hold time uses more than 80 % of the lease. The table of leases names them.',
+        'Good: 0. Resources whose 99th percentile of the hold time uses more than 80 % of a lease that is not renewed. The table of leases names them.',
       unit: 'locale',
       decimals: 0,
       steps: [[0.5, 'warn']],

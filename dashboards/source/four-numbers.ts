@@ -68,7 +68,7 @@ function leaseUse(): PanelSource {
 function returnedZero(): PanelSource {
   return timeseries({
     ...GRAPH,
-    title: 'Unlock returned 0',
+    title: 'Unlock returned 0: lock gone',
     description:
       'Good: no bars. Releases that found the lock gone or another’s, because it was lost. “By a bug”: no lock was lost, but the caller sent a wrong token or never had the lock.',
     noData: NOTHING.losses,

@@ -1,6 +1,6 @@
 import type { Plain } from './grafana-types.js';
 
-/** Colours by what they say. As in the web UI, only trouble is red or yellow, and nothing is green. */
+/** Colours by what they say. As in the web UI, only trouble is red or yellow. */
 export const COLOURS = {
   /** A lock was lost, or a limit is crossed. */
   bad: 'red',

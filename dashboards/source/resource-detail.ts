@@ -85,7 +85,7 @@ function facts(): PanelSource[] {
       title: 'Oldest hold now',
       description:
         'Good: about as long as the work takes. A lower bound. Leaders and throttles are left out.',
-      noData: 'None, or held by design',
+      noData: 'No mutex seen held',
       unit: 's',
       queries: [{ expr: maxBy([], family('oldest_mutex_hold_seconds')) }],
     }),

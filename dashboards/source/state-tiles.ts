@@ -8,7 +8,7 @@ import type { PanelSource } from './panel-source.js';
 import { stat } from './stat-panel.js';
 import { ANY } from './steps.js';
 import { ofTeam, unlessOtherTeam } from './teams.js';
-import { NEXT_STEPS, NO_VERDICT, VERDICTS, verdict } from './verdict.js';
+import { CAUSES, NEXT_STEPS, NO_VERDICT, VERDICTS, verdict } from './verdict.js';
 
 /** More lines do not fit into a tile. The table has all resources. */
 const LINES = 3;
@@ -43,7 +43,7 @@ export function troubleTile(): PanelSource {
     noData: 'No trouble seen',
     unit: 'none',
     width: 9,
-    words: VERDICTS,
+    words: CAUSES,
     queries: worst(`${verdict(BY_RESOURCE)} >= ${LEVELS.risk}`),
   });
 }

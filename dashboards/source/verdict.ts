@@ -19,6 +19,13 @@ export const NO_VERDICT = `Not known: ${NOTHING.exporter.toLowerCase()} for thes
 export const VERDICTS: Words = Object.fromEntries(
   ROWS.map(({ rank, text }) => [rank, [text, meaningOf(rank)]]),
 );
+/** Beside the verdict, the most common reasons have other words, which say what was seen. */
+export const CAUSES: Words = {
+  ...VERDICTS,
+  [REASONS.lost.rank]: ['Lost: work went on without its lock', 'bad'],
+  [REASONS.stuck.rank]: ['Stuck: a holder renews for far too long', 'warn'],
+  [REASONS.saturated.rank]: ['Saturated: callers queue for one key', 'warn'],
+};
 export const NEXT_STEPS: Words = Object.fromEntries(
   ROWS.map(({ rank, advice }) => [rank, [advice, 'plain']]),
 );

@@ -78,7 +78,7 @@ export const REASONS = {
   near_lease: trouble(210, 'near_lease'),
   safe_since_start: {
     rank: 110,
-    text: 'Safe since monitoring began',
+    text: 'Safe in the last few minutes',
     advice: 'Nothing to fix. These locks have been monitored for less than 15 minutes.',
   },
   safe: { rank: 100, text: 'Safe in the last 15 minutes', advice: 'Nothing to fix.' },

@@ -59,7 +59,7 @@ const HEALTHY_CLIENT = reports(acquired(), IN_TIME);
 const failedCalls = (failure: object) =>
   reports(...Array.from({ length: 10 }, () => ({ ...acquired(), mode: 'wait', ...failure })));
 const expiries = (bench: Bench) => [1, 2, 3].map((id) => take(bench, 2000, `lock:stock:${id}`));
-const SAFE = 'Safe since monitoring began';
+const SAFE = 'Safe in the last few minutes';
 const LOST = {
   answer: 'unsafe',
   tile: 'Unsafe: locks were lost',
@@ -192,7 +192,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     tile: 'Needs attention: a holder may be stuck',
     panels: {
       'Stuck now': { stock: 1 },
-      'Where, and why?': { stock: 'Needs attention: a holder may be stuck' },
+      'Where, and why?': { stock: 'Stuck: a holder renews for far too long' },
     },
     webUi: 'a holder may be stuck',
     tickets: ['WatchdogRunaway'],

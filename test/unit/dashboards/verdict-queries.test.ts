@@ -65,14 +65,14 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       'Resources / Renewals': { stock: 0 },
     },
   ],
-  'the trace': [TRACED, { 'Resources / Lost': { stock: 0 }, 'Unlock returned 0': { stock: 0 } }],
+  'the trace': [TRACED, { 'Resources / Lost': { stock: 0 }, 'Unlock returned 0: lock gone': { stock: 0 } }],
   'a trace that stopped': [
     {
       ...WATCHED,
       ...source('trace', lock(), UNTIL_HALFWAY),
       ...one('release_not_owned_total', lock(), '0x20'),
     },
-    { 'Resources / Unlock = 0': {}, 'Unlock returned 0': {} },
+    { 'Resources / Unlock = 0': {}, 'Unlock returned 0: lock gone': {} },
   ],
   'one scanned resource beside a safe one': [
     { ...WATCHED, ...says('only_scanned', lock('a', 'other')) },
