@@ -305,7 +305,7 @@ export const HOT_LOCK_FIELDS: Fields<ReturnType<StoreAnswers['hot']>['locks'][nu
   ],
   isHeldByDesign: [
     'true or false',
-    'Its resource is no `mutex` or `try`, so its busy share does not rank it.',
+    'It is taken for a leader or a throttle, or its resource is no `mutex` or `try`. So its busy share does not rank it.',
   ],
   holds: ['number', 'Holds that ended in the window, and whose length is known.'],
   busyRatio: [

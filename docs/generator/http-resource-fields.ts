@@ -23,6 +23,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
     'object or null',
     'The longest of `holds` and of the running holds: `holdMs`, `leaseMs` (null: not known), `hasExpired` if it was measured only until its lock expired, and `isRunning` if it has not ended.',
   ],
+  fixedNames: [
+    'list, or absent',
+    'Up to 100 [keys without an id](../operations/settings.md#locks-with-fixed-names) that share this resource: `lock`, `key` with `--reveal-keys`, `use`, `usualHoldMs` (both null until known) and `usedAtMs`.',
+  ],
   isLibraryGuessed: [
     'true, or absent',
     '`--discover` has guessed `library` from the look of the tokens, which other libraries write too.',

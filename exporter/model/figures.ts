@@ -1,4 +1,5 @@
 import type { Source } from './events.js';
+import type { ShownKey } from './revealed.js';
 
 /** The figures of one resource over the last 15 minutes. `docs/reference/http-api.md` describes the fields. */
 export interface ResourceFigures extends CountedFigures {
@@ -9,6 +10,17 @@ export interface ResourceFigures extends CountedFigures {
   /** Empty until its keys have shown one. Absent in the answers of older exporters. */
   readonly uses?: readonly Use[];
   readonly longestHold: LongestHold | null;
+  /** Absent if there are none. */
+  readonly fixedNames?: readonly FixedName[];
+}
+
+/** A key without an id, in a resource that collects unrelated keys. */
+export interface FixedName extends ShownKey {
+  readonly lock: string;
+  readonly use: Use | null;
+  /** Its longest recent hold, without outliers. */
+  readonly usualHoldMs: number | null;
+  readonly usedAtMs: number;
 }
 
 export interface LongestHold {
@@ -69,7 +81,7 @@ export interface HotLock {
   readonly refusedAttempts: number | null;
   /** It was nearly always held, while callers failed or waited. */
   readonly isSaturated: boolean;
-  /** Its resource is a leader's, or its keys are left to expire. So its busy share says nothing about load. */
+  /** It is a leader's, or is left to expire. So its busy share says nothing about load. */
   readonly isHeldByDesign: boolean;
   /** Holds that ended in the window, and whose length is known. */
   readonly holds: number;

@@ -4,6 +4,8 @@ export const SATURATED_BUSY = 0.8;
 /** The numbers by which a lock can be hot. */
 interface HotNumbers {
   readonly busyRatio: number;
+  /** Over a longer period. Where it is known, it ranks the lock. */
+  readonly meanBusyRatio?: number | undefined;
   readonly attempts: number | null;
   readonly holds?: number | null | undefined;
   readonly refusedAttempts?: number | null | undefined;
@@ -11,7 +13,8 @@ interface HotNumbers {
   readonly isHeldByDesign?: boolean | undefined;
 }
 
-const busyOf = ({ busyRatio, isHeldByDesign }: HotNumbers) => (isHeldByDesign ? 0 : busyRatio);
+const busyOf = ({ busyRatio, meanBusyRatio = busyRatio, isHeldByDesign }: HotNumbers) =>
+  isHeldByDesign ? 0 : meanBusyRatio;
 const useOf = ({ attempts, holds }: HotNumbers) => attempts ?? holds ?? 0;
 const refusedOf = ({ refusedAttempts }: HotNumbers) => refusedAttempts ?? 0;
 

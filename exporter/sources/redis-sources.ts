@@ -72,6 +72,8 @@ export interface RedisSources {
   isNamedByUser(name: string): boolean;
   /** The resource of a key whose name is one of many siblings. Undefined for any other key. */
   joinedResourceOf(name: string): string | undefined;
+  /** The resource of a key, by the present settings. */
+  resourceOf(name: string): string;
   /** Since when every change of this key is read. Undefined unless the user's own settings have it watched. */
   watchedSinceMs(name: string): number | undefined;
   /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
@@ -166,6 +168,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     selects: (name) => lockKeys.matches(name),
     isNamedByUser: selection.isNamedByUser,
     joinedResourceOf: (name) => selection.joinedResourceOf(name),
+    resourceOf: (name) => selection.classify(Buffer.from(name, 'latin1')),
     watchedSinceMs: (name) => (selection.isGiven(name) ? watch.watchedSinceMs(name) : undefined),
     handOver: (next) => {
       for (const { name } of view.all()) if (!next?.selects(name)) view.vanish(name);

@@ -1,4 +1,4 @@
-import { LEASE_RATIO } from '../metrics/catalogue/spec.js';
+import { PEAK_USE_RATIO } from '../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
 import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../model/counts.js';
 import type { Source } from '../model/events.js';
@@ -131,9 +131,9 @@ export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
-/** Number of holds in each bucket of {@link LEASE_RATIO}, plus one overflow bucket. */
+/** Number of holds in each bucket of {@link PEAK_USE_RATIO}, plus one overflow bucket. */
 export function leaseUseOf(steps: readonly ResourceTotals[]): number[] {
-  return [...LEASE_RATIO, Infinity].map((_, at) =>
+  return [...PEAK_USE_RATIO, Infinity].map((_, at) =>
     steps.reduce((sum, step) => sum + (step.leaseUse?.[at] ?? 0), 0),
   );
 }
@@ -193,7 +193,7 @@ function leaseUseP99(buckets: readonly number[]): CountedFigures['leaseUseP99'] 
   if (left === 0) return null;
   for (const [at, holds] of buckets.entries()) {
     left -= holds;
-    if (left <= 0) return { above: LEASE_RATIO[at - 1] ?? 0, atMost: LEASE_RATIO[at] ?? null };
+    if (left <= 0) return { above: PEAK_USE_RATIO[at - 1] ?? 0, atMost: PEAK_USE_RATIO[at] ?? null };
   }
   return null;
 }

@@ -44,7 +44,7 @@ export interface HotContext {
    * nor renewed during a time window would be missing from that window's report.
    */
   readonly longestHeld: () => readonly HeldLock[];
-  readonly isHeldByDesign: (resource: string) => boolean;
+  readonly isHeldByDesign: (resource: string, lock: string) => boolean;
   /** Whether MONITOR shows the failed attempts to acquire this resource's locks. */
   readonly knowsCalls: (resource: string) => boolean;
 }
@@ -156,8 +156,8 @@ export class HotKeys {
   }
 
   /** The locks that get their own series. */
-  hottest(): readonly HotLock[] {
-    return chooseHot(this.#report.locks, this.#options.shown);
+  hottest(mayHaveSeries: (lock: HotLock) => boolean = () => true): readonly HotLock[] {
+    return chooseHot(this.#report.locks.filter(mayHaveSeries), this.#options.shown);
   }
 
   #describe(endMs: number): HotReport {
@@ -175,7 +175,7 @@ function describeLock(
 ): HotLock {
   const { resource, isReported, attempts, contended, holds, workMs, hadWaiters } = facts;
   const knowsAttempts = isReported || (attempts > 0 && context.knowsCalls(resource));
-  const isHeldByDesign = context.isHeldByDesign(resource);
+  const isHeldByDesign = context.isHeldByDesign(resource, lock);
   const busyRatio = Math.min(1, heldMs / windowMs);
   return {
     lock,

@@ -27,8 +27,15 @@ import {
   mayHaveHadNoHolder,
   type ObservedEvent,
 } from '../model/events.js';
-import { type CountedFigures, RECENT_MS, type ResourceFigures } from '../model/figures.js';
+import {
+  type CountedFigures,
+  type FixedName,
+  type HotLock,
+  RECENT_MS,
+  type ResourceFigures,
+} from '../model/figures.js';
 import type { Log } from '../model/log.js';
+import { keepKey } from '../model/revealed.js';
 import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
 import type { ReportPort } from '../sources/client/ingest.js';
 import { type FreedHold, Ledger } from '../sources/client/ledger.js';
@@ -133,7 +140,7 @@ export class Store implements ReportPort {
           (resource) => coverage.all.get(resource)?.sources?.includes('watch') ?? false,
         ),
       knowsCalls: (resource) => this.#reach.knowsCalls(resource),
-      isHeldByDesign: (resource) => isHeldByDesign(this.policyOf(resource)),
+      isHeldByDesign: (resource, lock) => this.#isHeldByDesign(resource, lock),
     });
     this.#shownHot = this.#hotKeys.report();
     this.#findingLog = new FindingLog(log);
@@ -367,7 +374,9 @@ export class Store implements ReportPort {
     const { clock, metrics } = this.#context;
     this.#hotKeys.tick(clock.monoMs());
     const report = this.#hotKeys.report();
-    if (report !== this.#shownHot) metrics.publishHotLocks(this.#hotKeys.hottest());
+    // A query can tell a leader from a busy lock only by the kind of its resource.
+    const fitsKind = (hot: HotLock) => !hot.isHeldByDesign || isHeldByDesign(this.policyOf(hot.resource));
+    if (report !== this.#shownHot) metrics.publishHotLocks(this.#hotKeys.hottest(fitsKind));
     this.#shownHot = report;
     return { ...report, nextMonoMs: this.#hotKeys.endsMonoMs };
   }
@@ -402,6 +411,7 @@ export class Store implements ReportPort {
     const reason = this.sampling?.tracing.state().reason ?? 'ok';
     const { library } = this.coverage.of(resource);
     const { reason: _, ...paging } = this.#paging.of(resource);
+    const fixedNames = this.#fixedNames(resource);
     return {
       ...figures,
       ...(this.#reach.hasUnfollowed(resource) && { notOwned: notOwned || null, lost: lost || null }),
@@ -412,6 +422,7 @@ export class Store implements ReportPort {
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
       paging,
       uses: this.#uses.ofResource(resource),
+      ...(fixedNames.length > 0 && { fixedNames }),
     };
   }
 
@@ -426,6 +437,28 @@ export class Store implements ReportPort {
   /** The key of a recently used lock, as a latin1 string. */
   keyOf(lock: string): string | undefined {
     return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock) ?? this.#hotKeys.keyOf(lock);
+  }
+
+  /** Leaves out the keys that a reload has moved to another resource. */
+  #fixedNames(resource: string): FixedName[] {
+    const { store, revealKeys } = this.settings;
+    return this.#uses
+      .fixedNames(resource)
+      .filter(({ key }) => this.sampling?.resourceOf(key) === resource)
+      .map(({ key, ...facts }) => ({
+        lock: lockId(store, Buffer.from(key, 'latin1')),
+        ...(revealKeys && keepKey(key)),
+        ...facts,
+      }))
+      .sort((a, b) => (a.key ?? a.lock).localeCompare(b.key ?? b.lock));
+  }
+
+  /** Asks about the key too, because a leader may share its resource with mutexes. */
+  #isHeldByDesign(resource: string, lock: string): boolean {
+    if (isHeldByDesign(this.policyOf(resource))) return true;
+    const key = this.coverage.all.has(resource) ? this.keyOf(lock) : undefined;
+    const use = key && this.#uses.ofName(resource, key);
+    return use === 'leader' || use === 'expiring';
   }
 
   #sampledBy(sources: RedisSources): SampledStore {
@@ -710,13 +743,14 @@ function createResourceNamer(settings: NamingSettings) {
   };
 }
 
-/** Resources by lock id, for every combination of a key prefix and a configured resource name. */
+/** Resources by lock id, for each key prefix with each configured name, and for rules that name one key. */
 function listLocks(settings: NamingSettings): ReadonlyMap<string, string> {
   const { store, keyPrefixes, resourceRules, policies } = settings;
   const names = [...policies.keys(), ...resourceRules.map((rule) => rule.name)];
   const classify = createResourceClassifier(resourceRules, keyPrefixes, [...policies.keys()]);
   const byLock = new Map<string, string>();
-  for (const key of keyPrefixes.flatMap((prefix) => names.map((name) => prefix + name))) {
+  const prefixed = keyPrefixes.flatMap((prefix) => names.map((name) => prefix + name));
+  for (const key of [...prefixed, ...resourceRules.map(({ pattern }) => pattern)]) {
     const resource = classify(key);
     if (resource !== DEFAULT_RESOURCE) byLock.set(lockId(store, key), resource);
   }

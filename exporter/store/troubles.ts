@@ -1,7 +1,7 @@
 import { lockId } from '../../contract/lock-id.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { TRACED_MODE } from '../metrics/catalogue/events.js';
-import { LEASE_RATIO } from '../metrics/catalogue/spec.js';
+import { PEAK_USE_RATIO } from '../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy, sum } from '../model/basics.js';
 import { LEASE_USE } from '../model/counts.js';
@@ -221,7 +221,7 @@ function areCallsFailing(
 function isNearLease(steps: readonly ResourceTotals[]): boolean {
   const holds = leaseUseOf(steps);
   return (
-    sum(holds.slice(LEASE_RATIO.indexOf(TROUBLE_LIMITS.nearLease) + 1)) >
+    sum(holds.slice(PEAK_USE_RATIO.indexOf(TROUBLE_LIMITS.nearLease) + 1)) >
     (1 - LEASE_USE.quantile) * sum(holds)
   );
 }

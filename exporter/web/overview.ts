@@ -6,6 +6,7 @@ import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';
 import { findingsSection } from './findings.js';
+import { fixedNamesSection } from './fixed-names.js';
 import { foundLink } from './found.js';
 import { hotSection, SEARCHED_HOT, saturatedNote } from './hot.js';
 import { frame, type Html, html, type Part } from './html.js';
@@ -46,7 +47,8 @@ export function overviewPage(
   const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
     items.filter((one) => resource === undefined || one.resource === resource);
   const { findings: allFindings, keysRevealed, saving } = answers.findings();
-  const [findings, resources] = [chosen(allFindings), chosen(answers.resources().resources)];
+  const { resources: allResources } = answers.resources();
+  const [findings, resources] = [chosen(allFindings), chosen(allResources)];
   const verdict = answers.verdict(resource);
   const scene: Scene = {
     stores: status.stores,
@@ -77,6 +79,7 @@ ${findings.length > 0 && findingsSection(scene, listingOf(view))}
 ${resources.length > 0 && hotSection(hot, scene, view)}
 ${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
 </div>
+${fixedNamesSection(scene, allResources, view)}
 ${!['ok', 'off'].includes(saving) && html`<p class="warn">Findings are not being saved (${saving}): the log says what to do.</p>`}
 </main>
 <footer>${!keysRevealed && withCode(REVEAL_HINT)} Version ${status.version}, up for ${shortTime(status.uptimeS * 1000)}.

@@ -4,6 +4,7 @@ import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
 import { concerns } from '../store/verdict.js';
+import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
 import { capital, percentText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
@@ -125,16 +126,10 @@ ${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.jo
 </section>`;
 }
 
-const USES = {
-  mutex: 'a mutex',
-  leader: 'a leader',
-  expiring: 'a throttle',
-  marker: 'a job’s marker',
-} as const;
 const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
 
 function usesText({ uses = [] }: ResourceFigures): string {
-  return uses.length > 0 ? `; taken for ${uses.map((use) => USES[use]).join(' and ')}` : '';
+  return uses.length > 0 ? `; taken for ${uses.map((use) => USE_WORDS[use]).join(' and ')}` : '';
 }
 
 /** A trouble that lasts says more than a doubt about the past. */

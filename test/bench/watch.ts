@@ -176,7 +176,7 @@ function holdP99MsOf(page: string): number {
     labels: { le },
     value: Number(count),
   }));
-  return (new CountedSeries(samples).quantile(0.99, 'ratio') ?? 0) * LEASE_MS;
+  return (new CountedSeries(samples).quantile(0.99, 'ratio')?.value ?? 0) * LEASE_MS;
 }
 
 async function load(redis: RedisServer): Promise<{ truth: Truth; cpuMsPerChange: number }> {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { onFreePort } from './free-port.js';
 import { type HttpAnswer, httpGet } from './http.js';
 import { type ChildHandle, spawnChild } from './processes.js';
+import { promtool } from './promtool.js';
 import { requireBinary } from './require-binary.js';
 import { makeTempDir, type TempDir } from './temp-dir.js';
 import { waitFor } from './wait-for.js';
@@ -13,6 +14,8 @@ export interface PrometheusOptions {
   config: object | string;
   /** Files next to the configuration, such as rules: `rule_files: ['rules.yml']` finds them. */
   files?: Readonly<Record<string, string>>;
+  /** Samples that it has from the start, as lines of OpenMetrics with timestamps. */
+  history?: readonly string[];
   /** More arguments of prometheus. */
   args?: readonly string[];
 }
@@ -59,11 +62,25 @@ export interface PrometheusServer {
 export async function startPrometheus(options: PrometheusOptions): Promise<PrometheusServer> {
   const dir = makeTempDir('prometheus');
   try {
+    if (options.history) await backfill(options.history, dir);
     return await onFreePort((port) => launch(options, dir, port));
   } catch (error) {
     dir.remove();
     throw error;
   }
+}
+
+async function backfill(lines: readonly string[], dir: TempDir): Promise<void> {
+  const file = join(dir.path, 'history.txt');
+  writeFileSync(file, `${lines.join('\n')}\n# EOF\n`);
+  const { ok, output } = await promtool([
+    'tsdb',
+    'create-blocks-from',
+    'openmetrics',
+    file,
+    join(dir.path, 'data'),
+  ]);
+  if (!ok) throw new Error(`promtool refused the history: ${output}`);
 }
 
 async function launch(options: PrometheusOptions, dir: TempDir, port: number): Promise<PrometheusServer> {

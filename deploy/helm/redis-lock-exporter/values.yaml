@@ -42,6 +42,7 @@ clients:
 #   store: shop
 #   key-prefix: [lock:, 'app:lock:']
 #   trace: auto
+#   resource-rule: ['lock:payroll=payroll', 'lock:backup=backup'] # keys without an id otherwise share one resource
 #   resources:
 #     nightly-report: { kind: cron, interval: 25h }
 #     order: { page-on: overruns, team: shop }

@@ -1,4 +1,5 @@
 import { InvalidValue, type ValueType } from '../../config/values.js';
+import { isCatchAll } from '../../libraries/fixed-names.js';
 import { plainText } from '../../text/plain.js';
 import { csvText } from '../../text/table.js';
 import { type Command, CommandError } from '../command.js';
@@ -13,7 +14,7 @@ import {
   valueFlag,
 } from '../command-line.js';
 import { EXPORTER_ADDRESS, ExporterClient, findExporter } from '../exporter-client.js';
-import { readFromExporter } from './from-exporter.js';
+import { readFixedNames, readFromExporter } from './from-exporter.js';
 import { readFromPrometheus } from './from-prometheus.js';
 import { withKeys } from './hot-keys.js';
 import { LOGIN_FLAGS, loginHeaders, Prometheus } from './prometheus.js';
@@ -79,15 +80,18 @@ ${helpEntry('--store NAME', 'only this store')}
         : await readFromPrometheus(new Prometheus(prometheus, headers, tools.fetchAnswer), days, line.flags);
     const chosen = store === undefined ? ofAll : onlyStore(ofAll, store);
     const lacksKeys = prometheus !== undefined && !csv && chosen.hotLocks.length > 0;
-    const named = lacksKeys
-      ? await findExporter(exporter, settings, tools).ask((client) => withKeys(client, chosen.hotLocks))
+    const sharesNames = !csv && chosen.samples.some(({ labels }) => isCatchAll(labels.resource ?? ''));
+    const running = () => findExporter(exporter, settings, tools);
+    const named = lacksKeys ? await running().ask((client) => withKeys(client, chosen.hotLocks)) : undefined;
+    const fixedNames = sharesNames
+      ? await running().ask((client) => readFixedNames(client, { store, resource }))
       : undefined;
-    const numbers = { ...chosen, hotLocks: named ?? chosen.hotLocks };
+    const numbers = { ...chosen, hotLocks: named ?? chosen.hotLocks, fixedNames };
     const all = resourceReports(numbers);
     const reports = all.filter((one) => resource === undefined || one.resource === resource);
     const { source, periodMs, hotLocks, warnings = [], infos = [] } = numbers;
     if (json) {
-      const report = { source, periodMs, warnings, infos, resources: reports, hotLocks };
+      const report = { source, periodMs, warnings, infos, resources: reports, hotLocks, fixedNames };
       tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
     } else if (csv) {
       tools.writeError(remarksText(numbers));

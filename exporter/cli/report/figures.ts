@@ -1,5 +1,6 @@
 import { COUNTS, LEASE_USE } from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
+import { type Quantiles, quantilesOf } from './quantiles.js';
 import { type CountedSeries, LATER_CALLS } from './series.js';
 
 /** `application`: counters that an application exports itself. */
@@ -7,18 +8,12 @@ export const REPORT_SOURCES = [...SOURCES, 'application'] as const;
 export type ReportSource = (typeof REPORT_SOURCES)[number];
 
 /** Capacity figures of one resource. Times are in ms; `null` means that none of its sources knows. */
-export interface ResourceNumbers {
+export interface ResourceNumbers extends Quantiles {
   /** Calls to acquire. */
   readonly calls: number | null;
   /** Share of the calls that ended without the lock, excluding contended tries and aborted calls. */
   readonly failedRatio: number | null;
-  readonly waitP99Ms: number | null;
   readonly holds: number | null;
-  readonly holdP99Ms: number | null;
-  /** The lease of the holds, if it is the same for all; else about their mean. */
-  readonly leaseMs: number | null;
-  /** P99 of the share of a lease that was used before it was renewed or released. */
-  readonly leaseUseP99: number | null;
   readonly holdsBeyondLease: number | null;
   /** Locks held at a time, on average. For a resource with one lock, this is its busy share. */
   readonly heldAtOnce: number | null;
@@ -54,7 +49,7 @@ export function numbersOf(
   const ofApplication = (name: string) => counted.has(name, { source: 'application' });
   const isMeasured = from(...MEASURING);
   const heldMs = counted.sum('hold_seconds_sum') * 1000;
-  const leases = counted.sum('hold_lease_ratio_sum');
+  const { waitP99Ms, ...quantiles } = quantilesOf(counted, periodMs);
   const expired = counted.largest('expired');
   // An expiry, the loss and the late release may be three signs of one hold.
   const lost = counted.largest('lost', 'notOwned', 'expired');
@@ -64,11 +59,9 @@ export function numbersOf(
   const { growth, ...calls } = callNumbers(counted, sources);
   return {
     ...calls,
-    waitP99Ms: p99Ms(counted, 'acquire_wait_seconds', periodMs),
+    waitP99Ms,
     holds: countIf(isMeasured || ofApplication('release_total'), holds),
-    holdP99Ms: p99Ms(counted, 'hold_seconds', periodMs),
-    leaseMs: leases > 0 ? Math.round(heldMs / leases) : null,
-    leaseUseP99: counted.quantile(LEASE_USE.quantile, LEASE_USE.metric),
+    ...quantiles,
     holdsBeyondLease: countIf(from('client', 'trace_always'), counted.above(WHOLE_LEASE, LEASE_USE.metric)),
     heldAtOnce: isMeasured && periodMs > 0 ? heldMs / periodMs : null,
     // Sweeps miss most expiries, so their 0 says nothing.
@@ -102,16 +95,6 @@ function callNumbers(
     failedRatio: calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, failures / calls) : null,
     growth: counted.has(LATER_CALLS) && calls - later >= 1 ? later / (calls - later) - 1 : null,
   };
-}
-
-/** Interpolation in a wide bucket can exceed the period, or the time of all observations together. */
-function p99Ms(counted: CountedSeries, name: string, periodMs: number): number | null {
-  const seconds = counted.quantile(0.99, name);
-  if (seconds === null) return null;
-  const lastBoundMs = (counted.bounds(name).at(-1) ?? 0) * 1000;
-  if (!Number.isFinite(seconds) && periodMs > lastBoundMs) return seconds;
-  const limits = [periodMs, counted.sum(`${name}_sum`) * 1000].filter((limit) => limit > 0);
-  return Math.round(Math.min(seconds * 1000, ...limits));
 }
 
 function countIf(isKnown: boolean, count: number): number | null {

@@ -1,3 +1,5 @@
+import type { ResourceFigures } from '../../model/figures.js';
+import { type FixedNames, listFixedNames } from '../../text/fixed-names.js';
 import { originOf } from '../ask.js';
 import { CommandError } from '../command.js';
 import type { ExporterClient } from '../exporter-client.js';
@@ -24,6 +26,18 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
     samples: parseMetrics(page),
     hotLocks: locks,
   };
+}
+
+/** Asks for the keys with fixed names in one store or resource, or in all. Prometheus has no keys. @throws CommandError */
+export async function readFixedNames(
+  exporter: ExporterClient,
+  { store, resource }: { readonly store: string | undefined; readonly resource: string | undefined },
+): Promise<FixedNames> {
+  const { resources } = (await exporter.ask('/api/v1/resources')) as { resources: ResourceFigures[] };
+  const chosen = resources.filter(
+    (one) => one.store === (store ?? one.store) && one.resource === (resource ?? one.resource),
+  );
+  return listFixedNames(chosen, resources);
 }
 
 /** A wildcard or loopback listener of a remote exporter is on that exporter's host, not on this one. */

@@ -1,4 +1,6 @@
-import { groupBy } from '../../model/basics.js';
+import { FINE_LEASE_RATIO } from '../../metrics/catalogue/spec.js';
+import { groupBy, sumBy } from '../../model/basics.js';
+import { LEASE_USE } from '../../model/counts.js';
 import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
 import { MEASURING } from './figures.js';
 import type { Prometheus, Series } from './prometheus.js';
@@ -6,6 +8,7 @@ import {
   type CountedSample,
   LATER_CALLS,
   type Labels,
+  observedOnce,
   REPORT_FAMILIES,
   type ReportedHotLock,
   type ReportNumbers,
@@ -18,6 +21,8 @@ import {
 
 /** Wanted values of each label; none: all. */
 type Choice = { readonly [Label in (typeof SCOPE)[number]]: readonly string[] };
+
+type Spans = NonNullable<ReportNumbers['spans']>;
 
 const DAY_S = 86_400;
 const HOT_LOCKS = 10;
@@ -39,13 +44,15 @@ export async function readFromPrometheus(
   for (const name of Object.keys(REPORT_FAMILIES)) families.push(await queries.counts(name, seconds));
   if (families.flat().length === 0) throw prometheus.error(await queries.whyEmpty(Math.ceil(days * DAY_S)));
   const later = await queries.counts('acquire_total', Math.ceil(seconds / 2));
+  const counts = await queries.withCommonBounds(families.flat(), seconds);
+  const spans = await queries.spans(seconds);
   return {
     source: `Prometheus at ${prometheus.address}`,
     periodMs: seconds * 1000,
-    samples: [...families.flat(), ...later.map((sample) => ({ ...sample, name: LATER_CALLS }))],
-    spans: await queries.spans(seconds),
+    samples: [...counts, ...later.map((sample) => ({ ...sample, name: LATER_CALLS }))],
+    spans,
     measuredMs: await queries.measuredMs(seconds),
-    hotLocks: await queries.hotLocks(seconds),
+    hotLocks: await queries.hotLocks(seconds, spans),
     ...prometheus.remarks,
   };
 }
@@ -82,7 +89,25 @@ class ReportQueries {
     return result.map((series) => ({ name, ...series }));
   }
 
-  async spans(seconds: number): Promise<Map<string, Map<string, Span>>> {
+  /** Drops the fine buckets of each resource that an older exporter had in the period, because they lack its holds. */
+  async withCommonBounds(samples: readonly CountedSample[], seconds: number): Promise<CountedSample[]> {
+    const buckets = `${LEASE_USE.metric}_bucket`;
+    const scrapes = (le: unknown) => `count_over_time(${this.#series(buckets, `le="${le}"`)}[${seconds}s])`;
+    // With remote write, the last scrape may have arrived only in part.
+    const complete = `${scrapes(FINE_LEASE_RATIO[0])} + 1 >= ignoring (le) ${scrapes('+Inf')}`;
+    const query = `count by (${BY_ROW}) (${scrapes('+Inf')} unless ignoring (le) (${complete}))`;
+    const coarse = valuesBy(await this.#prometheus.query(query), rowKey);
+    return samples.filter(
+      ({ name, labels }) =>
+        !(
+          name.endsWith('_ratio_bucket') &&
+          FINE_LEASE_RATIO.includes(Number(labels.le)) &&
+          coarse.has(rowKey(labels))
+        ),
+    );
+  }
+
+  async spans(seconds: number): Promise<Spans> {
     const step = stepOf(seconds);
     const present = this.#present(
       ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'],
@@ -111,37 +136,33 @@ class ReportQueries {
     return valuesBy(await this.#prometheus.query(query), rowKey);
   }
 
-  async hotLocks(seconds: number): Promise<ReportedHotLock[]> {
+  async hotLocks(seconds: number, spans: Spans): Promise<ReportedHotLock[]> {
     const most = (family: string) =>
       this.#prometheus.query(
         `max by (${BY_ROW}, lock) (max_over_time(${this.#series(`hot_${family}`)}[${seconds}s]))`,
       );
-    const keyOf = (labels: Labels) => `${rowKey(labels)}${labels.lock}`;
     const [attemptsOf, holdsOf] = [
-      valuesBy(await most('attempts'), keyOf),
-      valuesBy(await most('holds'), keyOf),
+      valuesBy(await most('attempts'), lockKey),
+      valuesBy(await most('holds'), lockKey),
     ];
-    const contendedOf = valuesBy(await most('contended_ratio'), keyOf);
-    const byDesign = this.#series('resource_info', 'kind!~"mutex|try"');
-    const heldByDesign = valuesBy(
-      await this.#prometheus.query(
-        `max by (${BY_ROW}) (last_over_time(${byDesign}[${Math.max(stepOf(seconds), SCRAPE_S)}s]))`,
-      ),
-      rowKey,
-    );
+    const contendedOf = valuesBy(await most('contended_ratio'), lockKey);
+    const heldByDesign = await this.#heldByDesign(seconds);
+    const meanOf = await this.#meanBusy(seconds, spans, attemptsOf);
     const locks = (await most('busy_ratio')).map(({ labels, value }) => ({
       store: labels.store ?? '',
       lock: labels.lock ?? '',
       resource: labels.resource ?? '',
-      attempts: attemptsOf.get(keyOf(labels)) ?? null,
-      holds: holdsOf.get(keyOf(labels)) ?? null,
-      busyRatio: value,
-      contendedRatio: contendedOf.get(keyOf(labels)) ?? null,
+      attempts: attemptsOf.get(lockKey(labels)) ?? null,
+      holds: holdsOf.get(lockKey(labels)) ?? null,
+      // Each sidecar knows only its own part of a minute.
+      busyRatio: Math.max(value, meanOf.get(lockKey(labels)) ?? 0),
+      meanBusyRatio: meanOf.get(lockKey(labels)),
+      contendedRatio: contendedOf.get(lockKey(labels)) ?? null,
       isHeldByDesign: heldByDesign.has(rowKey(labels)),
       isSaturated:
         !heldByDesign.has(rowKey(labels)) &&
         value >= SATURATED_BUSY &&
-        (contendedOf.get(keyOf(labels)) ?? 0) > 0,
+        (contendedOf.get(lockKey(labels)) ?? 0) > 0,
       ...scopeOf(labels),
     }));
     // The limit is for each store, so that a busy store leaves the report of another its locks.
@@ -167,6 +188,40 @@ class ReportQueries {
     return `${none} with ${this.#matchers.join(', ')}${all.length > 0 ? `; it has exporters for ${flags.join('; ')}` : ''}`;
   }
 
+  /** Rows that were no mutex for most of the period, or are a leader or a cron now. A kind takes a while to be learned. */
+  async #heldByDesign(seconds: number): Promise<Map<string, number>> {
+    const scrapes = (window: number, ...matchers: string[]) =>
+      `sum by (${BY_ROW}) (count_over_time(${this.#series('resource_info', ...matchers)}[${window}s]))`;
+    const mostly = `${scrapes(seconds, 'kind!~"mutex|try"')} > ${scrapes(seconds)} / 2`;
+    const now = scrapes(SCRAPE_S, 'kind=~"leader|cron"');
+    return valuesBy(await this.#prometheus.query(`${mostly} or ${now}`), rowKey);
+  }
+
+  /**
+   * Share of the period in which each lock was held. A scrape without the lock counts as idle, or a job that runs for
+   * one minute a day would be the busiest lock.
+   * @param reported the locks of lock clients, of which each exporter knows different holds
+   */
+  async #meanBusy(
+    seconds: number,
+    spans: Spans,
+    reported: ReadonlyMap<string, unknown>,
+  ): Promise<Map<string, number>> {
+    const at = `${BY_ROW}, instance`;
+    const busy = `sum by (${at}, lock) (sum_over_time(${this.#series('hot_busy_ratio')}[${seconds}s]))`;
+    const scrapes = `sum by (${at}) (count_over_time(${this.#series('resource_info')}[${seconds}s]))`;
+    const means = await this.#prometheus.query(`${busy} / on (${at}) group_left () ${scrapes}`);
+    const locks = [...groupBy(means, ({ labels }) => lockKey(labels))].map(([key, instances]) => {
+      const parts = instances.map(({ labels, value }) => {
+        const span = spans.get(rowKey(labels))?.get(labels.instance ?? '');
+        return { span, count: value * (span ? span.firstAgeS - span.lastAgeS : seconds) };
+      });
+      const heldS = reported.has(key) ? sumBy(parts, ({ count }) => count) : observedOnce(parts);
+      return [key, Math.min(1, heldS / seconds)] as const;
+    });
+    return new Map(locks);
+  }
+
   #series(name: string, ...matchers: string[]): string {
     const all = [...this.#matchers, ...matchers];
     return `redis_lock_${name}${all.length > 0 ? `{${all.join(', ')}}` : ''}`;
@@ -175,6 +230,10 @@ class ReportQueries {
   #present(names: readonly string[], step: number): string {
     return names.map((name) => `count_over_time(${this.#series(name)}[${step}s])`).join(' or ');
   }
+}
+
+function lockKey(labels: Labels): string {
+  return `${rowKey(labels)}${labels.lock}`;
 }
 
 function stepOf(seconds: number): number {

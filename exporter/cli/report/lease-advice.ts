@@ -1,7 +1,7 @@
 import { MS_PER_DAY, MS_PER_SECOND } from '../../model/basics.js';
 import { measuredTime, shortTime } from '../../model/durations.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
-import { countText } from '../../text/plain.js';
+import { countText, percentText } from '../../text/plain.js';
 import type { ResourceNumbers } from './figures.js';
 import type { Bucket, CountedSeries } from './series.js';
 
@@ -80,7 +80,7 @@ export function leaseAdvice(
   const length =
     unfinished > 0
       ? `${unfinished} expired, so the work may take longer than any hold that was measured`
-      : `the longest${isRunningLonger(counted, holds) ? ' that ended' : ''} took ${time}`;
+      : `the longest${isRunningLonger(counted, holds) ? ' that ended' : ''} took ${time}${mostUsedText(counted, holds)}`;
   const basis = `${countText(numbers.holds ?? 0, 'hold')} in ${daysText(evidence.measuredMs)}`;
   return { suggestedLeaseMs: leaseMs, leaseAdvice: `${words}. Based on ${basis}; ${length}` };
 }
@@ -96,6 +96,13 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
   return (Number.isFinite(upTo) && sumS > above ? Math.min(upTo, sumS) : upTo) * 1000;
 }
 
+/** The bound in seconds may be most of the lease, although the finer buckets of lease use show a margin. */
+function mostUsedText(counted: CountedSeries, { leases, leaseMs, longestMs }: Holds): string {
+  const share = counted.highest(USE)?.upTo ?? Infinity;
+  const isCloser = leases === 'same' && leaseMs !== null && share * leaseMs < longestMs;
+  return isCloser ? `, and none used over ${percentText(share)} of its lease` : '';
+}
+
 /** The histograms have only holds that have ended. */
 function isRunningLonger(counted: CountedSeries, { longestMs }: Holds): boolean {
   const isByDesign = ['cron', 'leader'].some((kind) => counted.has('resource_info', { kind }));
@@ -107,7 +114,12 @@ function isRunningLonger(counted: CountedSeries, { longestMs }: Holds): boolean 
 function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   if (isRunningLonger(counted, holds)) {
     const time = shortTime(counted.most('oldest_hold_seconds') * MS_PER_SECOND);
-    return [`no suggestion: one hold lasted ${time} and was not seen released, so find out why it hung`];
+    // A leader that shares its resource with mutexes has no kind of its own.
+    const unless =
+      holds.leases === 'renewed' ? ', unless it is a leader that needs a resource of its own' : '';
+    return [
+      `no suggestion: one hold lasted ${time} and was not seen released, so find out why it hung${unless}`,
+    ];
   }
   // A lost hold is in the histogram if its holder was seen alive.
   const long = Math.round(counted.above(FAR_BELOW, USE));
@@ -125,14 +137,13 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
 
 /** The cases in which one number would mislead. */
 function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined {
-  const { usedAtLeast, longestMs, leaseMs } = holds;
-  if (counted.sum('renewals_total') > 0 || counted.sum('hold_lease_ratio_sum', { renewed: 'true' }) > 0)
-    return onRenewed(holds);
+  const { usedAtLeast, longestMs, leases } = holds;
+  if (leases === 'renewed') return onRenewed(holds);
   const onExpiries = adviceOnExpiries(counted, holds);
   if (onExpiries) return onExpiries;
   if (!Number.isFinite(longestMs))
     return ['no suggestion: a hold was too long to measure, so renew the lease'];
-  if (leaseMs !== null && hasMixedLeases(counted, leaseMs)) {
+  if (leases === 'mixed') {
     const risk =
       usedAtLeast >= 1 / MARGIN ? 'a hold used over half of its own, so lengthen that one' : 'keep them';
     return [`the holds have different leases: ${risk}. Give each kind of work its own resource`];
@@ -161,22 +172,6 @@ function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNu
   return [
     'many locks expired: unless that is by design, release them, or lengthen the lease and review again',
   ];
-}
-
-/** With one lease, the histograms of hold time and of lease use have the same shape. Some mixes fit that shape too. */
-function hasMixedLeases(counted: CountedSeries, leaseMs: number): boolean {
-  const shares = counted.bounds(USE);
-  const exceeds = (count: number, limit: number) => count > limit * 1.05 + 0.5;
-  return counted.bounds('hold_seconds').some((seconds) => {
-    const share = (seconds * 1000) / leaseMs;
-    const lower = shares.findLast((bound) => bound <= share * 0.9);
-    const upper = shares.find((bound) => bound >= share * 1.1);
-    const holds = counted.above(seconds, 'hold_seconds');
-    return (
-      (lower !== undefined && exceeds(holds, counted.above(lower, USE))) ||
-      (upper !== undefined && exceeds(counted.above(upper, USE), holds))
-    );
-  });
 }
 
 /** One hold without the margin is evidence enough. */

@@ -60,7 +60,8 @@ function resourceReport(
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
   });
   // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
-  const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...first } = numbers;
+  const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
+  const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, ...first } = rest;
   return {
     store: labels.store ?? '',
     resource: labels.resource ?? '',
@@ -73,6 +74,7 @@ function resourceReport(
     expired,
     lateReleases,
     lostWhileAlive,
+    ...{ waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases },
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

@@ -1,6 +1,7 @@
 import { groupBy, sumBy } from '../../model/basics.js';
 import { COUNTS, type Count, type CountName, isCounted } from '../../model/counts.js';
 import type { ShownKey } from '../../model/revealed.js';
+import type { FixedNames } from '../../text/fixed-names.js';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -49,6 +50,9 @@ export interface ReportedHotLock extends Partial<Scope>, ShownKey {
   readonly busyRatio: number;
   readonly contendedRatio?: number | null | undefined;
   readonly isSaturated?: boolean | undefined;
+  readonly isHeldByDesign?: boolean | undefined;
+  /** Share of the whole period in which it was held, counted while it was among the hot locks. Only from Prometheus. */
+  readonly meanBusyRatio?: number | undefined;
 }
 
 /** Input of a report. */
@@ -65,6 +69,8 @@ export interface ReportNumbers {
   readonly warnings?: readonly string[];
   readonly infos?: readonly string[];
   readonly hotLocks: readonly ReportedHotLock[];
+  /** Only from a running exporter. */
+  readonly fixedNames?: FixedNames | undefined;
 }
 
 /** Name of the samples with the calls in the later half of the period. */
@@ -81,6 +87,7 @@ export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
   acquire_wait_seconds_bucket: ['le'],
   hold_seconds_bucket: ['le'],
   hold_seconds_sum: [],
+  hold_lease_ratio_bucket: ['le'],
   hold_lease_ratio_sum: ['renewed'],
   lease_peak_use_ratio_bucket: ['le'],
   renewals_total: [],
@@ -174,7 +181,7 @@ function countOnce(reporters: readonly Reporter[], countOf: (reporter: Reporter)
 }
 
 /** Adds exporters that ran one after another, and averages the rates of those that ran side by side. */
-function observedOnce(observers: readonly { count: number; span: Span | undefined }[]): number {
+export function observedOnce(observers: readonly { count: number; span: Span | undefined }[]): number {
   const largest = Math.max(0, ...observers.map(({ count }) => count));
   const timed = observers.flatMap(({ count, span }) => (span ? [{ count, ...span }] : []));
   if (timed.length < 2) return largest;
@@ -198,6 +205,11 @@ function total(parts: readonly { count: number }[]): number {
 export interface Bucket {
   readonly above: number;
   readonly upTo: number;
+}
+
+/** A quantile: its bucket, and the value that Prometheus would interpolate. */
+export interface Estimate extends Bucket {
+  readonly value: number;
 }
 
 /** Prometheus extrapolates, so its counts are not whole numbers. */
@@ -242,19 +254,19 @@ export class CountedSeries {
     );
   }
 
-  /** A quantile, as Prometheus interpolates it; `null` without observations, `Infinity` beyond the last bound. */
-  quantile(share: number, name: string): number | null {
+  /** A quantile; `null` without observations. Its value is `Infinity` beyond the last bound. */
+  quantile(share: number, name: string): Estimate | null {
     const total = this.count(name);
     if (total <= 0) return null;
     const rank = share * total;
-    let before = { bound: 0, count: 0 };
-    for (const bound of this.bounds(name)) {
-      const count = total - this.above(bound, name);
+    let [above, before] = [0, 0];
+    for (const upTo of this.bounds(name)) {
+      const count = total - this.above(upTo, name);
       if (count >= rank)
-        return before.bound + ((bound - before.bound) * (rank - before.count)) / (count - before.count || 1);
-      before = { bound, count };
+        return { above, upTo, value: above + ((upTo - above) * (rank - before)) / (count - before || 1) };
+      [above, before] = [upTo, count];
     }
-    return Number.POSITIVE_INFINITY;
+    return { above, upTo: Infinity, value: Infinity };
   }
 
   /** Number of observations of a histogram. */
@@ -310,5 +322,9 @@ function bucketsOf(samples: readonly CountedSample[], name: string): { upTo: num
     const bound = labels.le === '+Inf' ? Number.POSITIVE_INFINITY : Number(labels.le);
     byBound.set(bound, (byBound.get(bound) ?? 0) + value);
   }
-  return [...byBound].map(([upTo, count]) => ({ upTo, count })).sort((a, b) => a.upTo - b.upTo);
+  const buckets = [...byBound].map(([upTo, count]) => ({ upTo, count })).sort((a, b) => a.upTo - b.upTo);
+  // Each series is extrapolated by itself, so a count can be below the one before it.
+  for (const [at, bucket] of buckets.entries())
+    bucket.count = Math.max(bucket.count, buckets[at - 1]?.count ?? 0);
+  return buckets;
 }

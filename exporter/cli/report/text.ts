@@ -1,6 +1,9 @@
 import { suggest } from '../../config/values.js';
+import { isCatchAll } from '../../libraries/fixed-names.js';
 import { leaseTime, measuredTime, shortTime } from '../../model/durations.js';
 import { chooseHot } from '../../model/hot-choice.js';
+import type { ShownKey } from '../../model/revealed.js';
+import { type FixedNames, namingAdvice, USE_WORDS } from '../../text/fixed-names.js';
 import { revealedKeyText } from '../../text/names.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
@@ -22,7 +25,11 @@ const DEMAND: readonly Column<ResourceReport>[] = [
   NAME,
   number('CALLS', ({ calls }) => calls),
   percent('FAILED', ({ failedRatio }) => failedRatio),
-  time('WAIT P99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
+  orBound(
+    time('WAIT P99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
+    'waitP99AtMostMs',
+    measuredTime,
+  ),
   number('HOLDS', ({ holds }) => holds),
   number('HELD AT ONCE', ({ heldAtOnce }) => heldAtOnce && Number(heldAtOnce.toPrecision(2))),
   percent('GROWTH', ({ growth }) => growth),
@@ -31,33 +38,62 @@ const DEMAND: readonly Column<ResourceReport>[] = [
 
 const LEASES: readonly Column<ResourceReport>[] = [
   NAME,
-  time('HOLD P99', ({ holdP99Ms }) => holdP99Ms),
+  orBound(
+    time('HOLD P99', ({ holdP99Ms }) => holdP99Ms),
+    'holdP99AtMostMs',
+    leaseTime,
+  ),
   { title: 'LEASE', text: ({ leaseMs }) => (leaseMs === null ? '' : leaseTime(leaseMs)), align: 'right' },
-  percent('USED P99', ({ leaseUseP99 }) => leaseUseP99),
+  orBound(
+    percent('USED P99', ({ leaseUseP99 }) => leaseUseP99),
+    'leaseUseP99AtMost',
+    percentText,
+  ),
   number('BEYOND', ({ holdsBeyondLease }) => holdsBeyondLease),
   number('EXPIRED', ({ expired }) => expired),
   number('LOST', ({ lostWhileAlive }) => lostWhileAlive),
   number('OVERLAPS', ({ overlaps }) => overlaps),
   time('SUGGESTED', ({ suggestedLeaseMs }) => suggestedLeaseMs),
+  { title: 'NOTE', text: ({ leases }) => (leases === 'same' ? '' : (leases ?? '')) },
 ];
 
 const MEANINGS: Readonly<Record<string, string>> = {
-  'USED P99':
-    'USED is the share of the lease. Each P99 is estimated from histogram buckets, and may be above the longest hold.',
+  'HOLD P99':
+    'A P99 with ≤ is only the bound of a histogram bucket. Any other is within a quarter of the truth.',
+  'USED P99': 'USED is the share of the lease.',
+  NOTE: 'Where leases are renewed, USED counts from the last renewal. Where they are mixed, LEASE is their mean.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   EXPIRED: 'EXPIRED counts the locks that ended without a release, also those of killed processes.',
   LOST: 'LOST counts the locks that ended while their holder was alive.',
 };
 
-const HOT: readonly Column<ReportedHotLock>[] = [
+const LOCK: readonly Column<ShownKey & Pick<ReportedHotLock, 'lock' | 'resource'>>[] = [
   { title: 'LOCK', text: (hot) => revealedKeyText(hot) || hot.lock, minWidth: 16 },
   { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 12 },
+];
+
+const HOT: readonly Column<ReportedHotLock>[] = [
+  ...LOCK,
+  { title: 'MEAN BUSY', text: ({ meanBusyRatio }) => percentText(meanBusyRatio ?? null), align: 'right' },
   { title: 'ATTEMPTS A MINUTE', text: ({ attempts }) => String(attempts ?? ''), align: 'right' },
   { title: 'HOLDS A MINUTE', text: ({ holds }) => String(holds ?? ''), align: 'right' },
   { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio ?? null), align: 'right' },
   { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },
   { title: 'HEADROOM', text: ({ busyRatio }) => percentText(Math.max(0, 1 - busyRatio)), align: 'right' },
-  { title: 'NOTE', text: ({ isSaturated }) => (isSaturated ? 'saturated' : '') },
+  {
+    title: 'NOTE',
+    text: (hot) => (hot.isHeldByDesign ? 'held by design' : hot.isSaturated ? 'saturated' : ''),
+  },
+];
+
+const FIXED: readonly Column<FixedNames['locks'][number]>[] = [
+  ...LOCK,
+  { title: 'TAKEN FOR', text: ({ use }) => (use ? USE_WORDS[use] : '') },
+  {
+    title: 'USUALLY HELD UP TO',
+    text: ({ usualHoldMs }) => (usualHoldMs ? measuredTime(usualHoldMs) : ''),
+    align: 'right',
+  },
 ];
 
 /** Formats the report as text. @param width columns of the terminal */
@@ -91,6 +127,7 @@ export function reportText(
           hotLines(chooseHot(hotLocks, HOT_LOCKS), places, width),
         )
       : []),
+    ...fixedNameLines(reports, numbers, width),
     ...reports.slice(0, REVIEWED).flatMap((report) => reviewLines(nameOf(report), report)),
   ];
   if (reports.length > REVIEWED) lines.push('', 'The review of another resource: --resource NAME');
@@ -103,12 +140,37 @@ function hotLines(
   width?: number,
 ): string[] {
   const notes = [
+    locks.some(({ meanBusyRatio }) => meanBusyRatio !== undefined) &&
+      'MEAN BUSY is the share of the whole period in which the lock was held. It decides the order.',
     locks.some(({ isSaturated }) => isSaturated) &&
       'A saturated lock is nearly always held, while callers fail or wait. Unless its holder hung, split it or shorten its work.',
     locks.some((hot) => revealedKeyText(hot) === '') &&
       'A lock is shown by its id unless a running exporter with --reveal-keys remembers its key; --exporter names that exporter.',
   ].filter((note) => note !== false);
   return [...tableLines(locks, [...places, ...HOT], width), ...(notes.length > 0 ? ['', ...notes] : [])];
+}
+
+function fixedNameLines(
+  reports: readonly ResourceReport[],
+  { fixedNames }: ReportNumbers,
+  width?: number,
+): string[] {
+  const title = 'Locks with fixed names';
+  if (fixedNames === undefined)
+    return reports.some(({ resource }) => isCatchAll(resource))
+      ? section(title, [
+          'Keys without an id share one resource. To list them, name a running exporter with --exporter.',
+        ])
+      : [];
+  const { locks, setting } = fixedNames;
+  if (locks.length === 0) return [];
+  const list = tableLines(locks, [...placeColumns(locks), ...FIXED], width);
+  return section(title, [
+    ...list,
+    '',
+    ...namingAdvice(fixedNames),
+    ...(setting.length > 0 ? ['', ...setting] : []),
+  ]);
 }
 
 /** The answer when `--resource` matches none of the resources that were used. */
@@ -150,6 +212,18 @@ function reviewLines(name: string, { review }: ResourceReport): string[] {
   ]);
 }
 
+/** Shows the bound of a wide bucket in place of the estimate. */
+function orBound(
+  column: Column<ResourceReport>,
+  field: 'waitP99AtMostMs' | 'holdP99AtMostMs' | 'leaseUseP99AtMost',
+  write: (bound: number) => string,
+): Column<ResourceReport> {
+  return {
+    ...column,
+    text: (report) => (report[field] === null ? column.text(report) : `≤${write(report[field])}`),
+  };
+}
+
 function number(title: string, read: (report: ResourceReport) => number | null): Column<ResourceReport> {
   return { title, text: (report) => read(report)?.toLocaleString('en') ?? '', align: 'right' };
 }
@@ -166,7 +240,7 @@ function time(
   const text = (report: ResourceReport) => {
     const ms = read(report);
     if (ms === null) return '';
-    return Number.isFinite(ms) ? measuredTime(ms) : beyond;
+    return Number.isFinite(ms) ? leaseTime(ms) : beyond;
   };
   return { title, text, align: 'right' };
 }

@@ -9,6 +9,7 @@ import {
   LATENESS_SECONDS,
   LEASE_RATIO,
   MARGIN_RATIO,
+  PEAK_USE_RATIO,
   RENEWALS,
   WAIT_SECONDS,
 } from './spec.js';
@@ -133,7 +134,7 @@ export const EVENT_FAMILIES = {
     type: 'histogram',
     ...RATIO,
     ...OR_WATCHED,
-    buckets: LEASE_RATIO,
+    buckets: PEAK_USE_RATIO,
     help: 'Largest share of a lease that a hold used before it was extended or its work settled; of a hold without renewals, hold time divided by lease. Above 1 the lease had ended.',
     onAny: atEnd(({ peakUse }, series) => {
       if (peakUse !== undefined) series.get().observe(peakUse);

@@ -184,10 +184,19 @@ export const HOLD_SECONDS = [
 /** From a race of two clients to a holder that works on for a minute without its lock. */
 export const OVERLAP_SECONDS = [0.01, 0.1, 1, 10, 60] as const;
 
-/** Shares of a lease: dense around 1, where a lock begins to fail. */
-export const LEASE_RATIO = [
-  0.1, 0.25, 0.5, 0.7, 0.8, 0.9, 0.95, 1.001, 1.05, 1.25, 1.5, 2, 3, 5, 10,
-] as const;
+/** The bounds of {@link LEASE_RATIO} that older exporters lack. The threshold of an alert must not be among them. */
+export const FINE_LEASE_RATIO: readonly number[] = [
+  0.02, 0.04, 0.06, 0.08, 0.125, 0.155, 0.175, 0.2, 0.31, 0.35, 0.4, 0.6,
+];
+
+/** Shares of a lease. Up to 1.5, no bucket is wider than 0.02 or a quarter of its lower bound, which limits a P99's error. */
+export const LEASE_RATIO: readonly number[] = [
+  ...[0.1, 0.25, 0.5, 0.7, 0.8, 0.9, 0.95, 1.001, 1.05, 1.25, 1.5, 2, 3, 5, 10],
+  ...FINE_LEASE_RATIO,
+].sort((a, b) => a - b);
+
+/** Two bounds fewer, to stay within the series budget of a watched resource. The error grows to three tenths. */
+export const PEAK_USE_RATIO = LEASE_RATIO.filter((bound) => bound !== 0.175 && bound !== 0.35);
 
 /** Lease left when a renewal is sent: a watchdog at a third of the lease shows about 0.67. */
 export const MARGIN_RATIO = [0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9] as const;

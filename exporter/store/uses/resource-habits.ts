@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { DEFAULT_RESOURCE } from '../../../contract/resource.js';
-import { libraryById } from '../../libraries/all.js';
+import { isCatchAll } from '../../libraries/fixed-names.js';
+import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
 import { Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
 import type { KeyGroup } from './key-group.js';
 import { longestOf } from './longest.js';
@@ -23,6 +23,8 @@ type SavedHabits = z.infer<typeof savedHabitsSchema>;
 
 export interface UsedGroup extends KeyGroup {
   usedMs: number;
+  /** The last key of a group with a fixed name. It is never saved. */
+  key?: string;
   readonly habit: Habit;
 }
 
@@ -43,6 +45,10 @@ export class ResourceHabits {
     return [this.whole, ...this.groups.map(({ habit }) => habit)];
   }
 
+  find({ id }: KeyGroup): UsedGroup | undefined {
+    return this.#groups.get(id);
+  }
+
   /** The habit by which the keys of a group are judged. */
   of({ id }: KeyGroup, nowMs: number): Habit {
     const { habit, isApart } = this.#groups.get(id) ?? {};
@@ -57,11 +63,17 @@ export class ResourceHabits {
     return used?.habit;
   }
 
+  /** Remembers the key of an open group, if its name is fixed. */
+  noteKey({ id, isFixed }: KeyGroup, key: string): void {
+    const used = isFixed && this.#groups.get(id);
+    if (used && key.length <= MAX_KEPT_KEY_BYTES) used.key = key;
+  }
+
   save(): SavedHabits {
     const groups = this.groups.filter(({ isApart, habit }) => isApart || habit.counts.granted >= MIN_ENDS);
     return {
       whole: this.whole.saved,
-      groups: groups.map((group) => ({ ...group, habit: group.habit.saved })),
+      groups: groups.map(({ key: _, ...group }) => ({ ...group, habit: group.habit.saved })),
     };
   }
 
@@ -89,8 +101,8 @@ export class ResourceHabits {
       if (spare === undefined) return undefined;
       this.#groups.delete(spare.id);
     }
-    const isCatchAll = resource === DEFAULT_RESOURCE || libraryById(resource) !== undefined;
-    const isApart = group.isApart || (isCatchAll && group.isFixed) || this.whole.counts.released < MIN_ENDS;
+    const isApart =
+      group.isApart || (isCatchAll(resource) && group.isFixed) || this.whole.counts.released < MIN_ENDS;
     const used = { ...group, isApart, usedMs: nowMs, habit: new Habit() };
     this.#groups.set(group.id, used);
     return used;

@@ -2,6 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { DEFAULT_RESOURCE } from '../../../contract/resource.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import { libraryById } from '../../libraries/all.js';
+import { isCatchAll, isFixedName } from '../../libraries/fixed-names.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEnd, ObservedEvent } from '../../model/events.js';
 import type { Use } from '../../model/figures.js';
@@ -67,14 +68,26 @@ export class Uses {
 
   /** The uses that a resource's keys have shown so far, each once. */
   ofResource(resource: string): Use[] {
-    const { habits, library } = this.#context.coverage.of(resource);
+    const { habits } = this.#context.coverage.of(resource);
     const groups = habits.groups.length > 0 ? habits.groups : [{ ...groupOfKey(''), habit: habits.whole }];
-    const uses = groups.flatMap((group) => {
-      const held = { resource, key: undefined, library, isRenewed: group.habit.counts.renewals > 0 };
-      const { use, isKnown, habit } = this.#decide(held, group);
-      return isKnown || hasShown(use, group, habit) ? [use] : [];
+    return [...new Set(groups.flatMap((group) => this.#shownBy(resource, group) ?? []))].sort();
+  }
+
+  /** The use that one key has shown so far. */
+  ofName(resource: string, key: string): Use | undefined {
+    const group = this.#context.coverage.of(resource).habits.find(groupOf(key, { hasLease: true }));
+    return group && this.#shownBy(resource, group);
+  }
+
+  /** The keys without an id that were used since the start, if this resource collects unrelated keys. */
+  fixedNames(resource: string) {
+    const groups = isCatchAll(resource) ? this.#context.coverage.of(resource).habits.groups : [];
+    return groups.flatMap((group) => {
+      const { key, usedMs, habit } = group;
+      if (key === undefined || !isFixedName(key)) return [];
+      const use = this.#shownBy(resource, group) ?? null;
+      return [{ key, use, usualHoldMs: habit.longestMs || null, usedAtMs: usedMs }];
     });
-    return [...new Set(uses)].sort();
   }
 
   /**
@@ -103,6 +116,7 @@ export class Uses {
     const { habits } = this.#context.coverage.of(event.resource);
     const group = groupOfEvent(event);
     const own = habits.open(event.resource, group, nowMs);
+    habits.noteKey(group, event.key);
     if (own) learn(own, event, nowMs);
     if (!isReported && group.use !== 'expiring') learn(habits.whole, event, nowMs);
   }
@@ -121,6 +135,13 @@ export class Uses {
     const { habits } = this.#context.coverage.of(end.resource);
     habits.open(end.resource, groupOfEvent(end), this.#context.clock.wallMs())?.cameBack();
     habits.whole.cameBack();
+  }
+
+  #shownBy(resource: string, group: KeyGroup & { readonly habit: Habit }): Use | undefined {
+    const { library } = this.#context.coverage.of(resource);
+    const held = { resource, key: undefined, library, isRenewed: group.habit.counts.renewals > 0 };
+    const { use, isKnown, habit } = this.#decide(held, group);
+    return isKnown || hasShown(use, group, habit) ? use : undefined;
   }
 
   #decide({ resource, key, library, isRenewed }: UsedKey, group: KeyGroup): KeyUse {

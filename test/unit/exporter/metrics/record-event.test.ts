@@ -263,7 +263,7 @@ describe('what an event creates', () => {
     expect(series.get('redis_lock_fence_rejections_total{store="default",resource="stock"}')).toBe(0);
   });
 
-  it('keeps a resource in typical use, sampled as well, within 110 series', async () => {
+  it('keeps a resource in typical use, sampled as well, within 132 series', async () => {
     const metrics = makeMetrics();
     for (const event of typicalUse()) metrics.recordEvent(event);
     const events = [...(await readSeries(metrics)).keys()].filter((name) =>
@@ -271,7 +271,7 @@ describe('what an event creates', () => {
     ).length;
     expect(events).toBeGreaterThan(80);
     const sampled = 6;
-    expect(events + sampled).toBeLessThanOrEqual(110);
+    expect(events + sampled).toBeLessThanOrEqual(132);
   });
 
   it('shows the time of receipt by its own clock, whatever the client says', async () => {

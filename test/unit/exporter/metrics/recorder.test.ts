@@ -128,7 +128,7 @@ describe('bounds', () => {
     expect(lost.reduce((sum, [, value]) => sum + value, 0)).toBe(200_000);
     expect(series.get('redis_lock_exporter_label_overflow_total{label="resource"}')).toBe(199_800);
     expect(series.get('redis_lock_exporter_resources')).toBe(50_200);
-    expect(series.size).toBeLessThan(201 * 110);
+    expect(series.size).toBeLessThan(201 * 132);
   });
 
   it('a name once admitted keeps its series, and counts on, whatever comes later', async () => {

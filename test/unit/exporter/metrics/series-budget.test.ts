@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import type { LockEvent } from '../../../../contract/wire/event.js';
 import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
-import { makeMetrics, readSeries, sampleReport } from './page-reader.js';
+import { simulatedStore } from '../store/simulated-store.js';
+import { isFineBucket, type Metrics, makeMetrics, readSeries, sampleReport } from './page-reader.js';
 
 const ALL: readonly LockEvent[] = Object.values(EXAMPLE_EVENTS).flat();
 
 /** Series of one resource on the page after these events, a sample, and what the ledger publishes. */
-async function seriesAfter(events: readonly LockEvent[]): Promise<number> {
+async function seriesAfter(events: readonly LockEvent[]): Promise<string[]> {
   const metrics = makeMetrics();
   for (const event of events) metrics.recordEvent({ ...event, resource: 'stock' });
   const counts = { keys: 3, withoutExpiry: 1, earliestExpiryMs: 1, latestExpiryMs: 2, oldestHoldS: 4 };
@@ -14,19 +15,51 @@ async function seriesAfter(events: readonly LockEvent[]): Promise<number> {
   metrics.publishSample(sampleReport({ resources }));
   metrics.publishHolders([{ resource: 'stock', holders: 1, unsure: 0 }]);
   metrics.publishStandings([{ resource: 'stock', unreported: 0, orphans: 0, reportingWithoutExpiry: 0 }]);
-  return [...(await readSeries(metrics)).keys()].filter((name) => name.includes('resource="stock"')).length;
+  return seriesOf(metrics);
 }
 
-it('a resource whose locks are taken and given back has about 110 series', async () => {
+async function seriesOf(metrics: Metrics): Promise<string[]> {
+  return [...(await readSeries(metrics)).keys()].filter((name) => name.includes('resource="stock"'));
+}
+
+/** The series that the fine buckets add, as a share of all others. */
+function growthOf(series: readonly string[]): number {
+  const fine = series.filter(isFineBucket).length;
+  expect(fine).toBeGreaterThan(0);
+  return fine / (series.length - fine);
+}
+
+it('a resource whose locks are taken and given back has about 130 series', async () => {
   const everyday = ALL.filter(
     (event) =>
       (event.kind === 'acquire' && event.outcome === 'acquired' && !event.watchdog) ||
       (event.kind === 'release' && event.outcome === 'released' && event.renewals === 0),
   );
   expect(everyday.length).toBeGreaterThan(1);
-  expect(await seriesAfter(everyday)).toBeLessThanOrEqual(115);
+  const series = await seriesAfter(everyday);
+  expect(growthOf(series)).toBeLessThanOrEqual(1 / 3);
+  expect(series.length).toBeLessThanOrEqual(137);
 });
 
-it('one that uses everything and has met every failure of the examples has at most 180', async () => {
-  expect(await seriesAfter(ALL)).toBeLessThanOrEqual(180);
+it('one that uses everything and has met every failure of the examples has at most 214', async () => {
+  const series = await seriesAfter(ALL);
+  expect(growthOf(series)).toBeLessThanOrEqual(1 / 3);
+  expect(series.length).toBeLessThanOrEqual(214);
 });
+
+// A watched resource without a policy has the fewest other series. The trace only adds some, and a scan has no buckets.
+it.each([0, 1])(
+  'the fine buckets add at most a third to an idle watched resource, after %d renewals',
+  async (renewals) => {
+    const { clock, server, metrics } = simulatedStore();
+    const lock = ['lock:stock:1', 'a'.repeat(32)] as const;
+    await clock.advance(2000);
+    server.take(...lock, 30_000);
+    await clock.advance(8000);
+    if (renewals > 0) server.renew(...lock, 30_000);
+    await clock.advance(1000);
+    server.release(...lock);
+    await clock.advance(30_000);
+    expect(growthOf(await seriesOf(metrics))).toBeLessThanOrEqual(1 / 3);
+  },
+);

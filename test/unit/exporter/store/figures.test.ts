@@ -46,7 +46,7 @@ it('shows counts at once, although /metrics holds them back, and null for those 
   for (const peakUse of [0.05, 0.05, 0.6]) release(peakUse);
   expect(figuresAt(1000)).toMatchObject({
     ...{ holds: 3, renewals: 0, calls: null, notOwned: null, steps: [[3, 0, 0]] },
-    leaseUseP99: { above: 0.5, atMost: 0.7 },
+    leaseUseP99: { above: 0.5, atMost: 0.6 },
   });
 });
 

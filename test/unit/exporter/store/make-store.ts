@@ -93,6 +93,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         tracing,
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
+        resourceOf: (name: string) => name.split(':')[0],
         selects: () => true,
         view: { restore() {}, all: () => [], values: () => [], find() {} },
         setFound() {},

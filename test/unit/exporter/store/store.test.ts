@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { lockId } from '../../../../contract/lock-id.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import type { BatchFacts } from '../../../../exporter/sources/client/read-batch.js';
 import type { FakeClock } from '../../../support/clocks.js';
@@ -14,8 +15,12 @@ function rethrow(error: unknown): void {
 }
 
 /** A store whose ticks come when the test says so. */
-function makeBench(sampledKeys: () => SweptKey[] = () => [], onInternalError = rethrow) {
-  const { clock, metrics, store, answers, lines, sampled } = makeStore({ sampledKeys, onInternalError });
+function makeBench(sampledKeys: () => SweptKey[] = () => [], onInternalError = rethrow, argv: string[] = []) {
+  const { clock, metrics, store, answers, lines, sampled } = makeStore({
+    sampledKeys,
+    onInternalError,
+    argv,
+  });
   const warnings = () => lines.filter(({ level }) => level === 'warn').map(({ msg }) => msg);
   const batchOf = (closing: boolean): BatchFacts => {
     const about = {
@@ -201,4 +206,13 @@ it('an event that triggers a bug does not lose the rest of its batch', () => {
   expect(faults).toEqual([bug]);
   expect(record).toHaveBeenCalledTimes(2);
   expect(store.ledger.size().holds).toBe(2);
+});
+
+it('a rule for one key also names the events that a lock client reports as default', async () => {
+  const { acquire, metrics } = makeBench(undefined, rethrow, ['--resource-rule', 'lock:payroll=salaries']);
+  acquire(1, { resource: 'default', lock: lockId('orders', 'lock:payroll') });
+  const calls = [...(await readSeries(metrics))].filter(
+    ([name, count]) => name.includes('acquire_total') && count > 0,
+  );
+  expect(calls).toEqual([[expect.stringContaining('resource="salaries"'), 1]]);
 });

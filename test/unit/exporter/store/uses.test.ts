@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { listFixedNames } from '../../../../exporter/text/fixed-names.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
-import { readSeries } from '../metrics/page-reader.js';
+import { readPage, readSeries } from '../metrics/page-reader.js';
 import { simulatedStore } from './simulated-store.js';
 
 const MINUTE_MS = 60_000;
@@ -51,6 +52,39 @@ async function start(config = '', earlier?: Parameters<typeof simulatedStore>[1]
   };
 }
 
+describe('keys with fixed names', () => {
+  const KEYS = ['lock:payroll', 'lock:stock', 'lock:default', 'lock:a="$b&', 'mutex:payroll'];
+  const CONFIG = 'key-prefix: ["lock:"]\nlocks-of: [redis-semaphore]\n';
+
+  it('are listed with a setting that gives each its own resource', async () => {
+    const { hold, answers, clock, reload } = await start(CONFIG);
+    const useAll = async () => {
+      for (const key of [...KEYS, KEY, 'lock:4711']) await hold(key, 1000);
+      const { resources } = answers().resources();
+      return { resources, ...listFixedNames(resources, resources) };
+    };
+    const before = await useAll();
+    expect(before.locks.map(({ key }) => key).sort()).toEqual(KEYS.toSorted());
+    expect(overviewPage(answers(), {}, clock.wallMs())).toContain('&quot;lock:payroll=payroll&quot;');
+    reload(`reveal-keys: true\n${CONFIG}${before.setting.join('\n')}`);
+    await clock.advance(10_000);
+    const after = await useAll();
+    expect(after.locks).toEqual([]);
+    expect(after.resources.length - before.resources.length).toBe(KEYS.length);
+  });
+
+  it('stay out of the state file, and out of the answers unless keys are revealed', async () => {
+    const { hold, answers, clock, reload, end } = await start();
+    for (const key of ['lock:payroll', 'lock:backup']) await hold(key, 1000);
+    reload('{}');
+    await clock.advance(1000);
+    const page = overviewPage(answers(), {}, clock.wallMs());
+    expect(page).toContain('Locks with fixed names');
+    expect(page + JSON.stringify(answers().resources())).not.toContain('backup');
+    expect(end().watch).not.toContain('payroll');
+  });
+});
+
 describe('a leader', () => {
   const RENEWING = { leaseMs: 6000, renewMs: 2000 };
 
@@ -66,6 +100,16 @@ describe('a leader', () => {
       expect(overviewPage(answers(), {}, clock.wallMs())).toMatch(/taken for a leader.*To overrule/s);
     },
   );
+
+  it('is not the busiest lock of a resource that it shares', async () => {
+    const { usual, keep, answers, metrics } = await start();
+    await usual('lock:payroll');
+    await keep(LEADER, MINUTE_MS, RENEWING);
+    const { locks } = answers().hot(10);
+    expect(locks).toMatchObject([{ key: 'lock:payroll' }, { key: LEADER, isHeldByDesign: true }]);
+    const page = await readPage(metrics);
+    expect(locks.map(({ lock }) => page.includes(lock))).toEqual([true, false]);
+  });
 
   it('is judged apart from a mutex in the same resource', async () => {
     const { usual, keep, troubles, uses, metrics } = await start();

@@ -23,8 +23,10 @@ const PAGE = [
 ].join('\n');
 
 const HOT = { lock: '0123456789abcdef', resource: 'stock', attempts: 700, busyRatio: 0.65 };
+const PAYROLL = { lock: HOT.lock, key: 'lock:payroll', use: 'mutex', usualHoldMs: 1500 };
 const ANSWERS: Readonly<Record<string, unknown>> = {
   '/api/v1/status': { uptimeS: HOUR_MS / 1000, listeners: { metrics: 'http://127.0.0.1:9722' } },
+  '/api/v1/resources': { resources: [{ store: 'default', resource: 'default', fixedNames: [PAYROLL] }] },
   '/api/v1/hot': { locks: [HOT] },
 };
 const serving = (page: string) => ({
@@ -88,7 +90,8 @@ describe('a report of one exporter', () => {
       failedRatio: 0.05,
       holds: 1000,
       leaseMs: 10_000,
-      leaseUseP99: 0.25,
+      leaseUseP99: expect.closeTo(0.2476, 4),
+      leaseUseP99AtMost: 0.25,
       holdsBeyondLease: 2,
       heldAtOnce: 0.5,
       lost: 2,
@@ -103,8 +106,15 @@ describe('a report of one exporter', () => {
     const { out } = await runCli(['report', '--resource', 'stock'], { ...tools, width: 100 });
     expect(out).toContain('Based on 1000 holds in less than a day (1h); the longest took over 2.5s');
     expect(out).toContain('nobody: the work must end within the lease. 2 holds did not');
-    expect(out).toMatch(/^stock +1,100 +5% +950ms/m);
+    expect(out).toMatch(/^stock +1,100 +5% +≤1s/m);
+    expect(out).toMatch(/^stock +≤2.5s +10s +≤25%/m);
     expect(out).not.toContain('=a');
+  });
+
+  it('lists the keys with fixed names, and the rules that separate them', async () => {
+    const { out } = await runCli(['report'], serving(PAGE.replaceAll('"stock"', '"default"')));
+    expect(out).toMatch(/^lock:payroll +default +a mutex +1.5s$/m);
+    expect(out).toContain('resource-rule:\n  - "lock:payroll=payroll"\n');
   });
 
   it('stays text in a spreadsheet', async () => {

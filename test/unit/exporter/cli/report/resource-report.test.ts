@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { resourceReports } from '../../../../../exporter/cli/report/review.js';
 import { type CountedSample, type ReportNumbers, rowKey } from '../../../../../exporter/cli/report/series.js';
-import { HOLD_SECONDS, LEASE_RATIO } from '../../../../../exporter/metrics/catalogue/spec.js';
+import { HOLD_SECONDS, LEASE_RATIO, PEAK_USE_RATIO } from '../../../../../exporter/metrics/catalogue/spec.js';
 
 const DAY_MS = 86_400_000;
 const AT = { store: 's', resource: 'order' };
@@ -40,7 +40,8 @@ function held(...groups: Holds[]): CountedSample[] {
   ];
   return [
     ...histogram('hold_seconds', HOLD_SECONDS, (seconds) => seconds),
-    ...histogram('lease_peak_use_ratio', LEASE_RATIO, (seconds, leaseS) => seconds / leaseS),
+    ...histogram('hold_lease_ratio', LEASE_RATIO, (seconds, leaseS) => seconds / leaseS),
+    ...histogram('lease_peak_use_ratio', PEAK_USE_RATIO, (seconds, leaseS) => seconds / leaseS),
     one(
       'hold_seconds_sum',
       sum((seconds) => seconds),
@@ -103,7 +104,7 @@ describe('lease advice', () => {
     ['has no number beyond the last bucket', held([20_000, 1, 7200], [1, 2000, 7200]), null, 'over 30m'],
     ['leaves a renewed lease', [...MANY, one('renewals_total', 9)], null, 'it is renewed'],
     ['has no number for mixed leases', held([20_000, 0.4, 0.6], [500, 20, 600]), null, 'different leases'],
-    ['covers a mix that looks like one lease', held([900, 0.4, 0.6], [900, 2, 600]), 5000, 'keep theirs'],
+    ['covers a mix that looks like one lease', held([900, 1.2, 2], [900, 2, 4]), 5000, 'keep theirs'],
     ['distrusts renamed buckets', [...MANY, one('hold_seconds_bucket', 5, { le: '5.0' })], null, 'renamed'],
   ])('%s', (_, samples, suggestedLeaseMs, words) => {
     expect(report(samples)).toMatchObject({ suggestedLeaseMs, leaseAdvice: expect.stringContaining(words) });
@@ -119,8 +120,39 @@ describe('lease advice', () => {
 });
 
 it('no quantile is longer than the period', () => {
-  expect(report(held([50, 61, 600]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
+  expect(report(held([50, 61, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
   expect(report(held([50, 2000, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
+});
+
+describe('the P99s of a row', () => {
+  it.each([0.5, 3, 30, 45, 600, 3600])(
+    'agree with each other and with the truth, for a lease of %d s',
+    (leaseS) => {
+      for (let share = 0.003; share <= 1.5; share *= 1.1) {
+        const row = report(held([1000, share * leaseS, leaseS]));
+        const [holdMs, used, trueMs] = [
+          Number(row?.holdP99Ms),
+          Number(row?.leaseUseP99),
+          share * leaseS * 1000,
+        ];
+        expect(Math.abs(holdMs - used * leaseS * 1000)).toBeLessThanOrEqual(1);
+        expect(Math.abs(used - share)).toBeLessThanOrEqual(Math.max(0.02, share / 4));
+        if (row?.holdP99AtMostMs) expect(row.holdP99AtMostMs).toBeGreaterThanOrEqual(trueMs);
+        else expect(Math.abs(holdMs - trueMs)).toBeLessThanOrEqual(trueMs / 4);
+      }
+    },
+  );
+
+  it('agree with the advice', () => {
+    expect(report(held([1000, 11, 30]))?.leaseAdvice).toMatch(/^keep it.*none used over 40% of its lease$/);
+  });
+
+  it.each([
+    ['renewed', [...held([1000, 11, 30]), one('renewals_total', 9)]],
+    ['mixed', held([1000, 0.4, 0.6], [100, 11, 600])],
+  ])('give seconds only as a bound if leases are %s', (leases, samples) => {
+    expect(report(samples)).toMatchObject({ leases, holdP99AtMostMs: 30_000 });
+  });
 });
 
 describe('sources', () => {

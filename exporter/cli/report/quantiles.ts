@@ -1,0 +1,102 @@
+import { MS_PER_SECOND } from '../../model/basics.js';
+import { LEASE_USE } from '../../model/counts.js';
+import type { CountedSeries, Estimate } from './series.js';
+
+/**
+ * The P99s of one resource; `null` if none of its sources knows. An `AtMost` field has the upper bound of the bucket
+ * where the estimate may be more than a quarter too high, and is otherwise `null`.
+ */
+export interface Quantiles {
+  readonly waitP99Ms: number | null;
+  readonly waitP99AtMostMs: number | null;
+  readonly holdP99Ms: number | null;
+  readonly holdP99AtMostMs: number | null;
+  /** Share of a lease that was used before it was renewed or released. */
+  readonly leaseUseP99: number | null;
+  readonly leaseUseP99AtMost: number | null;
+  /** The lease of the holds, if it is the same for all; else about their mean. */
+  readonly leaseMs: number | null;
+  /** Only with `same` is the lease use the hold time divided by the lease. */
+  readonly leases: 'same' | 'mixed' | 'renewed' | null;
+}
+
+const USE = LEASE_USE.metric;
+/** A quarter more, with a margin for rounding. */
+const NARROW = 1.251;
+
+export function quantilesOf(counted: CountedSeries, periodMs: number): Quantiles {
+  const heldLeases = counted.sum('hold_lease_ratio_sum');
+  const leaseMs =
+    heldLeases > 0 ? Math.round((counted.sum('hold_seconds_sum') * MS_PER_SECOND) / heldLeases) : null;
+  const leases = leasesOf(counted, leaseMs);
+  const wait = p99Ms(counted, 'acquire_wait_seconds', periodMs);
+  let hold = p99Ms(counted, 'hold_seconds', periodMs);
+  // Without renewals both histograms count the same, and this one is finer.
+  let use = leases === 'renewed' ? null : counted.quantile(LEASE_USE.quantile, 'hold_lease_ratio');
+  use ??= counted.quantile(LEASE_USE.quantile, USE);
+  if (leases === 'same' && leaseMs && hold && use) {
+    [hold, use] = [narrowed(hold, scaled(use, leaseMs)), narrowed(use, scaled(hold, 1 / leaseMs))];
+  }
+  const rounded = (ms: number | null) => ms && Math.round(ms);
+  return {
+    waitP99Ms: wait && Math.round(wait.value),
+    waitP99AtMostMs: rounded(boundIfWide(wait)),
+    holdP99Ms: hold && Math.round(hold.value),
+    holdP99AtMostMs: rounded(boundIfWide(hold)),
+    leaseMs,
+    leaseUseP99: use?.value ?? null,
+    leaseUseP99AtMost: boundIfWide(use),
+    leases,
+  };
+}
+
+/** The bound of a wide bucket can exceed the period, or the time of all observations together. */
+function p99Ms(counted: CountedSeries, name: string, periodMs: number): Estimate | null {
+  const seconds = counted.quantile(LEASE_USE.quantile, name);
+  if (seconds === null) return null;
+  const ms = scaled(seconds, MS_PER_SECOND);
+  if (!Number.isFinite(ms.value) && periodMs > ms.above) return ms;
+  const limits = [periodMs, counted.sum(`${name}_sum`) * MS_PER_SECOND].filter((limit) => limit > 0);
+  const upTo = Math.min(ms.upTo, ...limits);
+  return { above: Math.min(ms.above, upTo), upTo, value: Math.min(ms.value, upTo) };
+}
+
+/** Narrows an estimate by another one of the same value. The result never leaves the bucket of the first. */
+function narrowed(own: Estimate, other: Estimate): Estimate {
+  const inOwn = (value: number) => Math.min(own.upTo, Math.max(own.above, value));
+  const above = inOwn(other.above);
+  return { above, upTo: inOwn(other.upTo), value: Math.max(above, Math.min(own.value, other.value)) };
+}
+
+function scaled({ above, upTo, value }: Estimate, factor: number): Estimate {
+  return { above: above * factor, upTo: upTo * factor, value: value * factor };
+}
+
+function boundIfWide(estimate: Estimate | null): number | null {
+  return estimate && Number.isFinite(estimate.upTo) && estimate.upTo > NARROW * estimate.above
+    ? estimate.upTo
+    : null;
+}
+
+function leasesOf(counted: CountedSeries, leaseMs: number | null): Quantiles['leases'] {
+  if (counted.sum('renewals_total') > 0 || counted.sum('hold_lease_ratio_sum', { renewed: 'true' }) > 0)
+    return 'renewed';
+  if (leaseMs === null) return null;
+  return hasMixedLeases(counted, leaseMs) ? 'mixed' : 'same';
+}
+
+/** With one lease, the histograms of hold time and of lease use have the same shape. Some mixes fit that shape too. */
+function hasMixedLeases(counted: CountedSeries, leaseMs: number): boolean {
+  const shares = counted.bounds(USE);
+  const exceeds = (count: number, limit: number) => count > limit * 1.05 + 0.5;
+  return counted.bounds('hold_seconds').some((seconds) => {
+    const share = (seconds * 1000) / leaseMs;
+    const lower = shares.findLast((bound) => bound <= share * 0.9);
+    const upper = shares.find((bound) => bound >= share * 1.1);
+    const holds = counted.above(seconds, 'hold_seconds');
+    return (
+      (lower !== undefined && exceeds(holds, counted.above(lower, USE))) ||
+      (upper !== undefined && exceeds(counted.above(upper, USE), holds))
+    );
+  });
+}
