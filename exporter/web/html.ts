@@ -96,7 +96,7 @@ dt{color:var(--dim);font-size:.8rem;font-weight:600}dd{margin:0;font-size:.9rem}
 .group ul{margin:0;padding:0;list-style:none}
 .group li{display:grid;grid-template-columns:2fr 3fr 7fr 6rem;gap:0 1rem;align-items:baseline;padding:.1rem 0}
 .group li>:last-child{text-align:right}
-pre{overflow-wrap:normal}
+pre{overflow-wrap:normal}.note+.card{margin-top:.5rem}
 figure.card{padding:.75rem 1rem;overflow:hidden}.chart>svg{width:calc(100% - 3.25rem);margin-left:2.75rem}
 svg{display:block;overflow:visible}
 svg text{fill:var(--text);font:12px system-ui,sans-serif}

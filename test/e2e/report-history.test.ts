@@ -66,13 +66,17 @@ async function scrapes(job: string, [instance, version, from, to]: Run, shares: 
 /** Hot locks before and after a restart in a new pod. The leader has ended by then, and the job runs for two minutes. */
 function hotScrapes(): string[] {
   return Array.from({ length: MINUTES + 1 }, (_, minute) => {
-    const busy = { stock: 0.7, order: 0.2, job: Number(minute < 2), ...(minute < 30 && { leader: 1 }) };
+    const busy = { stock: 0.85, order: 0.2, job: Number(minute < 2), ...(minute < 30 && { leader: 1 }) };
     return Object.entries(busy).flatMap(([resource, share]) => {
       const at = `store="s",resource="${resource}"`;
       return Object.entries({
         [`acquire_total{${at}}`]: minute,
         [`resource_info{${at},kind="${resource === 'leader' && minute > 0 ? 'leader' : 'mutex'}"}`]: 1,
-        ...(share > 0 && { [`hot_busy_ratio{${at},lock="${resource}"}`]: share }),
+        ...(share > 0 && {
+          [`hot_busy_ratio{${at},lock="${resource}"}`]: share,
+          [`hot_contended_ratio{${at},lock="${resource}"}`]: 0.5,
+          [`hot_holds{${at},lock="${resource}"}`]: share < 1 ? 10 : 1,
+        }),
       }).map(([series, value]) =>
         line(`redis_lock_${series}`, 'hot', minute < 30 ? 'a' : 'b', value, minute),
       );
@@ -180,9 +184,9 @@ describe.each(Object.keys(MIXED))('with old and new exporters, %s', (job) => {
 
 it('ranks hot locks by the whole period, and leaders last', async () => {
   expect((await report('hot')).hotLocks).toMatchObject([
-    { lock: 'stock', meanBusyRatio: expect.closeTo(0.7, 1) },
+    { lock: 'stock', meanBusyRatio: expect.closeTo(0.85, 1), isSaturated: true },
     { lock: 'order', meanBusyRatio: expect.closeTo(0.2, 1) },
-    { lock: 'job', busyRatio: 1 },
+    { lock: 'job', busyRatio: 1, isSaturated: false },
     { lock: 'leader', isHeldByDesign: true },
   ]);
 });

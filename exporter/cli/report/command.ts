@@ -84,7 +84,7 @@ ${helpEntry('--store NAME', 'only this store')}
     const running = () => findExporter(exporter, settings, tools);
     const named = lacksKeys ? await running().ask((client) => withKeys(client, chosen.hotLocks)) : undefined;
     const fixedNames = sharesNames
-      ? await running().ask((client) => readFixedNames(client, { store, resource }))
+      ? await running().ask((client) => readFixedNames(client, { store, resource }).catch(ignoreRefusal))
       : undefined;
     const numbers = { ...chosen, hotLocks: named ?? chosen.hotLocks, fixedNames };
     const all = resourceReports(numbers);
@@ -101,6 +101,11 @@ ${helpEntry('--store NAME', 'only this store')}
     } else tools.writeOut(reportText(reports, numbers, tools.width));
   },
 };
+
+/** The report is of use without the list of keys, and then says how to get it. */
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof CommandError)) throw error;
+}
 
 function reportCsv(reports: readonly ResourceReport[]): string {
   const rows = reports.map(({ review: _, ...values }) => ({ ...values, sources: values.sources.join(' ') }));

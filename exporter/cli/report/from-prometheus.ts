@@ -148,6 +148,9 @@ class ReportQueries {
     const contendedOf = valuesBy(await most('contended_ratio'), lockKey);
     const heldByDesign = await this.#heldByDesign(seconds);
     const meanOf = await this.#meanBusy(seconds, spans, attemptsOf);
+    // One run of a nightly job fills a minute too.
+    const isRareLongHold = (key: string) =>
+      Number(holdsOf.get(key)) <= 1 && Number(meanOf.get(key)) < SATURATED_BUSY;
     const locks = (await most('busy_ratio')).map(({ labels, value }) => ({
       store: labels.store ?? '',
       lock: labels.lock ?? '',
@@ -162,6 +165,7 @@ class ReportQueries {
       isSaturated:
         !heldByDesign.has(rowKey(labels)) &&
         value >= SATURATED_BUSY &&
+        !isRareLongHold(lockKey(labels)) &&
         (contendedOf.get(lockKey(labels)) ?? 0) > 0,
       ...scopeOf(labels),
     }));
