@@ -15,6 +15,7 @@ import { Connections, type ListenerName } from './http/connections.js';
 import { type Listener, listen } from './http/listen.js';
 import { createLocalApp } from './http/local-app.js';
 import { Logins } from './http/logins.js';
+import { receiveLoss } from './http/losses.js';
 import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
 import { FinalScrape } from './metrics/final-scrape.js';
@@ -209,6 +210,7 @@ class Exporter implements RunningExporter {
     await stores.stopDiscovery();
     log.debug('the end has begun; locks are still watched, and events taken', { graceMs, waitMs });
     await sleep(clock, graceMs);
+    for (const store of stores.all()) store.reportedLosses.stopWaiting();
     await finalScrape.untilShown(() => this.#refuse());
     const refusedMs = this.#refuse();
     await sleep(clock, Math.max(0, refusedMs + Math.min(REFUSE_MS, graceMs) - clock.monoMs()));
@@ -290,6 +292,7 @@ class Exporter implements RunningExporter {
       onInternalError: this.#onInternalError,
       countRefusal: this.#refusalCounter('local'),
       receiveBatch: (body) => ingest.receive(body),
+      receiveLoss: (body) => receiveLoss(body, stores),
       countBatch: (result) => metrics.count('exporter_batches_total', 1, result),
       logins: this.#logins,
       isLoginByProxy: this.#web?.().isByProxy,

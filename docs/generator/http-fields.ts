@@ -56,7 +56,10 @@ const ADDRESS = ['text', 'Address of its connection, as Redis sees it. Only from
 export const FINDING_FIELDS: Fields<ShownFinding> = {
   id: ['text', 'Names the finding: 12 hex digits, also in its log line.'],
   kind: ['word', 'Kind of finding; below.'],
-  source: ['word', '`client`; without our client `trace`, `watch` or `sweep`.'],
+  source: [
+    'word',
+    '`client`; without our client `trace`, `watch` or `sweep`. `report`: only an application’s report is known.',
+  ],
   foundAtMs: ['wall time', 'When this exporter found it, by its own clock.'],
   store: STORE,
   resource: RESOURCE,
@@ -104,7 +107,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   cause: ['word or null', 'Probable cause; below. null where nothing is to be explained.'],
   provenBy: [
     'word or null',
-    'Evidence of an overlap; below. For a traced loss: the holder’s command. null for other kinds.',
+    'Evidence of an overlap; below. For a traced loss: the holder’s command. `report`: an application posted the loss. null for other kinds.',
   ],
   loss: [
     'loss or null',
@@ -142,6 +145,10 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   trace: [
     'object or absent',
     'With `--trace`. `holder`: `awaited`, `came_back`, `not_seen` (within `--trace-window`) or `unfollowed` (it got no window, or a shorter one). `by` (`release`, `renew` or `check`) and `backUs`: its first command after the end of the lock. `releasedUs`: its release, which found the lock gone. `isPlainDelete`: that was a DEL which compared nothing. `untilUs`: until when it was waited for in vain. Absent: the trace did not look for the holder.',
+  ],
+  report: [
+    'object or absent',
+    'An application [posted this loss](../report-a-loss.md). `atMs` and `serverUs`: when, as wall time and as an estimate of Redis time. `holdMs` and `leaseMs`: as posted. `holder`: a digest of the posted name, which is `ownerInfo.name` of the finding’s holder.',
   ],
   traceUrl: ['text or absent', 'With `--trace-link`: the link to the holder’s `traceId`.'],
   takenOver: [
@@ -223,7 +230,7 @@ export const ENTRY_FIELDS: Fields<TimelineEntry> = {
   ],
   source: [
     'word',
-    'For an event: `client`, `trace`, `watch` or `sweep`. Only a client’s events have waits, attempts and fences.',
+    'For an event: `client`, `trace`, `watch`, `sweep` or `report`. Only a client’s events have waits, attempts and fences.',
   ],
   outcome: ['word', 'For an event: its outcome, or what detected the loss (`by`).'],
   cause: ['word', 'For a finding: its [cause](#causes).'],

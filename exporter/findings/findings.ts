@@ -2,7 +2,14 @@ import type { Random } from '../../contract/clock.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
 import { Evidence, type LeaseOf } from './evidence.js';
-import type { Expiry, Finding, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
+import {
+  type Expiry,
+  type Finding,
+  type Loss,
+  NOBODY,
+  type SplitBrain,
+  type SplitBrainEnd,
+} from './finding.js';
 import type { FindingKind } from './kinds.js';
 import {
   DEFAULT_FINDING_LIMITS,
@@ -11,9 +18,11 @@ import {
   type KeptFinding,
   type WholeFinding,
 } from './list.js';
+import { causeOfReport, fitsHold, withReport } from './loss-report.js';
 import {
   type NewFinding,
   observedParty,
+  type ReportFacts,
   type ShownFinding,
   showFinding,
   withUpdate,
@@ -31,6 +40,11 @@ export interface FindingsOptions {
   readonly usualHoldMs?: (resource: string) => number | undefined;
   readonly onEvicted: (kept: KeptFinding) => void;
   readonly limits?: Partial<FindingLimits>;
+}
+
+interface ReportedLoss extends Pick<Loss, 'lock' | 'resource'> {
+  readonly facts: ReportFacts;
+  readonly holder: string | undefined;
 }
 
 /** Hex digits of a finding's id: fewer than a lock id has, so that nobody mistakes one for the other. */
@@ -160,6 +174,49 @@ export class Findings {
     return facts.other ? kept.shown : this.#awaitNext(end.key, kept);
   }
 
+  /** Adds an application's report to the finding with this id, or lists it alone. Add its entry to the timeline first. */
+  addReport({ lock, resource, facts, holder }: ReportedLoss, id = ''): ShownFinding {
+    const { timelineOf, leaseOf } = this.#options;
+    const kept =
+      this.list.find(id) ??
+      this.#push(
+        {
+          kind: 'lost',
+          lock,
+          resource,
+          holder: NOBODY,
+          loss: null,
+          goneUs: undefined,
+          cause: causeOfReport(facts),
+        },
+        facts.atMs,
+        undefined,
+        { source: 'report', certain: true, provenBy: 'report' },
+      );
+    // The list groups findings by their kind, which may change.
+    this.list.remove(kept);
+    const foundAtMs = Math.max(kept.shown.foundAtMs, facts.atMs);
+    kept.shown = { ...withReport(kept.shown, facts, holder), foundAtMs };
+    kept.evidence.collect(kept.shown, timelineOf(lock), leaseOf);
+    this.list.add(kept);
+    return kept.shown;
+  }
+
+  /**
+   * The finding of this hold, if an application has reported its loss. A report that was listed alone gets the hold's
+   * details now.
+   * @param id of the finding that the hold already has
+   */
+  claimReport(end: Expiry, id = ''): ShownFinding | undefined {
+    const own = this.list.find(id)?.shown;
+    if (own) return own.report && own;
+    const span = { sinceUs: end.sinceUs, endUs: end.serverUs };
+    const alone = this.list
+      .ofLock(end.lock)
+      .find(({ shown: { source, report } }) => source === 'report' && report && fitsHold(report, span));
+    return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
+  }
+
   /** Adds facts to a finding, if it is still listed. */
   amend(id: string, facts: Partial<ShownFinding>): void {
     const kept = this.list.find(id);
@@ -225,6 +282,11 @@ export class Findings {
     const identity = { id, foundAtMs, store, ...keepKey(keyOf(finding.lock)) };
     const usualHoldMs = this.#options.usualHoldMs?.(finding.resource);
     const shown = Object.assign(showFinding(finding, identity), usualHoldMs && { usualHoldMs }, facts);
+    if (replaced?.shown.report) {
+      // The page names the resource under which the report was counted.
+      const { report, holder, resource } = replaced.shown;
+      Object.assign(shown, withReport(shown, report, holder.ownerInfo?.name), { resource });
+    }
     const kept = { shown, evidence: replaced?.evidence ?? new Evidence() };
     kept.evidence.collect(shown, timelineOf(finding.lock), leaseOf);
     this.list.add(kept);

@@ -24,6 +24,7 @@ export interface LeaseFacts {
   } | null;
   readonly suspectUntilUs?: number | null;
   readonly loss?: { readonly leaseMs: number } | null;
+  readonly report?: object;
   readonly usualHoldMs?: number;
   readonly shortenedToMs?: number;
 }
@@ -38,8 +39,8 @@ export function leaseAdvice(finding: LeaseFacts): string {
 }
 
 /** Whether nothing shows that the holder went on to unlock. A late GET may be an unlock that then skips its DEL. */
-export function mayHaveSkippedUnlock({ source, trace }: LeaseFacts): boolean {
-  return source !== 'client' && trace?.holder !== 'came_back';
+export function mayHaveSkippedUnlock({ source, trace, report }: LeaseFacts): boolean {
+  return source !== 'client' && !report && trace?.holder !== 'came_back';
 }
 
 function fixOf(finding: LeaseFacts, renewals: number): string {

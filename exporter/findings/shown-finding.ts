@@ -20,7 +20,7 @@ import type { TraceFacts } from './trace-facts.js';
 export interface ShownFinding extends ShownKey {
   readonly id: string;
   readonly kind: FindingKind;
-  readonly source: EventSource;
+  readonly source: EventSource | 'report';
   readonly foundAtMs: number;
   readonly store: string;
   readonly resource: string;
@@ -57,10 +57,24 @@ export interface ShownFinding extends ShownKey {
   readonly failover?: FailoverEffect;
   /** Absent unless the trace looked for the holder. */
   readonly trace?: TraceFacts;
+  /** Absent unless an application has posted this loss. */
+  readonly report?: ReportFacts;
   /** Only in answers, and only with `--trace-link`. */
   readonly traceUrl?: string;
   readonly takenOver: boolean | null;
   readonly timeline: string;
+}
+
+/** An application's report of a lost lock. */
+export interface ReportFacts {
+  /** Wall time of its arrival. */
+  readonly atMs: number;
+  /** The same by Redis's clock, as an estimate. */
+  readonly serverUs: number;
+  /** Digest of the holder's name, which is saved even where the name is not. */
+  readonly holder?: string | undefined;
+  readonly holdMs?: number | undefined;
+  readonly leaseMs?: number | undefined;
 }
 
 /** Whether a finding pages, by the shipped alerts and the present settings. */
@@ -85,7 +99,10 @@ export interface ExpiredHold {
 /** The fields that a finding gets when it is listed. */
 type Identity = Pick<ShownFinding, 'id' | 'store' | 'foundAtMs'> & ShownKey;
 
-export type NewFinding = Exclude<Finding, OverlapUpdate | SplitBrainEnd> | Loss | Expiry;
+/** A reported loss of a hold whose end the exporter has not seen. */
+type UnseenLoss = Omit<Loss, 'loss'> & { readonly loss: null };
+
+export type NewFinding = Exclude<Finding, OverlapUpdate | SplitBrainEnd> | Loss | Expiry | UnseenLoss;
 
 const UNKNOWN = {
   library: null,

@@ -55,6 +55,7 @@ const findingSchema = z.looseObject({
   trace: z
     .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })
     .optional(),
+  report: z.looseObject({ atMs: time, serverUs: time, holdMs: number, leaseMs: number }).optional(),
   entries: z.array(entry),
 });
 

@@ -7,7 +7,7 @@ import type { Finding, OverlapOther, Party, SplitBrain } from './finding.js';
 export interface TimelineEntry {
   readonly kind: LockEvent['kind'] | NotedFinding['kind'] | 'expired';
   /** Left out for a finding, and for a release by a person. */
-  readonly source?: EventSource | undefined;
+  readonly source?: EventSource | 'report' | undefined;
   readonly outcome?: string | undefined;
   /** Probable cause of a finding. */
   readonly cause?: string | undefined;
@@ -230,7 +230,7 @@ export function entryOfObserved(
 /** The grant of one side of a finding, for a timeline that has evicted it. Undefined if its time is not known. */
 export function entryOfGrant(
   { grantUs, ...party }: Party,
-  source: EventSource,
+  source: TimelineEntry['source'],
   leaseMs: number | undefined,
 ): TimelineEntry | undefined {
   if (grantUs === undefined || party.owner === undefined) return undefined;

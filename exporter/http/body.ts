@@ -90,8 +90,7 @@ async function inflate(raw: Buffer, maxBytes: number): Promise<Buffer> {
 }
 
 function parseJson(bytes: Buffer): unknown {
-  if (bytes.length === 0)
-    throw new RequestRefused('bad_json', 'The body is empty: it must be a batch of events in JSON');
+  if (bytes.length === 0) throw new RequestRefused('bad_json', 'The body is empty: it must be JSON');
   if (!isUtf8(bytes)) throw new RequestRefused('bad_json', 'The body is not UTF-8');
   try {
     return JSON.parse(bytes.toString('utf8'));

@@ -7,6 +7,7 @@ import { type AccessRules, checkAccess, checkOpen } from './access.js';
 import type { AnswersOf } from './answers.js';
 import { addApiRoutes } from './api.js';
 import { BodyBuffers, type BodyReading, readJsonBody } from './body.js';
+import { LOSSES_PATH, type LossAnswer } from './losses.js';
 import {
   type AppContext,
   closeApp,
@@ -32,6 +33,8 @@ interface BatchHandlerOptions extends AccessRules {
 
 export interface LocalAppOptions extends BatchHandlerOptions, AppContext {
   readonly answersOf: AnswersOf;
+  /** Receives the parsed report of a lost lock. @throws RequestRefused */
+  receiveLoss(body: unknown): LossAnswer;
   /** Adds the pages for people. */
   addPages(app: Express): void;
   readonly limits?: Partial<typeof LOCAL_LIMITS>;
@@ -59,11 +62,18 @@ export function createLocalApp(options: LocalAppOptions): RequestListener {
   const reading = { maxBytes: maxBodyBytes, buffers: new BodyBuffers(maxBodyBytes), slots };
   const takeBatch = createBatchHandler(options, reading);
   app.post(EVENTS_PATH, takeBatch);
+  app.post(LOSSES_PATH, async (request, response) => {
+    await checkAccess(request, options, 'post-events');
+    const body = request.destroyed ? undefined : await readJsonBody(request, reading);
+    if (body === undefined) return;
+    checkOpen(options);
+    sendJson(response, 202, options.receiveLoss(body));
+  });
   app.use(async (request, _response, next) => {
     await checkAccess(request, options, 'read');
     if (!request.destroyed) next();
   });
-  app.all(EVENTS_PATH, refuseMethod('POST'));
+  for (const path of [EVENTS_PATH, LOSSES_PATH]) app.all(path, refuseMethod('POST'));
   addApiRoutes(app, options.answersOf, reading);
   options.addPages(app);
   closeApp(app, options);

@@ -160,8 +160,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countTraceCpu: (ms: number) => trace.trace_cpu_seconds_total.series().inc(ms / MS_PER_SECOND),
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
-    /** Counts a lock that Redis has certainly dropped. */
-    countDropped: (resource: string, by: 'watch' | 'failover', count = 1) =>
+    /** Counts a lock that Redis has certainly dropped, or whose loss an application has reported. */
+    countDropped: (resource: string, by: 'watch' | 'failover' | 'report', count = 1) =>
       events.lost_total.series(names.shownAs(resource), by).inc(count),
     countUnknownEnd: (resource: string) =>
       samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),

@@ -48,6 +48,7 @@ import { Coverage } from './records/coverage.js';
 import type { PolicyFacts } from './records/paging.js';
 import { PagingReport } from './records/paging-report.js';
 import { TraceReach } from './records/trace-reach.js';
+import { ReportedLosses } from './reported-losses.js';
 import { isHeldByDesign, longestHeld, waitedLocks } from './running-holds.js';
 import { restoreWatch, saveWatch } from './saved-watch.js';
 import { publishTroubles } from './trouble-gauges.js';
@@ -91,6 +92,7 @@ export class Store implements ReportPort {
   readonly largeValues: LargeValues;
   readonly stateFile: StateFile | undefined;
   readonly discovery: StoreDiscovery;
+  readonly reportedLosses: ReportedLosses;
   /** Readers of Redis: periodic SCAN, change notifications and MONITOR. Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
   readonly #context: StoreContext;
@@ -194,6 +196,10 @@ export class Store implements ReportPort {
         context.onDiscoveryReport?.();
       },
     });
+    this.reportedLosses = new ReportedLosses(this, {
+      ...{ clock, metrics, findingLog: this.#findingLog },
+      note: (lock, entry, key) => this.#note(lock, entry, key),
+    });
     const onUnsaved = metrics.countUnsaved;
     const saving = { store, maxAgeMs, revealKeys, clock, log, onState: metrics.publishSaving, onUnsaved };
     const watch: SavedWatchPort = {
@@ -247,6 +253,7 @@ export class Store implements ReportPort {
     this.#stopped ??= this.sampling?.stop();
     this.#timer?.cancel();
     this.#keyJoin.stop();
+    this.reportedLosses.stopWaiting();
     this.#findingLog.end();
   }
 
@@ -347,6 +354,7 @@ export class Store implements ReportPort {
     const nowMs = clock.monoMs();
     this.#publishAll(this.ledger.tick(nowMs));
     this.#observed.tick(nowMs);
+    this.reportedLosses.tick();
     this.#findingLog.tick(nowMs);
     metrics.publishHolders(this.ledger.holders());
     metrics.publishExpectedRefusals(
@@ -410,7 +418,7 @@ export class Store implements ReportPort {
       library: library ?? null,
       ...(isGuess(library, this.settings.locksOf) && { isLibraryGuessed: true }),
       longestHold: this.leaseUse.longest(resource, this.#context.clock.wallMs()),
-      paging,
+      paging: this.policyOf(resource).page ? this.reportedLosses.amendPaging(resource, paging) : paging,
       uses: this.#uses.ofResource(resource),
     };
   }
@@ -445,6 +453,7 @@ export class Store implements ReportPort {
 
   /** Applies a change of a lock that was found through a change notification or the periodic SCAN. */
   #applyRead(seen: ObservedEvent): void {
+    if (seen.kind === 'acquire') this.reportedLosses.clockRead(seen.serverUs);
     if (seen.kind === 'acquire') this.sampling?.blocks.granted(seen.key);
     if (seen.kind === 'release' && seen.owner !== undefined) this.ledger.freed(seen.owner);
     if (seen.kind === 'acquire') this.findings.holderSeen(seen);

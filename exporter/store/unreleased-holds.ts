@@ -371,7 +371,7 @@ export class UnreleasedHolds {
         isSameExpiry(one.endUs, serverUs) ||
         ((end ?? one.end) === 'dropped' && one.sinceUs <= serverUs && sinceUs <= one.endUs),
     );
-    if (known) return known;
+    if (known) return this.#joinReport(known, expiry);
     const hold: UnreleasedHold = {
       ...{ lock, resource, sinceUs, endUs: serverUs, trace: undefined, finding: undefined },
       ...{ end: 'unconfirmed', holder: 'unknown', aliveUs: undefined, length: 'pending' },
@@ -391,7 +391,16 @@ export class UnreleasedHolds {
     const [oldest] = this.#byOwner.size > this.#limits.owners ? this.#byOwner : [];
     if (oldest?.[1].some(({ length }) => length === 'pending')) this.#countEvicted('trace');
     if (oldest) this.#byOwner.delete(oldest[0]);
-    return hold;
+    return this.#joinReport(hold, expiry);
+  }
+
+  /** Marks a hold as counted if an application has reported its loss, so that no other evidence counts it again. */
+  #joinReport(hold: UnreleasedHold, expiry: ExpiredEvent): UnreleasedHold {
+    if (hold.isLost) return hold;
+    const finding = this.#context.findings.claimReport({ ...expiry, lock: hold.lock }, hold.finding?.id);
+    if (finding === undefined) return hold;
+    if (hold.cause === 'stall') hold.cause = undefined;
+    return Object.assign(hold, { isLost: true, finding: withoutNames(finding) });
   }
 
   /** @param mayHaveNoHolder a stall or a failover may have left the lock behind, so that its end is unknown */

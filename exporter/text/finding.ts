@@ -1,7 +1,7 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
-import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
+import type { FindingPaging, ReportFacts, ShownFinding } from '../findings/shown-finding.js';
 import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
@@ -22,7 +22,7 @@ export function findingFacts(
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
     Holder: `${sideText(holder)}${isNameless(finding) ? NAMELESS : ''}`,
-    Meaning: finding.hold && meaningText(finding),
+    Meaning: (finding.hold || finding.source === 'report') && meaningText(finding),
     'What to do': judgeFinding(finding).advice,
     Alert: paging && plainText(alertText(paging)),
     Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
@@ -32,6 +32,7 @@ export function findingFacts(
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
     ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: sideText(other) }),
+    Reported: finding.report && reportText(finding.report),
     'Other’s trace': other?.traceId && plainText(other.traceId),
     'Suspect writes': (!finding.hold || kind === 'lost') && windowText(finding),
     Length: typeof lengthMs === 'number' && `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`,
@@ -43,6 +44,10 @@ export function findingFacts(
 function alertText({ pages, text, joins }: FindingPaging): string {
   if (!pages) return `none pages, because ${text}`;
   return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may bring no new notification` : ''}`;
+}
+
+function reportText({ atMs, holdMs }: ReportFacts): string {
+  return `${new Date(atMs).toISOString()}, by the application${holdMs ? `, ${measuredTime(holdMs)} after the grant` : ''}`;
 }
 
 const NAMELESS =
@@ -126,6 +131,10 @@ function failoverText({ kind, failover = 'missing', provenBy }: ShownFinding): s
 
 function meaningText(finding: ShownFinding): string {
   const { kind, trace, other, holderSeenAlive, holderAliveUs, suspectFromUs, cause } = finding;
+  if (finding.source === 'report')
+    return 'the application reported that it had lost the lock; the exporter saw no expiry, so the key was deleted, is not monitored, or has another name in Redis';
+  if (finding.provenBy === 'report')
+    return 'the application reported that it had lost the lock before it was done';
   if (cause === 'failover') return failoverText(finding);
   if (cause === 'stall' && kind === 'expired')
     return 'Redis did not answer for a while, so the grant may have come after its caller gave up, or the release may not have arrived';
@@ -161,8 +170,8 @@ function sideText(party: Partial<Party> | null): string {
   return text === owner || owner === '' ? text : `${text} (${owner})`;
 }
 
-function leaseText({ hold, loss }: ShownFinding): string | undefined {
-  const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
+function leaseText({ hold, loss, report }: ShownFinding): string | undefined {
+  const leaseMs = hold?.leaseMs ?? loss?.leaseMs ?? report?.leaseMs;
   return leaseMs === undefined ? undefined : leaseTime(leaseMs);
 }
 

@@ -40,6 +40,8 @@ export class ResourceRecord {
   hasClient = false;
   /** One of the resource's keys recently had a token of our lock client, which may report to another exporter. */
   isMarked = false;
+  /** An application has posted a loss of this resource. */
+  hasReportedLoss = false;
   /** The resource's most recently seen key. */
   key: string | undefined;
   /** When one of the resource's locks was last seen. */

@@ -79,6 +79,10 @@ export function serveLocal(
     },
     answersOf: () => answers as Answers,
     addPages: () => {},
+    receiveLoss: (body) => {
+      kept.bodies.push(body);
+      return { store: 'default', resource: 'stock', lock: 'a' };
+    },
     countBatch: (result) => kept.results.push(result),
     isClosing: () => false,
     onInternalError: (error) => kept.faults.push(error),

@@ -181,6 +181,34 @@ function totalOf(series: Readonly<Record<string, number>>, family: string): numb
   return values.length === 0 ? undefined : values.reduce((sum, value) => sum + value);
 }
 
+it.each(['after-expiry', 'always'] as const)(
+  'a report counts once in every order with the watch and --trace %s',
+  async (mode) => {
+    const seen = interleavings<ObservedEvent | TraceEvent>(EXPIRY.slice(1), [LAPSED, ...lateRelease()]);
+    for (const steps of seen.flatMap((events) =>
+      interleavings<ObservedEvent | TraceEvent | 'report'>(events, ['report', 'report']),
+    )) {
+      const { store, clock, trace, metrics, conclude } = makeStore({ argv: ['--key-pattern', 'order:*'] });
+      Object.assign(trace, { mode, follows: true, sinceUs: mode === 'always' ? at(-1) : undefined });
+      store.reportedLosses.stopWaiting();
+      await clock.advance(1500);
+      for (const step of steps)
+        if (step === 'report') store.reportedLosses.add({ ...LOCK, holder: 'web-7', holdMs: 1500 });
+        else if ('source' in step) store.applyObserved(step);
+        else conclude(step, mode);
+
+      const series = Object.fromEntries(await readSeries(metrics));
+      const order = steps.map((step) => (step === 'report' ? step : step.kind)).join(', ');
+      const families = ['lost_total', 'release_not_owned_total', ...Object.keys(ONE_EXPIRY)];
+      for (const family of families) expect(totalOf(series, family), `${family} after ${order}`).toBe(1);
+      const holder = { owner: 'ann', address: HOLD.client, ownerInfo: { name: 'web-7' } };
+      expect(store.findings.shown(), order).toMatchObject([
+        { kind: 'lost', provenBy: 'release', holder, report: { holdMs: 1500 } },
+      ]);
+    }
+  },
+);
+
 describe.each(['after-expiry', 'always'] as const)('in every order of watch and --trace %s', (mode) => {
   it.each(Object.entries(STORIES))('%s counts once, and reads the same', async (_, story) => {
     const traced = [granted(HOLD), ...story.trace].filter(

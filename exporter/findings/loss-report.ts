@@ -1,0 +1,107 @@
+import { US_PER_MS } from '../model/basics.js';
+import { RECENT_MS } from '../model/figures.js';
+import type { Cause } from './causes.js';
+import { isGivenUp } from './kinds.js';
+import type { ReportFacts, ShownFinding } from './shown-finding.js';
+
+// A report has no token, so it is matched with the findings of its lock by time.
+
+/** Uncertainty of a report's times: its way to the exporter, and the estimate of Redis's clock. */
+const TOLERANCE_US = 1_000_000;
+/** A holder that goes by its own clock may report this long before the key expires. */
+const MAX_EARLY_US = 5_000_000;
+/** A report that was queued or retried may arrive this long after its hold time was measured. */
+const MAX_DELAY_MS = 60_000;
+
+/** A hold by Redis's clock, from its grant to the end of its lock. */
+export interface HoldSpan {
+  readonly sinceUs: number;
+  readonly endUs: number;
+}
+
+/** Whether the finding's hold is already counted in `lost_total`. */
+export function isCountedAsLost(finding: ShownFinding): boolean {
+  return ['lost', 'overlap', 'ghost_holder'].includes(finding.kind) && !isGivenUp(finding);
+}
+
+/** The finding that a report is about; undefined if there is none. If it has a `report`, the new one is a repeat. */
+export function matchReport(report: ReportFacts, ofLock: readonly ShownFinding[]): ShownFinding | undefined {
+  const ofHolder = (test: (earlier: ReportFacts) => boolean) =>
+    ofLock.findLast((one) => one.report && mayEqual(one.report.holder, report.holder) && test(one.report));
+  const continued = ofHolder((earlier) => continues(report, earlier));
+  if (continued) return continued;
+  const repeated = ofHolder(
+    (earlier) => mayEqual(earlier.holdMs, report.holdMs) && report.atMs - earlier.atMs < RECENT_MS,
+  );
+  const [nearest] = ofLock
+    .filter((one) => mayJoin(report, one))
+    .filter((one) => !repeated?.report || isLaterLoss(spanOf(one), repeated.report))
+    .sort((a, b) => distanceUs(report, a) - distanceUs(report, b));
+  return nearest ?? repeated;
+}
+
+/** Whether a report can be about this hold. */
+export function fitsHold(report: ReportFacts, { sinceUs, endUs }: HoldSpan): boolean {
+  const earliestUs = report.serverUs - reachMs(report) * US_PER_MS;
+  return sinceUs < report.serverUs && endUs > earliestUs && endUs < report.serverUs + MAX_EARLY_US;
+}
+
+/** Adds a report to a finding, which becomes a proven loss. @param name the holder's, from the report */
+export function withReport(finding: ShownFinding, report: ReportFacts, name?: string): ShownFinding {
+  const ownerInfo = { ...finding.holder.ownerInfo, ...(name && { name }) };
+  const named = { ...finding, report, holder: { ...finding.holder, ...(name && { ownerInfo }) } };
+  if (isCountedAsLost(finding)) return named;
+  const { cause, hold } = finding;
+  // The cause `stall` assumes that nobody used the lock, which the report disproves.
+  const known = cause === 'stall' ? null : cause;
+  const guessed = hold?.renewals ? 'unknown' : 'slow_work';
+  return { ...named, kind: 'lost', certain: true, provenBy: 'report', cause: known ?? guessed };
+}
+
+/** The probable cause of a loss that only its report shows. */
+export function causeOfReport({ holdMs, leaseMs }: ReportFacts): Cause {
+  if (holdMs === undefined || leaseMs === undefined) return 'unknown';
+  return holdMs < leaseMs ? 'deleted' : 'slow_work';
+}
+
+function mayJoin(report: ReportFacts, finding: ShownFinding): boolean {
+  if (finding.report || !(finding.hold || isCountedAsLost(finding))) return false;
+  const ageMs = report.atMs - finding.foundAtMs;
+  // An earlier finding is judged without Redis's clock, which is not known right after a restart.
+  return ageMs >= 0 ? ageMs < reachMs(report) : fitsHold(report, spanOf(finding));
+}
+
+/** How long before the report its lock can have ended. */
+function reachMs({ holdMs }: ReportFacts): number {
+  return holdMs === undefined ? RECENT_MS : holdMs + MAX_DELAY_MS;
+}
+
+/** Whether two reports measure one hold at different times, as at a failed renewal and at the unlock. */
+function continues(report: ReportFacts, earlier: ReportFacts): boolean {
+  if (report.holdMs === undefined || earlier.holdMs === undefined) return false;
+  const apartMs = Math.abs(report.atMs - report.holdMs - (earlier.atMs - earlier.holdMs));
+  return apartMs < Math.min(TOLERANCE_US / US_PER_MS, earlier.holdMs / 2);
+}
+
+/** Whether a hold can explain why an earlier report comes again, as another loss. */
+function isLaterLoss({ sinceUs, endUs }: HoldSpan, { serverUs, holdMs }: ReportFacts): boolean {
+  return endUs > serverUs && (holdMs === undefined || sinceUs > serverUs - TOLERANCE_US);
+}
+
+/** Compares the grants or, without a hold time, the report with the last sign of the holder. */
+function distanceUs({ serverUs, holdMs }: ReportFacts, finding: ShownFinding): number {
+  const { sinceUs, endUs } = spanOf(finding);
+  if (holdMs !== undefined) return Math.abs(serverUs - holdMs * US_PER_MS - sinceUs);
+  // A lock that was still held at the time of the report is the last choice.
+  if (endUs > serverUs) return Number.MAX_SAFE_INTEGER;
+  return Math.abs(serverUs - (finding.suspectUntilUs ?? finding.trace?.backUs ?? endUs));
+}
+
+function spanOf({ hold, holder, suspectFromUs, foundAtMs }: ShownFinding): HoldSpan {
+  const endUs = suspectFromUs ?? foundAtMs * US_PER_MS;
+  return { sinceUs: hold?.sinceUs ?? holder.grantUs ?? endUs, endUs };
+}
+
+function mayEqual<T>(one: T | undefined, other: T | undefined): boolean {
+  return one === undefined || other === undefined || one === other;
+}

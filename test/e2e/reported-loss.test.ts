@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { startExporterProcess } from '../support/exporter-process.js';
+import { httpGet, httpPost } from '../support/http.js';
+import { makeTempDir } from '../support/temp-dir.js';
+import { waitFor } from '../support/wait-for.js';
+
+it('the manual’s report survives an immediate stop, and its repeat does not count after the restart', async () => {
+  const manual = readFileSync(new URL('../../docs/report-a-loss.md', import.meta.url), 'utf8');
+  const [, path, body = ''] = /curl http:\/\/[^/]+(\S+).*?-d '(.*?)'/s.exec(manual) ?? [];
+  const dir = makeTempDir('reports');
+  onTestFinished(() => dir.remove());
+  const startAndReport = async () => {
+    const flags = ['--sample-mode=off', '--reveal-keys', '--first-increment-hold=0s', '--shutdown-grace=0s'];
+    const exporter = await startExporterProcess([...flags, '--state-dir', dir.path]);
+    onTestFinished(async () => void (await exporter.process.stop()));
+    expect((await httpPost(exporter.localUrl + path, body)).status).toBe(202);
+    return exporter;
+  };
+  await (await startAndReport()).process.stop();
+
+  const { localUrl, value } = await startAndReport();
+  await httpPost(localUrl + path, { key: 'lock:other:1', holder: '<b>web-8' });
+  await waitFor(() => value('redis_lock_lost_total', { resource: 'other' }), { what: 'the second loss' });
+  expect(await value('redis_lock_lost_total')).toBe(1);
+  const { findings } = JSON.parse((await httpGet(`${localUrl}/api/v1/findings`)).body);
+  expect(findings).toMatchObject([
+    { key: 'lock:other:1' },
+    { key: 'lock:drill:1', holder: { ownerInfo: { name: 'web-7' } } },
+  ]);
+  const page = (await httpGet(`${localUrl}/finding/${findings[0].id}`)).body;
+  expect(page).toContain('web-8');
+  expect(page).not.toContain('<b>web-8');
+});
