@@ -2,14 +2,7 @@ import type { Random } from '../../contract/clock.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
 import { Evidence, type LeaseOf } from './evidence.js';
-import {
-  type Expiry,
-  type Finding,
-  type Loss,
-  NOBODY,
-  type SplitBrain,
-  type SplitBrainEnd,
-} from './finding.js';
+import type { Expiry, Finding, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
 import type { FindingKind } from './kinds.js';
 import {
   DEFAULT_FINDING_LIMITS,
@@ -18,7 +11,7 @@ import {
   type KeptFinding,
   type WholeFinding,
 } from './list.js';
-import { causeOfReport, fitsHold, withReport } from './loss-report.js';
+import { fitsHold, unseenLoss, withReport } from './loss-report.js';
 import {
   type NewFinding,
   observedParty,
@@ -179,20 +172,11 @@ export class Findings {
     const { timelineOf, leaseOf } = this.#options;
     const kept =
       this.list.find(id) ??
-      this.#push(
-        {
-          kind: 'lost',
-          lock,
-          resource,
-          holder: NOBODY,
-          loss: null,
-          goneUs: undefined,
-          cause: causeOfReport(facts),
-        },
-        facts.atMs,
-        undefined,
-        { source: 'report', certain: true, provenBy: 'report' },
-      );
+      this.#push(unseenLoss(lock, resource, facts), facts.atMs, undefined, {
+        source: 'report',
+        certain: true,
+        provenBy: 'report',
+      });
     // The list groups findings by their kind, which may change.
     this.list.remove(kept);
     const foundAtMs = Math.max(kept.shown.foundAtMs, facts.atMs);

@@ -1,8 +1,9 @@
 import { US_PER_MS } from '../model/basics.js';
 import { RECENT_MS } from '../model/figures.js';
 import type { Cause } from './causes.js';
+import { NOBODY } from './finding.js';
 import { isGivenUp } from './kinds.js';
-import type { ReportFacts, ShownFinding } from './shown-finding.js';
+import type { NewFinding, ReportFacts, ShownFinding } from './shown-finding.js';
 
 // A report has no token, so it is matched with the findings of its lock by time.
 
@@ -58,8 +59,13 @@ export function withReport(finding: ShownFinding, report: ReportFacts, name?: st
   return { ...named, kind: 'lost', certain: true, provenBy: 'report', cause: known ?? guessed };
 }
 
-/** The probable cause of a loss that only its report shows. */
-export function causeOfReport({ holdMs, leaseMs }: ReportFacts): Cause {
+/** A loss that only its report shows. */
+export function unseenLoss(lock: string, resource: string, report: ReportFacts): NewFinding {
+  const cause = causeOfReport(report);
+  return { kind: 'lost', lock, resource, holder: NOBODY, loss: null, goneUs: undefined, cause };
+}
+
+function causeOfReport({ holdMs, leaseMs }: ReportFacts): Cause {
   if (holdMs === undefined || leaseMs === undefined) return 'unknown';
   return holdMs < leaseMs ? 'deleted' : 'slow_work';
 }

@@ -73,8 +73,10 @@ describe('the fields of the JSON pages', () => {
   it('findings', async () => {
     expectFields([await get('findings')], FINDINGS_FIELDS);
     const shown = await findings();
-    const { expire, answers } = makeStore();
+    const { expire, answers, store } = makeStore();
     for (const key of ['order:1', 'order:2']) await expire(key, HOLDER);
+    store.reportedLosses.add({ key: 'order:2', holder: 'web-7', holdMs: 1050, leaseMs: 1000 });
+    store.reportedLosses.stopWaiting();
     // The second grant proves that the holder of the first lock was alive.
     const overruns = answers.findings().findings.map((finding) => ({ ...finding }));
     // These fields need servers or histories of their own, and have their own tests.
