@@ -21,6 +21,7 @@ import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
 import { MESSAGES } from './model/log.js';
 import { sleep } from './model/sleep.js';
+import { CONNECTION_NAME } from './redis/connection-options.js';
 import { Ingest } from './sources/client/ingest.js';
 import type { Surroundings } from './sources/redis-sources.js';
 import { statusOfStores } from './store/status.js';
@@ -83,8 +84,9 @@ export function createParts(
   const { clock, log, version, processMetrics = true } = context;
   const { firstIncrementHoldMs } = settings;
   const metrics = createMetrics({ clock, version, firstIncrementHoldMs, processMetrics });
-  const stores = new Stores({ ...context, metrics, onInternalError });
   const epoch = randomUUID();
+  const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
+  const stores = new Stores({ ...context, metrics, onInternalError, connectionName });
   const ingest = new Ingest({ epoch, clock, ports: stores.byName, count: metrics.count, onInternalError });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);

@@ -3,7 +3,7 @@ import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
 import { Evidence, type LeaseOf } from './evidence.js';
 import type { Expiry, Finding, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
-import type { FindingKind } from './kinds.js';
+import { type FindingKind, isGivenUp } from './kinds.js';
 import {
   DEFAULT_FINDING_LIMITS,
   type FindingLimits,
@@ -88,11 +88,14 @@ export class Findings {
         return this.#addOverlap(finding, wallMs);
       case 'lost': {
         const listed = this.complete(finding);
-        return listed ? showFinding(finding, listed) : this.#push(finding, wallMs).shown;
+        return listed
+          ? showFinding(finding, listed)
+          : this.#push(finding, wallMs, this.#suspected(finding)).shown;
       }
       case 'expired':
-        return this.#awaitNext(finding.key, this.#push(finding, wallMs));
+        return this.#awaitNext(finding.key, this.#push(finding, wallMs, this.#ofClient(finding)));
       case 'abandoned': {
+        if (this.#find('lost', finding.lock, finding.holder.owner)?.shown.provenBy) return undefined;
         const takeOver = (shown: ShownFinding) => ({ ...shown, takenOver: true, certain: true });
         const listed =
           finding.takenOver && this.#change(finding.kind, finding.lock, finding.holder.owner, takeOver);
@@ -109,7 +112,8 @@ export class Findings {
   }
 
   /** Adds the client's measurements to a loss that is listed already, under whatever kind. Returns that finding. */
-  complete({ lock, holder: { owner, traceId }, loss }: Loss): ShownFinding | undefined {
+  complete({ lock, holder, loss }: Loss): ShownFinding | undefined {
+    const { owner, traceId, app, instance } = holder;
     const withLoss = (shown: ShownFinding) => ({
       ...shown,
       loss,
@@ -117,7 +121,15 @@ export class Findings {
     });
     const overlap = this.#change('overlap', lock, owner, withLoss);
     const ghost = this.#change('ghost_holder', lock, owner, withLoss);
-    return overlap ?? ghost ?? this.#find('lost', lock, owner)?.shown;
+    // A loss that Redis has shown first is no longer one that was given up on purpose.
+    const withClient = (shown: ShownFinding) =>
+      shown.loss
+        ? shown
+        : {
+            ...(loss?.by === 'max_hold' ? shown : withLoss(shown)),
+            holder: { ...withLoss(shown).holder, app, instance },
+          };
+    return overlap ?? ghost ?? this.#change('lost', lock, owner, withClient);
   }
 
   /** The work of a hold that had lost its lock has settled, by the clock of this server. */
@@ -151,7 +163,7 @@ export class Findings {
    * evidence. Add its entry to the timeline first.
    */
   addTracedLoss(end: Expiry, facts: Partial<ShownFinding>, wallMs: number, expiryId = ''): ShownFinding {
-    return this.#push(end, wallMs, this.list.find(expiryId), facts).shown;
+    return this.#push(end, wallMs, this.list.find(expiryId) ?? this.#ofClient(end), facts).shown;
   }
 
   /** Lists a hold that Redis has dropped, or that may have expired. Add its entry to the timeline first. */
@@ -181,6 +193,18 @@ export class Findings {
       if (earlier) this.list.remove(earlier);
       this.list.add(kept);
     }
+  }
+
+  /** The finding that Redis gave for a hold before its client reported the loss. */
+  #suspected({ lock, holder: { owner } }: Loss): KeptFinding | undefined {
+    return this.#find('expired', lock, owner) ?? this.#find('likely_lost', lock, owner);
+  }
+
+  /** The finding that a client's silence or its `maxHoldMs` gave for a hold, before Redis showed more. */
+  #ofClient({ lock, owner, reports }: Expiry): KeptFinding | undefined {
+    if (reports !== 'yes') return undefined;
+    const lost = this.#find('lost', lock, owner);
+    return lost && isGivenUp(lost.shown) ? lost : this.#find('abandoned', lock, owner);
   }
 
   #awaitNext(key: string, kept: KeptFinding): ShownFinding {

@@ -33,6 +33,8 @@ export interface ConnectionContext {
   readonly readFile: ReadFile;
   /** Default: sockets, by ioredis. */
   readonly connector?: Connector;
+  /** Name of the connections in CLIENT LIST, by which exporters recognise each other. */
+  readonly connectionName?: string | undefined;
 }
 
 interface ConnectedRedis {
@@ -81,7 +83,7 @@ function connectDeployment(
     onRefused: refusalLog(context.log),
   };
   const connect = (address: ServerAddress, name: string, { readOnly = false } = {}): ConnectedNode => {
-    const connection = { ...login, address, readOnly, clock, random };
+    const connection = { ...login, address, readOnly, clock, random, name: context.connectionName };
     const redis = connector.commands({ ...connection, onError, onIgnoredLogin, onNewLogin });
     const listen: Listen = (handlers) => connector.changes(connection, handlers);
     return createNode(name, redis, scripts, clock, { ...options, listen });

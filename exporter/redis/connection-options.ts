@@ -30,6 +30,8 @@ export type IgnoredLogin = 'password' | 'user';
 export interface ConnectionSettings {
   readonly address: ServerAddress;
   readonly db: number;
+  /** Default {@link CONNECTION_NAME}. */
+  readonly name?: string | undefined;
   readonly user: string | undefined;
   /** Called at each connect, so that a changed password needs no restart. Undefined: none. Must not throw. */
   readonly readPassword: () => string | undefined;

@@ -198,7 +198,7 @@ export class SampleRedis {
    * because a second write to a server that hung up would lose its error message.
    */
   async #handshake(): Promise<void> {
-    const [reply] = await this.batch([['CLIENT', 'SETNAME', CONNECTION_NAME]]);
+    const [reply] = await this.batch([['CLIENT', 'SETNAME', this.settings.name ?? CONNECTION_NAME]]);
     this.#isAnswered = isReply(reply);
     this.#releaseWaiters();
     if (this.#isAnswered) for (const callback of this.#readyCallbacks) callback();

@@ -7,6 +7,7 @@ import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
 import { HolderNames } from './connections/holder-names.js';
+import { nameWithWork } from './connections/other-exporters.js';
 import { DeposedMaster } from './failover/deposed-master.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
@@ -89,7 +90,8 @@ export interface RedisSources {
 
 /** Builds the sources for `--sample-mode` and `--trace`. Starts connecting, but reads nothing before `start()`. */
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
-  const { deployment, lastError } = connectRedis(settings, context);
+  const connectionName = context.connectionName && nameWithWork(context.connectionName, settings);
+  const { deployment, lastError } = connectRedis(settings, { ...context, connectionName });
   const { clock, log, onInternalError, heldKeys } = context;
   const selection = new LiveSelection(selectionOf(settings));
   const { recognizer, patterns, lockKeys } = selection;
@@ -144,7 +146,11 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   const isWatching = settings.sampleMode === 'watch';
   const connections =
     isWatching && settings.watchConnections
-      ? new ConnectionWatch({ ...shared, onTooMany: () => context.countDropped('connections') })
+      ? new ConnectionWatch({
+          ...shared,
+          connectionName,
+          onTooMany: () => context.countDropped('connections'),
+        })
       : undefined;
   const blocks = new BlockWatch({
     ...shared,

@@ -1,6 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import type { Findings } from '../findings/findings.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
+import { libraryById } from '../libraries/all.js';
 import type { ExpiredEvent } from '../model/events.js';
 import { RECENT_MS } from '../model/figures.js';
 import type { RedisSources } from '../sources/redis-sources.js';
@@ -31,8 +32,9 @@ function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
   const { kind, resource, key, keyBase64, holder, hold, suspectFromUs: serverUs } = finding;
   const name = key === undefined ? keyBase64 && Buffer.from(keyBase64, 'base64') : Buffer.from(key);
   if (kind !== 'expired' || finding.holderSeenAlive || !name || !hold || serverUs === null) return undefined;
+  const reports = libraryById(finding.library ?? undefined)?.isOwnClient ? 'yes' : 'no';
   return {
-    ...{ kind, source: 'watch', reports: 'no', mayBeRelease: false, isUnseen: true },
+    ...{ kind, source: 'watch', reports, mayBeRelease: false, isUnseen: true },
     ...{ resource, key: name.toString('latin1'), owner: holder.owner, ownerInfo: holder.ownerInfo },
     ...{ library: finding.library ?? undefined, serverUs, serverId: finding.serverId ?? undefined },
     ...{ sinceUs: hold.sinceUs, holdMs: hold.isGrantSeen ? hold.heldMs : undefined, peakUse: undefined },

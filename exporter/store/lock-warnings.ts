@@ -2,6 +2,7 @@ import { worksWithoutExpiry } from '../libraries/all.js';
 import { groupBy } from '../model/basics.js';
 import { RECENT_MS } from '../model/figures.js';
 import { TROUBLES } from '../model/verdict.js';
+import { TWIN } from '../sources/connections/other-exporters.js';
 import type { KnownKey } from '../sources/keys/known-key.js';
 import { type SampledStore, showLock } from './troubles.js';
 import type { Warning } from './verdict.js';
@@ -20,10 +21,31 @@ const UNMATCHED = {
   advice:
     'That is a bug of the application. Without a token, such an unlock can also free another’s lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
 };
+const UNHEARD = {
+  statement: 'the reports of a lock client do not arrive at this exporter',
+  advice:
+    'That is as intended if it reports to a sidecar or a shard. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its locks are judged like those of any library, without overlaps and causes.',
+};
 
 /** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */
 export function lockWarnings(sampled: SampledStore): Warning[] {
-  return [...oldMarkers(sampled), ...withoutExpiry(sampled), ...unmatched(sampled)];
+  return [
+    ...oldMarkers(sampled),
+    ...withoutExpiry(sampled),
+    ...unmatched(sampled),
+    ...unheard(sampled),
+    ...twins(sampled),
+  ];
+}
+
+function unheard({ store, records }: SampledStore): Warning[] {
+  return [...records]
+    .filter(([, { hearing, isMarked }]) => isMarked && hearing.isUnheard)
+    .map(([resource]) => ({ store, resource, ...UNHEARD }));
+}
+
+function twins({ store, sources }: SampledStore): Warning[] {
+  return sources.connections?.others === 'twin' ? [{ store, ...TWIN }] : [];
 }
 
 function oldMarkers(sampled: SampledStore): Warning[] {

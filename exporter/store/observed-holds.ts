@@ -2,7 +2,13 @@ import { lockId } from '../../contract/lock-id.js';
 import { entryOfObserved } from '../findings/timeline.js';
 import { libraryById } from '../libraries/all.js';
 import { lateHolderSigns } from '../libraries/late-holder.js';
-import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '../model/events.js';
+import type {
+  DroppedEvent,
+  ExpiredEvent,
+  Observation,
+  ObservedEvent,
+  ReleaseEvent,
+} from '../model/events.js';
 import { PUNCTUAL_USE } from '../model/late-renewals.js';
 import type {
   CallEvent,
@@ -24,7 +30,7 @@ import type { Uses } from './uses/uses.js';
 import { WrongTokens } from './wrong-tokens.js';
 
 export interface ObservedHoldsContext
-  extends Omit<UnreleasedHoldsContext, 'isMutex' | 'onProven'>,
+  extends Omit<UnreleasedHoldsContext, 'isMutex' | 'onProven' | 'isMeasured'>,
     Pick<UnknownEndsContext, 'tracedSinceUs'> {
   readonly store: string;
   readonly hotKeys: HotKeys;
@@ -55,6 +61,7 @@ export class ObservedHolds {
       ...context,
       meaningOf: (expiry) => (this.#hadWrongToken(expiry) ? 'meant' : context.meaningOf(expiry)),
       isMutex: (expiry) => this.#isMutex(expiry),
+      isMeasured: (end) => this.#isMeasured(end),
       onProven: (resource) => context.reach.lost(resource),
     });
     this.#unknownEnds = new UnknownEnds({
@@ -106,7 +113,7 @@ export class ObservedHolds {
     if (event.kind === 'dropped') this.#dropped(event, trace);
     else if (event.kind === 'expired') {
       const lock = this.#lockOf(event.key);
-      if (!isTraced) hotKeys.applyWatched(event, lock, clock.monoMs());
+      if (!isTraced && this.#isMeasured(event)) hotKeys.applyWatched(event, lock, clock.monoMs());
       this.unreleased.expiryRead(
         lock,
         event,
@@ -132,16 +139,36 @@ export class ObservedHolds {
     else if (event.kind === 'unmatched_release') this.#countUnmatched(event);
     else if (isWindow && event.kind === 'release') return;
     else if ('attempts' in event) {
-      if (reach.knowsCalls(resource)) this.#countCall(event);
+      if (reach.knowsCalls(resource) && this.#isMeasured(event)) this.#countCall(event);
     } else if (event.kind === 'blind_spot') {
       if (event.hides === 'calls') reach.callsUnknown(resource);
       else if (event.hides === 'holds') reach.misread(resource);
       else reach.tokenless(resource);
     } else if (event.kind === 'acquire') {
-      reach.granted(resource);
+      reach.granted(resource, { isCounted: this.#isMeasured(event) });
       findings.holderSeen(event);
       if (!reach.isMisread(resource)) this.#count(event);
     } else if (event.kind !== 'unwatched' && !reach.isMisread(resource)) this.#count(event);
+  }
+
+  /** Counts an expiry only if Redis's connections show that its holder lives, and if it is still `isUnexplained` then. */
+  countIfAlive(expiry: ExpiredEvent, trace: TraceAnswer, isUnexplained: () => boolean): void {
+    if (expiry.mayBeRelease || expiry.disturbedBy) return;
+    this.#connectionsFor(expiry)?.ask(expiry.lastWrite, (evidence) => {
+      if (evidence !== 'open' || !isUnexplained()) return;
+      this.unreleased.expiryRead(this.#lockOf(expiry.key), expiry, trace, {
+        ask: (_, answer) => answer(evidence),
+      });
+    });
+  }
+
+  knowsEnd({ key, owner }: Observation): boolean {
+    return this.unreleased.countedOf(this.#lockOf(key), owner) !== undefined;
+  }
+
+  /** Whether the calls, hold time and renewals of this hold count here, and not where its lock client reports them. */
+  #isMeasured({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
+    return reports !== 'yes' || this.#context.coverage.of(resource).hearing.standsIn;
   }
 
   /** Whether a release on the connection of the grant may page. A holder of other keys need not be at work. */
@@ -217,7 +244,7 @@ export class ObservedHolds {
     const { resource, library, holdMs = 0, outageMs } = event;
     const record = coverage.of(resource);
     const lock = this.#lockOf(event.key);
-    hotKeys.applyWatched(event, lock, clock.monoMs());
+    if (this.#isMeasured(event)) hotKeys.applyWatched(event, lock, clock.monoMs());
     const awaitsToken =
       isFollowed && lateHolderSigns(libraryById(library)).token && reach.knowsTokens(resource);
     this.unreleased.dropped(lock, event, {
@@ -228,7 +255,16 @@ export class ObservedHolds {
   }
 
   #count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
-    const { clock, metrics, reach, hotKeys, leaseUse, note } = this.#context;
+    const { clock, metrics, reach, hotKeys, leaseUse, note, coverage } = this.#context;
+    if (!this.#isMeasured(event)) {
+      if (
+        coverage.of(event.resource).hearing.isUnheard &&
+        event.kind !== 'unwatched' &&
+        event.source !== 'sweep'
+      )
+        note(this.#lockOf(event.key), entryOfObserved(event, clock.wallMs()), event.key);
+      return;
+    }
     if (event.source === 'trace' && reach.isPartial) metrics.recordAsWatched(event);
     else metrics.recordEvent(event);
     if (event.kind === 'acquire' && event.source !== 'sweep') this.#context.refused.granted(event.key);
@@ -248,7 +284,7 @@ export class ObservedHolds {
   #afterEnd(event: TracedEvent & UnreleasedEvent): void {
     const { clock, uses, reach, hotKeys } = this.#context;
     const lock = this.#lockOf(event.key);
-    if (event.kind === 'ended' && event.streamMode === 'always')
+    if (event.kind === 'ended' && event.streamMode === 'always' && this.#isMeasured(event))
       hotKeys.applyWatched(event.end, lock, clock.monoMs());
     if (event.kind === 'lost') uses.cameBack(event.end);
     if (event.kind === 'lost' && event.proof === 'token') reach.lostWithToken(event.resource);

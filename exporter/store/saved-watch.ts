@@ -118,7 +118,7 @@ export function restoreWatch(
   for (const { name, example } of discovery.view()?.resources ?? []) {
     const record = coverage.of(name);
     record.key = example;
-    if (!record.isMarked) record.traced();
+    record.traced();
   }
   if (isStillWatched) return true;
   metrics.count('exporter_ledger_evicted_total', saved.omittedHolds, 'interrupted');

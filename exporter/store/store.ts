@@ -36,6 +36,7 @@ import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import type { UnfollowedReason } from '../sources/trace/events.js';
 import { LargeValues } from '../sources/trace/large-values.js';
+import { ClientReports } from './client-reports.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
 import { usualHoldMs } from './hold-limits.js';
@@ -43,6 +44,7 @@ import { DEFAULT_HOT_KEYS, HotKeys, type HotReport } from './hot-locks.js';
 import { KeyJoin } from './key-join.js';
 import { LeaseUseLog } from './lease-use.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
+import { MarkedHolds } from './marked-holds.js';
 import { ObservedHolds } from './observed-holds.js';
 import { Coverage } from './records/coverage.js';
 import type { PolicyFacts } from './records/paging.js';
@@ -63,6 +65,8 @@ export interface StoreContext {
   readonly log: Log;
   readonly metrics: StoreMetrics;
   readonly memory: MemoryLimits;
+  /** Shared with the other stores. Default: this store's own. */
+  readonly reports?: ClientReports;
   readonly onInternalError: (error: unknown) => void;
   /** Called each time `--discover` has searched Redis for lock keys and the result is applied. */
   readonly onDiscoveryReport?: () => void;
@@ -104,6 +108,8 @@ export class Store implements ReportPort {
   readonly #refused = new RefusedCallers();
   readonly #reach: TraceReach;
   readonly #observed: ObservedHolds;
+  readonly #reports: ClientReports;
+  readonly #marked: MarkedHolds;
   readonly #paging: PagingReport;
   readonly #memory: MemoryShare;
   /** Evictions already added to `exporter_ledger_evicted_total`, by table. */
@@ -180,6 +186,13 @@ export class Store implements ReportPort {
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
     });
+    this.#reports = context.reports ?? new ClientReports();
+    this.#reports.ledgers.add(this.ledger);
+    this.#marked = new MarkedHolds({
+      ...{ clock, coverage, ledger: this.ledger, findings: this.findings },
+      ...{ reports: this.#reports, observed: this.#observed, uses: this.#uses },
+      sampling: () => this.sampling,
+    });
     this.discovery = new StoreDiscovery(settings, {
       ...{ clock, log, coverage },
       onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
@@ -245,6 +258,7 @@ export class Store implements ReportPort {
   /** Stops reading Redis and stops the periodic checks, so that the counts no longer change. Safe to repeat. */
   freeze(): void {
     this.#stopped ??= this.sampling?.stop();
+    this.#marked.applyDue(Infinity);
     this.#timer?.cancel();
     this.#keyJoin.stop();
     this.#findingLog.end();
@@ -257,6 +271,7 @@ export class Store implements ReportPort {
     this.sampling?.close();
     await this.stateFile?.close();
     this.#memory.leave();
+    this.#reports.ledgers.delete(this.ledger);
   }
 
   /**
@@ -264,19 +279,20 @@ export class Store implements ReportPort {
    * because that keeps the loop's tables in the CPU cache; the ingest benchmark shows the difference.
    */
   applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
-    const { clock, metrics } = this.#context;
-    const wallMs = clock.wallMs();
+    const wallMs = this.#context.clock.wallMs();
     const events = reported.map(this.#nameResource);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
       const record = this.coverage.of(event.resource);
       record.hasClient = true;
+      record.hearing.standDown(wallMs);
+      this.#reports.apply(event, wallMs);
       if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
         record.ended('released');
         this.#uses.reported(event, wallMs);
       }
-      if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
-      if (event.kind === 'release') this.leaseUse.add(event, wallMs);
+      if (!(record.hearing.stoodInAt(event.atMs) && isShownByRedis(event)))
+        this.#countReported(event, wallMs);
     });
     this.#forEach(events, (event) => this.#hotKeys.applyEvent(event, batch.receivedMonoMs));
     this.#forEach(events, (event, index) => {
@@ -307,13 +323,14 @@ export class Store implements ReportPort {
   }
 
   /**
-   * Applies a lock event read from Redis, by periodic SCAN, change notification or MONITOR. If our lock client also
-   * reports the hold, only the `observed_` counters change, so that the hold does not count twice.
+   * Applies a lock event read from Redis, by periodic SCAN, change notification or MONITOR. {@link MarkedHolds} keeps
+   * the holds that our lock client reports from counting twice.
    */
   applyObserved(event: ObservedEvent | TracedEvent): void {
     const seen = (this.settings.revealKeys && this.sampling?.names.named(event)) || event;
     this.coverage.of(seen.resource).observed(seen, this.#context.clock.monoMs());
     if (!('streamMode' in seen)) this.#applyRead(seen);
+    else if (seen.reports === 'yes') this.#marked.traced(seen);
     else if (countingSource(seen, this.coverage) === 'trace') this.#observed.traced(seen);
   }
 
@@ -345,6 +362,7 @@ export class Store implements ReportPort {
   tick(): void {
     const { clock, metrics } = this.#context;
     const nowMs = clock.monoMs();
+    this.#marked.tick(nowMs);
     this.#publishAll(this.ledger.tick(nowMs));
     this.#observed.tick(nowMs);
     this.#findingLog.tick(nowMs);
@@ -455,6 +473,11 @@ export class Store implements ReportPort {
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
     const isCounted = countingSource(event, this.coverage) === event.source;
     if (!(isCounted && mayHaveHadNoHolder(event))) this.#context.metrics.recordObserved(event);
+    // A sidecar reads a key only while its own clients hold it, so it cannot tell how the holds of others end.
+    if (event.reports === 'yes' && this.settings.sampleMode !== 'held') {
+      for (const confirmed of this.#marked.read(event)) this.applyObserved(confirmed);
+      return;
+    }
     if (!isCounted) {
       this.#uses.observed(event, { isReported: true });
       return;
@@ -525,6 +548,7 @@ export class Store implements ReportPort {
           return this.coverage.of(resource).claimRareWindow(clock.monoMs()) ? 'guess' : 'none';
         },
         countEvicted: () => metrics.count('exporter_ledger_evicted_total', 1, 'trace'),
+        isExplained: (owner) => this.#reports.of(owner) === 'end',
         needsNoWindow: (resource) => this.#expiresByDesign(resource),
       },
       port: {
@@ -580,9 +604,24 @@ export class Store implements ReportPort {
     });
   }
 
+  /** Counts an event of a lock client, except for a loss or a late release that Redis has shown first. */
+  #countReported(event: ClientEvent, wallMs: number): void {
+    const { metrics } = this.#context;
+    if (event.kind === 'release') {
+      const isCounted =
+        event.lost && this.#observed.unreleased.countedOf(event.lock, event.owner)?.lateRelease;
+      metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
+      this.leaseUse.add(event, wallMs);
+    } else if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
+  }
+
   /** Whether the lock client reports a loss that the exporter has already found in Redis and counted. */
   #isCountedLoss(event: ClientEvent): boolean {
-    return event.kind === 'lost' && this.ledger.hasReportedLoss(event.owner);
+    if (event.kind !== 'lost') return false;
+    const { lock, owner } = event;
+    return (
+      this.ledger.hasReportedLoss(owner) || this.#observed.unreleased.countedOf(lock, owner)?.loss === true
+    );
   }
 
   #expiresByDesign(resource: string): boolean {
@@ -642,6 +681,11 @@ export class Store implements ReportPort {
   #publish(finding: Finding | Loss): void {
     const { clock, metrics } = this.#context;
     const wallMs = clock.wallMs();
+    if (
+      finding.kind === 'ghost_holder' &&
+      this.#observed.unreleased.countedOf(finding.lock, finding.holder.owner)?.loss
+    )
+      return;
     if (finding.kind !== 'lost') {
       metrics.recordFinding(finding);
       this.#noteFinding(finding, wallMs);
@@ -692,6 +736,13 @@ export class Store implements ReportPort {
       this.#countedEvictions.set(table, total);
     }
   }
+}
+
+/** Whether watch and trace count such an event themselves, while they stand in for a client that is not heard. */
+function isShownByRedis(event: ClientEvent): boolean {
+  return (
+    'outcome' in event && ['acquired', 'contended', 'timeout', 'renewed', 'released'].includes(event.outcome)
+  );
 }
 
 type NamingSettings = Pick<Settings, 'store' | 'keyPrefixes' | 'resourceRules' | 'policies'>;

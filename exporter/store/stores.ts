@@ -4,6 +4,7 @@ import type { Metrics } from '../metrics/metrics.js';
 import { MESSAGES, withFields } from '../model/log.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
+import { ClientReports } from './client-reports.js';
 import { MemoryLimits, Quota } from './limits.js';
 import { Store } from './store.js';
 
@@ -16,6 +17,7 @@ interface StoresContext extends Surroundings {
 export class Stores {
   readonly #context: StoresContext;
   readonly #memory = new MemoryLimits();
+  readonly #reports = new ClientReports();
   readonly #servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
   readonly #byName = new Map<string, Store>();
   readonly #discovery: DiscoveryManager;
@@ -129,6 +131,7 @@ export class Stores {
     const store = new Store(settings, {
       ...context,
       memory: this.#memory,
+      reports: this.#reports,
       onDiscoveryReport: () =>
         void this.#enqueue(() => this.#addFoundStores()).catch(context.onInternalError),
       metrics: context.metrics.addStore(settings.store, policiesOf(settings)),

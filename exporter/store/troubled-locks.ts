@@ -81,10 +81,11 @@ function isEndlessByHabit(key: KnownKey, { use, habit }: KeyUse, { policyOf }: L
 }
 
 /** Whether a lock without a history may be left over: it has long to live, and nothing shows that its holder does. */
-function mayBlock(key: KnownKey, { use, habit }: KeyUse, { refused, monoMs }: LockJudge): boolean {
+function mayBlock(key: KnownKey, { use, habit }: KeyUse, { refused, monoMs, records }: LockJudge): boolean {
   const { name, hold, isRenewed, facts, heldSince } = key;
   const hasLongToLive = (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS && !lacksExpiry(key);
-  if (use === 'expiring' || isRenewed || facts.reports === 'yes' || !hasLongToLive) return false;
+  const isReported = facts.reports === 'yes' && !records.get(key.resource)?.hearing.standsIn;
+  if (use === 'expiring' || isRenewed || isReported || !hasLongToLive) return false;
   const { released, granted } = habit.counts;
   const refusedAfterMs = (refused.of(name)?.lastMs ?? -Infinity) - heldSince.monoMs;
   // Some keys were released, too few for a limit. A marker with such a history is a warning.

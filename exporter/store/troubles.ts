@@ -59,7 +59,9 @@ export interface TroubledLock extends ShownKey, LockParties {
 /** The current locks of one Redis database, with the policies and statistics needed to find stuck ones. */
 export interface SampledStore extends LockJudge {
   readonly store: string;
-  readonly sources: LockJudge['sources'] & Pick<RedisSources, 'blocks'>;
+  readonly sources: LockJudge['sources'] &
+    Pick<RedisSources, 'blocks'> &
+    Partial<Pick<RedisSources, 'connections'>>;
   readonly wrongTokens: Pick<WrongTokens, 'recent'>;
   /** Whether the trace shows the refused calls of a resource now. */
   readonly knowsCalls: (resource: string) => boolean;

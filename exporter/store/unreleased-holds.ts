@@ -56,6 +56,8 @@ export interface UnreleasedHoldsContext {
   /** Whether the keys may be data, so that a late command gives only a finding. */
   readonly mayBeData: (resource: string) => boolean;
   readonly isMutex: (expiry: ExpiredEvent) => boolean;
+  /** False if the hold's release and length are left to its lock client. Default true. */
+  readonly isMeasured?: (end: ObservedEnd) => boolean;
   /** Called when a late command has proven a loss. */
   readonly onProven: (resource: string) => void;
   readonly onGuessedExpiry: (resource: string) => void;
@@ -195,6 +197,17 @@ export class UnreleasedHolds {
     this.#tracedExpiries = expiries.filter(({ dueMs }) => dueMs > nowMs);
     for (const { hold, end, dueMs } of expiries)
       if (dueMs <= nowMs && hold.end !== 'dropped') this.#countExpiry(hold, end, hold.cause !== undefined);
+  }
+
+  /** What is counted of this owner's latest hold. Undefined if it is not known to have ended without a release. */
+  countedOf(lock: string, owner: string | undefined): { loss: boolean; lateRelease: boolean } | undefined {
+    const hold = this.#byOwner.get(`${lock} ${owner}`)?.at(-1);
+    return (
+      hold && {
+        loss: hold.isLost,
+        lateRelease: hold.holder === 'proven' && hold.trace?.releasedUs !== undefined,
+      }
+    );
   }
 
   /** Passes a change of a lock to {@link LiveRuns}, as possible proof that the holder's process is alive. */
@@ -398,13 +411,18 @@ export class UnreleasedHolds {
   #countExpiry(hold: UnreleasedHold, expiry: ExpiredEvent, mayHaveNoHolder: boolean): void {
     if (hold.isExpiryCounted) return;
     hold.isExpiryCounted = true;
+    if (expiry.reports === 'yes' && expiry.mayBeRelease) return;
     const { metrics, kindOf, onGuessedExpiry } = this.#context;
     // The alerts know only the kind of the whole resource.
     if (hold.meaning === 'meant' && kindOf(hold.resource) !== 'cron') return;
     if (hold.meaning === 'guessed') onGuessedExpiry(hold.resource);
     if (mayHaveNoHolder || hold.meaning === 'guessed') metrics.countUnknownEnd(hold.resource);
     else if (expiry.source === 'trace') metrics.recordAsWatched(expiry);
-    else metrics.recordEvent(expiry);
+    // As a sweep's, it creates no series for hold times.
+    else
+      metrics.recordEvent(
+        this.#context.isMeasured?.(expiry) === false ? { ...expiry, source: 'sweep' } : expiry,
+      );
   }
 
   #expire(hold: UnreleasedHold, expiry: ExpiredEvent): void {
@@ -520,7 +538,8 @@ export class UnreleasedHolds {
       };
       // Count the release only if MONITOR runs continuously. When it runs only after expiries, it sees the failed
       // releases but not the successful ones.
-      if (isProven && event.streamMode === 'always') metrics.recordEvent({ ...event, holdMs: undefined });
+      if (isProven && event.streamMode === 'always' && this.#context.isMeasured?.(event) !== false)
+        metrics.recordEvent({ ...event, holdMs: undefined });
       // Without proof, measure the hold only up to its expiry: the release may be another thread's,
       // and too long a hold time can trigger a page.
       this.#countLength(hold, isProven ? event : event.end);
@@ -549,7 +568,8 @@ export class UnreleasedHolds {
     // Skip holds affected by a failover, because waiting for a new master says nothing about whether the lease is
     // long enough.
     if (hold.length === 'counted' || hold.failover || this.#context.mayBeData(hold.resource)) return;
-    const { clock, metrics, leaseUse } = this.#context;
+    const { clock, metrics, leaseUse, isMeasured } = this.#context;
+    if (isMeasured?.(end) === false) return;
     metrics.recordLength(end);
     leaseUse.add(end, clock.wallMs());
     hold.length = 'counted';

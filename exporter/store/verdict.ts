@@ -339,7 +339,7 @@ function sourceReason(
   figures: VerdictInput['resources'][number],
   { status, records }: VerdictInput,
 ): Reason | undefined {
-  const { store, resource, reportsElsewhere } = figures;
+  const { store, resource } = figures;
   const unselected = records.get(resource)?.unselected;
   if (unselected)
     return {
@@ -364,16 +364,7 @@ function sourceReason(
         'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why Redis does not report changes of these keys.',
       ),
     };
-  if (!reportsElsewhere) return undefined;
-  return {
-    store,
-    resource,
-    ...unknown(
-      'not_reported',
-      'a lock client does not report to this exporter',
-      'Open the page of the exporter that it reports to, or give the client an emitter.',
-    ),
-  };
+  return undefined;
 }
 
 function warningsOf({ store, sampler }: StoreStatus): Warning[] {

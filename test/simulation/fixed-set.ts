@@ -75,8 +75,29 @@ const HAND_WRITTEN = (['killed', 'late'] as const).map((incident) =>
   ),
 );
 
+/** Our client, whose events never arrive. It must score as it does with `--emitter none`. */
+const UNHEARD = (['quiet', 'many-commands', 'no-monitor'] as const).map((redis) =>
+  world(
+    `unheard-${redis}`,
+    12,
+    [
+      scenario(['mutex', 'our-client', 'pool', 'late'], 5 * MINUTE),
+      scenario(['try-lock', 'our-client', 'per-process', 'forced'], 6 * MINUTE),
+      scenario(['leader', 'our-client', 'per-holder', 'killed'], 8 * MINUTE),
+      scenario(['throttle', 'our-client', 'pool', 'none']),
+    ].map((one) => ({ ...one, emitter: 'unheard' })),
+    { redis },
+  ),
+);
+
 /** The worlds that CI plays. */
-export const FIXED_SET: readonly World[] = [...PAIR_WORLDS, ...SEEN_ON_REDIS, ...HAND_WRITTEN, HOURS_LATER];
+export const FIXED_SET: readonly World[] = [
+  ...PAIR_WORLDS,
+  ...SEEN_ON_REDIS,
+  ...HAND_WRITTEN,
+  ...UNHEARD,
+  HOURS_LATER,
+];
 
 /** Six hours with twelve killed and twelve late holders in each, beside a throttle. */
 const KILLED_FOR_HOURS = [

@@ -20,7 +20,7 @@ export async function main(args: readonly string[], install: () => void): Promis
   let worlds: readonly World[];
   try {
     options = readOptions(args);
-    worlds = worldsOf(options);
+    worlds = worldsOf(options).map((world) => withEmitter(world, options));
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\nSee ${COMMAND} --help\n`);
     return 2;
@@ -39,7 +39,8 @@ export async function main(args: readonly string[], install: () => void): Promis
       score.failures,
       readKnownFailures().filter((id) => !isOfPlayed(id, options)),
     );
-  const commandOf = (world: string) => `${COMMAND} ${options.draw ? args.join(' ') : `--world ${world}`}`;
+  const commandOf = (world: string) =>
+    `${COMMAND} ${options.draw || options.emitter ? args.join(' ') : `--world ${world}`}`;
   return report(score, options, commandOf);
 }
 
@@ -51,6 +52,13 @@ function worldsOf({ world, draw }: Options): readonly World[] {
   if (chosen.length === 0)
     throw new Error(`--world must be one of ${all.map(({ name }) => name).join(', ')}`);
   return chosen;
+}
+
+function withEmitter(world: World, { emitter }: Options): World {
+  const scenarios = world.scenarios.map((one) =>
+    emitter && one.recipe === 'our-client' ? { ...one, emitter } : one,
+  );
+  return { ...world, scenarios };
 }
 
 function worldText({ name, redis, cache, hasNeighbour, scenarios }: World): string {

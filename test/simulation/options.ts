@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { Draw } from './drawn-world.js';
 import { FIXED_SET, LONG_WORLDS } from './fixed-set.js';
-import { conflictOf, LISTS, RESOURCES } from './scenario.js';
+import { conflictOf, EMITTER_STATES, type EmitterState, LISTS, RESOURCES } from './scenario.js';
 
 export const HELP = `Plays the real exporter and the shipped rules against a model of Redis, and prints the score.
 
@@ -10,6 +10,7 @@ npm run simulate -- --world NAME          one world of it, with the story of eac
 npm run simulate -- --seed N --hours H    a random world, drawn from the seed
 
   --update      rewrites the list of known failures, for the worlds that were played
+  --emitter E   of our client in all scenarios: ${EMITTER_STATES.join(', ')}
   --log         prints the exporter's log too
   --json        prints raw counts and failures as JSON; use it with npm run -s
 
@@ -29,6 +30,7 @@ ${LONG_WORLDS.map(({ name }) => `  ${name}\n`).join('')}`;
 export interface Options {
   readonly world: string | undefined;
   readonly draw: Draw | undefined;
+  readonly emitter: EmitterState | undefined;
   readonly update: boolean;
   readonly log: boolean;
   readonly json: boolean;
@@ -51,19 +53,23 @@ export function readOptions(args: readonly string[]): Options {
     options: {
       ...DRAW_OPTIONS,
       world: TEXT,
+      emitter: TEXT,
       update: SWITCH,
       log: SWITCH,
       json: SWITCH,
       help: { ...SWITCH, short: 'h' },
     },
   });
-  const { world, update, log, json, help, ...drawn } = values;
+  const { world, update, log, json, help, emitter: state, ...drawn } = values;
+  const emitter = EMITTER_STATES.find((one) => one === state);
+  if (emitter !== state) throw new Error(`--emitter must be one of ${EMITTER_STATES.join(', ')}`);
+  if (update && emitter) throw new Error('--update is for the fixed set as it is, without --emitter');
   const isDrawn = Object.keys(drawn).length > 0;
   if (world !== undefined && isDrawn)
     throw new Error('--world plays a world of the fixed set, which cannot be changed');
   if (update && isDrawn)
     throw new Error('--update is for the fixed set; a drawn world has no known failures');
-  return { world, update, log, json, help, draw: isDrawn ? readDraw(drawn) : undefined };
+  return { world, emitter, update, log, json, help, draw: isDrawn ? readDraw(drawn) : undefined };
 }
 
 function readDraw(given: Readonly<Partial<Record<keyof typeof DRAW_OPTIONS, string>>>): Draw {

@@ -10,6 +10,10 @@ export const LISTS = {
   incident: ['none', 'deploy', 'killed', 'late', 'forced', 'hang', 'left-over', 'restart'],
 } as const;
 
+/** The events of our client arrive, or never do, or it has no emitter. */
+export const EMITTER_STATES = ['heard', 'unheard', 'none'] as const;
+export type EmitterState = (typeof EMITTER_STATES)[number];
+
 export type ListName = keyof typeof LISTS;
 export type EntryOf<List extends ListName> = (typeof LISTS)[List][number];
 type Entry = EntryOf<ListName>;
@@ -28,6 +32,8 @@ export interface Scenario {
   readonly clicks?: number;
   /** `throttle`: every so many requests fail, and release the lock. Default 100. */
   readonly failsEvery?: number;
+  /** `our-client`: default `heard`. */
+  readonly emitter?: EmitterState;
 }
 
 /** Scenarios that share one Redis and one exporter. */

@@ -239,6 +239,17 @@ export class Ledger {
     return this.#table.find(owner)?.is('returned') ?? false;
   }
 
+  /** The hold was given back or freed by a person, or a finding that pages has shown its loss. */
+  explainsEnd(owner: string): boolean {
+    const hold = this.#table.find(owner);
+    return hold !== undefined && (hold.is('returned') || hold.is('loss') || hold.is('overlap'));
+  }
+
+  /** The resource under which this hold was reported. */
+  resourceOf(owner: string): string | undefined {
+    return this.#table.find(owner)?.resource;
+  }
+
   /** A sample has already shown the loss of this hold. */
   hasReportedLoss(owner: string): boolean {
     return this.#table.find(owner)?.is('loss') ?? false;

@@ -8,9 +8,12 @@ import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { COMMANDS } from '../../redis/rights.js';
 import type { Connection, ConnectionLog } from './connection-log.js';
 import { type ConnectionsState, MAX_CLIENTS, NodeConnections } from './node-connections.js';
+import { OTHER_EXPORTERS, type OtherExporters, TWIN } from './other-exporters.js';
 
 export interface ConnectionWatchOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
+  /** Of this store's own connections. */
+  readonly connectionName?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
   /** Called for each expired lock whose holder is not checked, because `MAX_PENDING` checks are already waiting. */
@@ -70,6 +73,7 @@ export class ConnectionWatch {
   #timer: Timer | undefined;
   #logged: ConnectionsState | undefined;
   #hasWarnedOfAddress = false;
+  #hadTwin = false;
 
   constructor(options: ConnectionWatchOptions) {
     this.#options = options;
@@ -78,6 +82,12 @@ export class ConnectionWatch {
   get state(): ConnectionsState {
     const states = [...this.#nodes.values()].map(({ state }) => state);
     return states.length === 0 ? 'starting' : (states.find((state) => state !== 'ok') ?? 'ok');
+  }
+
+  /** Undefined until CLIENT LIST was read. */
+  get others(): OtherExporters | undefined {
+    const found = [...this.#nodes.values()].map(({ others }) => others);
+    return OTHER_EXPORTERS.find((one) => found.includes(one));
   }
 
   /** The shortest known idle `timeout` among the masters. */
@@ -157,16 +167,19 @@ export class ConnectionWatch {
   }
 
   async #refresh(): Promise<void> {
-    const { clock, deployment, onInternalError } = this.#options;
+    const { clock, deployment, onInternalError, connectionName } = this.#options;
     this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
     this.#logState();
     this.#warnOfAddress();
+    this.#warnOfTwin();
     this.#answerAll();
     const set = await deployment.knownNodes().catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
     const hooks = { needsList: () => this.#pending.size > 0, onListed: () => this.#answerAll() };
     this.#nodes.update(set, (node) => node.close());
-    this.#nodes.fill((master) => new NodeConnections(master, { clock, onInternalError, ...hooks }));
+    this.#nodes.fill(
+      (master) => new NodeConnections(master, { clock, onInternalError, connectionName, ...hooks }),
+    );
   }
 
   #logs(): ConnectionLog[] {
@@ -193,6 +206,12 @@ export class ConnectionWatch {
     this.#options.log.warn('all clients of Redis have one address', {
       hint: 'if it is that of a proxy or a service mesh, a host that dies can page; there, set --watch-connections=false and rely on the trace',
     });
+  }
+
+  #warnOfTwin(): void {
+    const hasTwin = this.others === 'twin';
+    if (hasTwin && !this.#hadTwin) this.#options.log.warn(TWIN.statement, { hint: TWIN.advice });
+    this.#hadTwin = hasTwin;
   }
 
   #logState(): void {

@@ -6,6 +6,7 @@ import { Info } from '../../redis/info.js';
 import { msToMultiple } from '../schedule.js';
 import { parseClientList } from './client-list.js';
 import { ConnectionLog } from './connection-log.js';
+import { findOtherExporters, type OtherExporters } from './other-exporters.js';
 
 /**
  * Whether the exporter can track the server's client connections:
@@ -23,6 +24,7 @@ export type ConnectionsState =
   | 'incomplete_list';
 
 export interface NodeConnectionsOptions {
+  readonly connectionName?: string | undefined;
   readonly clock: Clock;
   /**
    * Whether a check of an expired lock's holder needs a fresh CLIENT LIST, even if no connection has opened or closed.
@@ -68,6 +70,8 @@ export class NodeConnections {
   state: ConnectionsState = 'starting';
   /** Redis's `timeout` for idle connections. Undefined if it is off or cannot be read. */
   idleTimeoutMs: number | undefined;
+  /** As of the last complete CLIENT LIST. */
+  others: OtherExporters | undefined;
   readonly #node: SampledNode;
   readonly #options: NodeConnectionsOptions;
   #timer: Timer | undefined;
@@ -132,6 +136,7 @@ export class NodeConnections {
     this.#wasShort = listed.filter(({ role }) => role !== 'replica').length < connected;
     if (this.#wasShort) return this.#fail(wasShort ? 'incomplete_list' : 'starting');
     if (this.log.listed(listed, counts)) this.#shortLivedMs = fromMs;
+    this.others = findOtherExporters(listed, this.#options.connectionName);
     this.state = 'ok';
     onListed();
     if (fromMs >= this.#timeoutDueMs) await this.#readTimeout();

@@ -137,3 +137,8 @@ export function isRewritten(key: KnownKey, { owner, leftMs }: LockReading, time:
 export function mayBeRelease({ facts, hold }: KnownKey): boolean {
   return facts.staysAfterRelease && (hold?.state !== 'granted' || hold.renewals > 0);
 }
+
+/** Whether our lock client has last set the expiry without prolonging it, which is its release with `holdAtLeastMs`. */
+export function mayBeKept({ facts, hold }: KnownKey): boolean {
+  return facts.reports === 'yes' && hold?.shortenedToMs !== undefined;
+}

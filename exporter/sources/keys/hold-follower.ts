@@ -8,7 +8,7 @@ import {
   type TimeSpan,
 } from '../../model/events.js';
 import { disturbedBy } from './disturbances.js';
-import { type ChangeTime, isLate, mayBeRelease } from './expired-or-released.js';
+import { type ChangeTime, isLate, mayBeKept, mayBeRelease } from './expired-or-released.js';
 import { expiryMonoMs, type KnownKey, type ReadingTime } from './known-key.js';
 
 /** Receives each lock event that the exporter derives from the periodic SCAN or from change notifications. */
@@ -200,7 +200,7 @@ export class HoldFollower {
   dropped(key: KnownKey, why: DropCause, openMs: number): void {
     // Some libraries leave the key in Redis after a release. Then the lost key may have had no holder, so report an
     // unknown end instead of a loss.
-    if (key.hold?.state === 'released' || mayBeRelease(key)) {
+    if (key.hold?.state === 'released' || mayBeRelease(key) || mayBeKept(key)) {
       this.vanished(key);
       return;
     }
@@ -218,7 +218,7 @@ export class HoldFollower {
     else
       this.#emit({
         kind: 'expired',
-        mayBeRelease: mayBeRelease(key),
+        mayBeRelease: mayBeRelease(key) || mayBeKept(key),
         lastWrite: key.hold?.lastWrite,
         ...(key.hold?.shortenedToMs !== undefined && { shortenedToMs: key.hold.shortenedToMs }),
         disturbedBy,

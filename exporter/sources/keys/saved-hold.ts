@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Clock } from '../../../contract/clock.js';
 import { UNREAD } from '../../libraries/lock-reader.js';
 import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
+import { mayBeKept } from './expired-or-released.js';
 import type { InterruptedHold, Interruption } from './interruption.js';
 import { hasCompanionExpiry, type KnownKey, newKey, type ReadingTime } from './known-key.js';
 
@@ -19,6 +20,7 @@ export const savedHoldSchema = z.object({
   type: z.string().nullable(),
   library: z.string().optional(),
   isOwnerReused: z.boolean(),
+  isMarked: z.boolean().optional(),
   leftMs: number,
   leaseMs: number,
   since: time,
@@ -43,12 +45,12 @@ type Clocks = Pick<Clock, 'monoMs' | 'wallMs'>;
 
 /**
  * Converts a held lock to its form for `--state-dir`. Undefined if an expiry would not show a loss, as for a lock
- * without TTL, or if its client reports losses itself. After a restart the periodic SCAN finds those locks again.
+ * without TTL. After a restart the periodic SCAN finds those locks again.
  */
 export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks): SavedHold | undefined {
   const { name, owner, type, facts, leftMs, hold } = key;
   const { data, heardMs } = interruption;
-  const isPlain = facts.reports !== 'yes' && !facts.staysAfterRelease && !hasCompanionExpiry(key);
+  const isPlain = !mayBeKept(key) && !facts.staysAfterRelease && !hasCompanionExpiry(key);
   if (!isPlain || owner === null || leftMs === null || !data || name.length > MAX_KEPT_KEY_BYTES)
     return undefined;
   const wallOf = (monoMs: number) => Math.round(clock.wallMs() - clock.monoMs() + monoMs);
@@ -58,6 +60,7 @@ export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks):
   return {
     ...{ key: name, owner, type, library: facts.library, isOwnerReused: facts.isOwnerReused },
     ...{ leftMs, leaseMs: key.longestLeftMs, since: timeOf(key.heldSince), lastSeen: timeOf(key.lastSeen) },
+    ...(facts.reports === 'yes' && { isMarked: true }),
     watched: hold && { isGrantSeen: hold.state === 'granted', renewals: hold.renewals },
     serverId: key.lastSeen.serverId,
     heardAtMs: wallOf(heardMs),
@@ -73,7 +76,8 @@ export function restoreHold(
   const { key: name, owner, type, library, isOwnerReused, leftMs, serverId, watched } = saved;
   const monoOf = (atMs: number) => clock.monoMs() + Math.min(0, atMs - clock.wallMs());
   const timeOf = ({ atMs, serverUs }: SavedHold['since']) => ({ monoMs: monoOf(atMs), serverUs, serverId });
-  const facts = { ...UNREAD, library, holders: 1, isOwnerReused, reports: 'no', isPartial: true } as const;
+  const reports = saved.isMarked ? 'yes' : 'no';
+  const facts = { ...UNREAD, library, holders: 1, isOwnerReused, reports, isPartial: true } as const;
   const key = newKey({ name, ...place, sweep: 0 }, { type, owner, facts, leftMs, time: timeOf(saved.since) });
   const [lastSeen, sinceMs] = [timeOf(saved.lastSeen), key.heldSince.monoMs];
   key.lastSeen = lastSeen;

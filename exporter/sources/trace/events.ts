@@ -39,7 +39,7 @@ export interface TracedKey {
 }
 
 /** A hold as the stream shows it. It has no token, so it is safe to keep and to show. */
-export interface TracedHold extends TracedKey {
+export interface TracedHold extends TracedKey, Marked {
   /** Digest of the token, equal to the one that a sample of the key gives. */
   readonly owner: string;
   readonly ownerInfo: OwnerInfo | undefined;
@@ -52,6 +52,11 @@ export interface TracedHold extends TracedKey {
   readonly renewals: number;
   /** Largest share of a lease that passed before the next renewal or this event. Above 1 for a late holder. */
   readonly peakUse: number | undefined;
+}
+
+export interface Marked {
+  /** The token is that of a lock client with an emitter. Default false. */
+  readonly isMarked?: true | undefined;
 }
 
 /** The end of a hold that was no release. */
@@ -144,7 +149,7 @@ export type TraceEvent = { readonly atUs: number } & (
     }
   // `command`: the name of the command that caused it.
   | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })
-  | (TracedKey & { readonly kind: 'failed_call'; readonly call: Call; readonly client: string })
+  | (TracedKey & Marked & { readonly kind: 'failed_call'; readonly call: Call; readonly client: string })
   // Failed calls of this resource cannot be told from retries. Its earlier calls are void. Repeated while calls are left out.
   | (TracedKey & { readonly kind: 'calls_unknown' })
   // `detail`: a few words for people, such as "every 100 ms". It has no value of any key.
@@ -157,7 +162,7 @@ export type TraceEvent = { readonly atUs: number } & (
 );
 
 /** A hold that is known from a sample, because its grant came before the stream. */
-export interface KnownHold extends TracedKey {
+export interface KnownHold extends TracedKey, Marked {
   /** Digest of the token. */
   readonly owner: string;
   /** If the key could still be read. Without it, the holder is recognised only by an argument with that digest. */
@@ -224,7 +229,7 @@ export interface TracerOptions {
   readonly waitForHolderMs: number;
   /** How long after its expiry a hold is still recognised by its token, although it was `silent`. Default: no longer. */
   readonly waitForTokenMs?: number;
-  /** Default false. */
+  /** Treats the marked tokens of our lock client like any others. Default false. */
   readonly includesOwnClient?: boolean;
   /** Called for each key, hold or call that is dropped because a table is full. */
   readonly onEvicted?: () => void;
@@ -343,8 +348,10 @@ export interface TracePort {
   /** An expiry got no window, or its window was closed early. */
   countUnfollowed(reason: UnfollowedReason, resource: string): void;
   countEvicted(): void;
-  /** Whether an expiry of this resource is by design, or its holds are reported by our client. */
+  /** Whether an expiry of this resource is by design. */
   needsNoWindow(resource: string): boolean;
+  /** Whether a lock client has reported how the hold of this owner ended. Default never. */
+  isExplained?(owner: string): boolean;
   /** Asks for a window for one expiry. A resource that is seldom released gets one only now and then. */
   claimWindow(resource: string): WindowClaim;
 }

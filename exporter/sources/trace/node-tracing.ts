@@ -488,10 +488,7 @@ export class NodeTracing {
   #knownKeys(): string[] {
     const endMs = (key: KnownKey) => expiryMonoMs(key) ?? Number.MAX_SAFE_INTEGER;
     return [...this.#options.view.values()]
-      .filter(
-        ({ name, facts, hold }) =>
-          facts.reports !== 'yes' && hold?.state !== 'released' && this.#isOwnKey(name),
-      )
+      .filter(({ name, hold }) => hold?.state !== 'released' && this.#isOwnKey(name))
       .sort((one, other) => endMs(other) - endMs(one))
       .map(({ name }) => name);
   }

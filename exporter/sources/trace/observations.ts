@@ -1,7 +1,7 @@
 import { US_PER_MS } from '../../model/basics.js';
 import type { Observation, ObservedEnd, ObservedGrant } from '../../model/events.js';
 import type { StreamMode, TracedEvent } from '../../model/traced-events.js';
-import type { Call, Comeback, Lapse, Mistake, TracedHold, TracedKey, TraceEvent } from './events.js';
+import type { Call, Comeback, Lapse, Marked, Mistake, TracedHold, TracedKey, TraceEvent } from './events.js';
 
 /** With these, no token identifies a late holder. */
 const TOKENLESS: ReadonlySet<Mistake> = new Set(['plain_del', 'get_then_del', 'constant_token']);
@@ -107,14 +107,18 @@ export function blindSpotOf(lock: TracedKey, atUs: number): TracedEvent {
   return { kind: 'blind_spot', hides: 'losses', ...lockOf(lock, atUs, origin) };
 }
 
-function lockOf({ resource, key }: TracedKey, serverUs: number, { streamMode, serverId }: StreamOrigin) {
+function lockOf(
+  { resource, key, isMarked }: TracedKey & Marked,
+  serverUs: number,
+  { streamMode, serverId }: StreamOrigin,
+) {
   return {
     source: 'trace',
     streamMode,
     resource,
     key,
     owner: undefined,
-    reports: 'no',
+    reports: isMarked ? 'yes' : 'no',
     serverUs,
     serverId,
   } as const;
@@ -131,7 +135,7 @@ function observationOf(hold: TracedHold, serverUs: number, origin: StreamOrigin)
     ownerInfo,
     address: client,
     library,
-    reports: 'no',
+    reports: hold.isMarked ? 'yes' : 'no',
     serverUs,
     serverId: origin.serverId,
     leaseMs,

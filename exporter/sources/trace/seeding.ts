@@ -183,6 +183,7 @@ export function holdOfKey(known: KnownKey, db: number): KnownHold | undefined {
     library: facts.library,
     owner,
     token: undefined,
+    ...markOf(facts),
     expiresUs,
     ...historyOf(known),
   };
@@ -201,6 +202,7 @@ export function holdOfEnd(end: ObservedEvent, db: number): KnownHold | undefined
     library,
     owner,
     token: undefined,
+    ...markOf(end),
     ownerInfo,
     grantedUs,
     leaseMs,
@@ -217,7 +219,11 @@ export function holdOfStranded(
   const { key, resource, library, owner, ownerInfo, leaseMs, serverUs, sinceUs = serverUs } = seen;
   if (owner === undefined) return undefined;
   const times = { grantedUs: sinceUs, leaseMs, renewals: 0, expiresUs: serverUs };
-  return { db, key, resource, library, owner, token: undefined, ownerInfo, ...times };
+  return { db, key, resource, library, owner, token: undefined, ownerInfo, ...times, ...markOf(seen) };
+}
+
+function markOf({ reports }: Pick<Observation, 'reports'>): Pick<KnownHold, 'isMarked'> {
+  return reports === 'yes' ? { isMarked: true } : {};
 }
 
 function historyOf(

@@ -13,6 +13,7 @@ import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/trac
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
+import { mayBeKept } from '../keys/expired-or-released.js';
 import type { KnownKey } from '../keys/known-key.js';
 import { msToMultiple } from '../schedule.js';
 import type { StartDrain } from './drain-worker.js';
@@ -151,8 +152,7 @@ export class StoreTracing implements Tracing {
   }
 
   awaitStranded(hold: Observation): void {
-    if (hold.reports !== 'yes' && !this.#options.port.needsNoWindow(hold.resource))
-      this.#nodes.of(hold.key)?.stranded(hold);
+    if (!this.#options.port.needsNoWindow(hold.resource)) this.#nodes.of(hold.key)?.stranded(hold);
   }
 
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
@@ -182,8 +182,8 @@ export class StoreTracing implements Tracing {
 
   #leaseEnds(key: KnownKey): void {
     const { watches, port } = this.#options;
-    if (watches(key.name) && key.facts.reports !== 'yes' && !port.needsNoWindow(key.resource))
-      this.#nodes.of(key.name)?.leaseEnds(key);
+    if (mayBeKept(key) || (key.owner !== null && port.isExplained?.(key.owner))) return;
+    if (watches(key.name) && !port.needsNoWindow(key.resource)) this.#nodes.of(key.name)?.leaseEnds(key);
   }
 
   #tick(): void {

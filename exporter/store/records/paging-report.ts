@@ -67,9 +67,10 @@ export class PagingReport {
   /** Updates the gauge and the log. Call it every second. */
   tick(nowMs: number): void {
     const { log, metrics } = this.#context;
-    // Skip resources that use our lock client but do not report to this exporter, because another exporter or the
-    // application may page for them.
-    const known = this.#store.coverage.shown().filter(([, { reportsElsewhere }]) => !reportsElsewhere);
+    // A resource of our lock client is left out until it is known whether its reports arrive.
+    const known = this.#store.coverage
+      .shown()
+      .filter(([, { reportsElsewhere, hearing }]) => !reportsElsewhere || hearing.isUnheard);
     const sources = sumBy(known, ([, record]) => 1 + (record.sources?.length ?? 0));
     if (nowMs < this.#published.dueMs && sources === this.#published.sources) return;
     this.#published = { sources, dueMs: nowMs + PUBLISH_MS };

@@ -3,6 +3,7 @@ import type { Observation, Source } from '../../model/events.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
 import { ResourceHabits } from '../uses/resource-habits.js';
+import { Hearing } from './hearing.js';
 
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
@@ -74,6 +75,7 @@ export class ResourceRecord {
   countedMs = NEVER;
 
   readonly ends: Ends = { released: 0, expired: 0 };
+  readonly hearing = new Hearing();
   readonly habits = new ResourceHabits();
   /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
   guessedExpiryMs = NEVER;
@@ -81,7 +83,7 @@ export class ResourceRecord {
   unmatchedMs = NEVER;
   /** When a hold last used nearly all of its lease: by its library's punctual renewal, and otherwise. */
   readonly nearLeaseMs = { punctual: NEVER, other: NEVER };
-  /** Undefined until the resource has had a hold that our lock client does not report. */
+  /** Undefined until the resource has had a hold in Redis. */
   trace: TraceRecord | undefined;
   /** Wall time at which each counter that decides the verdict last rose before the exporter restarted. */
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};

@@ -95,9 +95,10 @@ export class TraceReach {
     this.#tracedUntilUs.set(serverId, Math.max(atUs, this.#tracedUntilUs.get(serverId) ?? 0));
   }
 
-  granted(resource: string): void {
+  /** @param isCounted false if the grant is left to its lock client, so that the trace is no source of its calls */
+  granted(resource: string, { isCounted = true } = {}): void {
     const trace = this.#of(resource);
-    trace.hasGrant = true;
+    trace.hasGrant ||= isCounted;
     trace.missedGrants = 0;
   }
 

@@ -8,7 +8,7 @@ import { CONNECTION_KINDS } from './connections.js';
 import { INCIDENTS } from './incidents.js';
 import { AppProcess } from './process.js';
 import type { Caller, Recipe } from './recipe.js';
-import { RECIPES } from './recipes.js';
+import { recipeOf } from './recipes.js';
 import { type Hold, Truth } from './truth.js';
 import { USES } from './uses.js';
 import { Worker } from './worker.js';
@@ -45,7 +45,7 @@ export class Application {
   constructor(scenario: Scenario, index: number, { server, chance, report }: Surroundings) {
     this.scenario = scenario;
     this.resource = RESOURCES[index] as string;
-    this.recipe = RECIPES[scenario.recipe];
+    this.recipe = recipeOf(scenario);
     this.leaseMs =
       this.recipe.watchdogLeaseMs ?? INCIDENTS[scenario.incident].leaseMs ?? USES[scenario.use].leaseMs;
     this.truth = new Truth(server);

@@ -7,6 +7,7 @@ import { BINDINGS } from '../../../lua/bindings.js';
 import type { ScriptArgument } from '../../../lua/connection.js';
 import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
 import { callTime, modelScript, type ScriptCall } from '../redis/script.js';
+import type { EmitterState } from '../scenario.js';
 import type { Caller, Locker, Recipe } from './recipe.js';
 
 const NO_HOLD_LIMIT_MS = 1e10;
@@ -57,12 +58,12 @@ function connectionOf(caller: Caller): LockConnection {
 }
 
 /** The real channel of events, which posts to the exporter without HTTP. */
-function emitterOf(caller: Caller): Emitter {
+function emitterOf(caller: Caller, state: EmitterState): Emitter {
   const { process: clock, chance } = caller;
   const port: PostPort = {
     post: async (body) => {
       await clock.sleep(1);
-      const answer = caller.report(JSON.parse(body.toString()));
+      const answer = state === 'heard' && caller.report(JSON.parse(body.toString()));
       return answer ? judgeAnswer(answer.status, JSON.stringify(answer.body)) : retry('is down', 'transient');
     },
     close() {},
@@ -87,11 +88,11 @@ function emitterOf(caller: Caller): Emitter {
   };
 }
 
-function open(caller: Caller): Locker {
+function open(caller: Caller, state: EmitterState): Locker {
   const { process: clock, chance } = caller;
   const client = new LockClient({
     redis: connectionOf(caller),
-    emitter: emitterOf(caller),
+    ...(state !== 'none' && { emitter: emitterOf(caller, state) }),
     clock,
     random: chance.of('client').random,
     fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
@@ -123,10 +124,12 @@ function ignoreTimeout(error: unknown): undefined {
   throw error;
 }
 
-/** The real lock client of this package. */
-export const OUR_CLIENT: Recipe = {
-  keyOf: (resource, id) => `lock:${resource}:${id}`,
-  lateSign: 'report',
-  scripts: [ACQUIRE, RENEW, RELEASE],
-  open,
-};
+/** The real lock client of this package. Without its reports, the same is owed as for any lock with a random token. */
+export function ourClient(state: EmitterState): Recipe {
+  return {
+    keyOf: (resource, id) => `lock:${resource}:${id}`,
+    lateSign: state === 'heard' ? 'report' : 'token',
+    scripts: [ACQUIRE, RENEW, RELEASE],
+    open: (caller) => open(caller, state),
+  };
+}

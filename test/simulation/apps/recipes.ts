@@ -1,5 +1,5 @@
-import type { EntryOf } from '../scenario.js';
-import { OUR_CLIENT } from './our-client.js';
+import type { EntryOf, Scenario } from '../scenario.js';
+import { ourClient } from './our-client.js';
 import type { Recipe } from './recipe.js';
 import { REDISSON_RECIPES } from './redisson.js';
 import { STRING_RECIPES } from './string-recipes.js';
@@ -7,7 +7,11 @@ import { STRING_RECIPES } from './string-recipes.js';
 export const RECIPES: Readonly<Record<EntryOf<'recipe'>, Recipe>> = {
   ...STRING_RECIPES,
   ...REDISSON_RECIPES,
-  'our-client': OUR_CLIENT,
+  'our-client': ourClient('heard'),
 };
+
+export function recipeOf({ recipe, emitter }: Scenario): Recipe {
+  return recipe === 'our-client' && emitter ? ourClient(emitter) : RECIPES[recipe];
+}
 
 export const RECIPE_SCRIPTS = Object.values(RECIPES).flatMap(({ scripts }) => scripts);

@@ -98,7 +98,7 @@ class ModelCommands implements CommandConnection {
       this.#client = this.#network.connect({ closed: () => this.reconnect() });
       if (this.#client === undefined) return this.#connectSoon();
       this.#connections += 1;
-      this.#network.execute(this.#client, ['CLIENT', 'SETNAME', CONNECTION_NAME]);
+      this.#network.execute(this.#client, ['CLIENT', 'SETNAME', this.settings.name ?? CONNECTION_NAME]);
       for (const callback of [...this.#waiters, ...this.#readyCallbacks]) callback();
       this.#waiters.clear();
     });

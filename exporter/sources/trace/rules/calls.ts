@@ -63,7 +63,7 @@ export class Calls {
     this.#options = options;
   }
 
-  isMuted(token: string): boolean {
+  isMarked(token: string): boolean {
     return !this.#options.includesOwnClient && token.startsWith(REPORTING_MARK);
   }
 
@@ -257,7 +257,7 @@ export class Calls {
     if (call.isRandom) learn(lock.group, 'hasRetries', true, atUs);
     call.evenGaps = isEven ? call.evenGaps + 1 : Math.min(0, call.evenGaps);
     call.lastGapUs = gapUs;
-    if (call.evenGaps !== NO_JITTER.gaps - 1 || call.isListening || this.isMuted(call.token)) return;
+    if (call.evenGaps !== NO_JITTER.gaps - 1 || call.isListening || this.isMarked(call.token)) return;
     // Once for each call.
     call.evenGaps = -Infinity;
     const detail = `every ${Number((gapUs / US_PER_MS).toPrecision(2))} ms`;
@@ -286,10 +286,11 @@ export class Calls {
     this.noteEnded(lock, token, { client, call });
     lock.group.failedCalls += 1;
     expectCleanUp(lock, call);
-    if (this.isMuted(token) || !this.#admit(lock, call, atUs)) return;
+    if (!this.#admit(lock, call, atUs)) return;
     this.#groups.emit(lock, {
       ...keyOf(lock, library),
       kind: 'failed_call',
+      isMarked: this.isMarked(token) || undefined,
       atUs,
       call: { waitMs, refusedAttempts },
       client,
@@ -307,7 +308,7 @@ export class Calls {
   }
 
   #giveUp(lock: Lock, caller: Caller, atUs: number): void {
-    if (this.isMuted(caller.token)) return;
+    if (this.isMarked(caller.token)) return;
     lock.group.unknownCalls = { atUs, usesSince: 0 };
     this.#reportUnknown(lock, caller, atUs);
   }

@@ -102,7 +102,7 @@ export class InferredHolds {
       expiresUs,
       library: LIBRARIES.find(({ id }) => id === known.library),
       isRandom: token !== undefined && isRandom(token),
-      isMuted: this.#calls.isMuted(token ?? ''),
+      isMarked: known.isMarked ?? this.#calls.isMarked(token ?? ''),
       type: 'string',
       basis: 'sampled',
       isSampleCurrent: token !== undefined,
@@ -396,7 +396,7 @@ export class InferredHolds {
       token: copyOf(token),
       owner: digestOf(token),
       isRandom: isRandom(token) && !library?.sharesHash,
-      isMuted: this.#calls.isMuted(token),
+      isMarked: this.#calls.isMarked(token),
       library,
       ownerInfo,
       type,
@@ -461,7 +461,7 @@ export class InferredHolds {
   }
 
   #emit(lock: Lock, hold: InferredHold, event: TraceEvent): void {
-    if (!hold.isMuted) this.#groups.emit(lock, event);
+    if (!hold.isMarked || 'hold' in event) this.#groups.emit(lock, event);
   }
 }
 
@@ -517,5 +517,6 @@ export function describe({ db, key, group }: Lock, hold: InferredHold): TracedHo
     leaseMs,
     renewals,
     peakUse,
+    isMarked: hold.isMarked || undefined,
   };
 }

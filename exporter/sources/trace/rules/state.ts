@@ -136,8 +136,8 @@ export interface InferredHold extends Identity {
   readonly isShared: boolean;
   /** The grant depended on the state of the key. */
   readonly isConditional: boolean;
-  /** A lock of our own client, which gives no events. */
-  readonly isMuted: boolean;
+  /** A lock of our own client with an emitter. It gives no events about its whole resource, such as mistakes. */
+  readonly isMarked: boolean;
   client: string | undefined;
   readonly grantedUs: number | undefined;
   leaseMs: number | undefined;

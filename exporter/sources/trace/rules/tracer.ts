@@ -109,7 +109,7 @@ class StreamTracer implements Tracer {
   liveHolds(): KnownHold[] {
     return [...this.#table.all()].flatMap((lock) =>
       lock.live
-        .filter(({ isMuted, isRandom }) => isRandom && !isMuted)
+        .filter(({ isRandom }) => isRandom)
         .map((hold) => ({ ...describe(lock, hold), token: undefined, expiresUs: hold.expiresUs })),
     );
   }

@@ -32,7 +32,7 @@ export function applyUnmatched(step: Step, token: string): void {
   const ended = group.endedTokens.get(token);
   const refused = lock.calls?.get(isRandom(token) ? token : client) ?? ended?.call;
   // Some libraries repeat a late release.
-  if (calls.isMuted(token) || (ended?.wasLate && !refused)) return;
+  if (calls.isMarked(token) || (ended?.wasLate && !refused)) return;
   if (!isRandom(token)) noteSurplus(group, command);
   if (refused && isCleanUp(step, refused)) return;
   if (refused || ended) emitUnmatched(step, 'not_holder');
@@ -53,7 +53,7 @@ export function emitUnmatched(
   }: { readonly holder?: InferredHold | undefined; readonly isPlainDelete?: boolean } = {},
 ): void {
   const { lock, holds, groups, atUs } = step;
-  if (holder?.isMuted) return;
+  if (holder?.isMarked) return;
   if (holder) holds.announce(lock, holder);
   groups.emit(lock, {
     ...keyOf(lock, holder?.library),

@@ -1,0 +1,59 @@
+import type { ClientEvent } from '../model/events.js';
+import type { Ledger } from '../sources/client/ledger.js';
+import { setBounded } from '../sources/trace/rules/operations.js';
+import type { Hearing } from './records/hearing.js';
+
+/** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
+const MAX_ENDS = 10_000;
+
+/**
+ * How much a lock client has reported of one hold:
+ * - `nothing`: no report has arrived, or it is forgotten.
+ * - `grant`: its end is not reported.
+ * - `given_up`: it reached `maxHoldMs`. That does not page, so Redis may still prove that its work went on.
+ * - `end`: its release or its loss.
+ */
+export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
+
+/**
+ * The reports of lock clients by owner, over all stores of the process, because an older client may report to another
+ * store than that of its database.
+ */
+export class ClientReports {
+  readonly ledgers = new Set<Ledger>();
+  readonly #ends = new Map<string, 'given_up' | 'end'>();
+  readonly #awaited = new Map<string, Hearing>();
+
+  of(owner: string | undefined): Reported {
+    if (owner === undefined) return 'nothing';
+    const ledger = [...this.ledgers].find((one) => one.hasOwner(owner));
+    if (ledger?.explainsEnd(owner)) return 'end';
+    return this.#ends.get(owner) ?? (ledger ? 'grant' : 'nothing');
+  }
+
+  apply(event: ClientEvent, wallMs: number): void {
+    if (event.kind === 'lost') this.#ended(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
+    else if (event.kind !== 'release') return;
+    // If the event of its loss was dropped, only Redis can still show that loss.
+    else if (event.outcome !== 'released' && !event.lost) this.#ended(event.owner, 'end');
+    this.heard(event.owner, wallMs);
+  }
+
+  /** Notifies `hearing` when the end of this hold is reported. It replaces the grant that was awaited before. */
+  await(hearing: Hearing, owner: string, nowMs: number): void {
+    if (hearing.awaited) this.#awaited.delete(hearing.awaited.owner);
+    hearing.awaited = { owner, sinceMs: nowMs };
+    setBounded(this.#awaited, owner, hearing, MAX_ENDS);
+  }
+
+  heard(owner: string, wallMs: number): void {
+    const hearing = this.#awaited.get(owner);
+    if (hearing === undefined) return;
+    this.#awaited.delete(owner);
+    hearing.heard(wallMs);
+  }
+
+  #ended(owner: string, how: 'given_up' | 'end'): void {
+    setBounded(this.#ends, owner, how, MAX_ENDS);
+  }
+}
