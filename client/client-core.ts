@@ -35,7 +35,7 @@ import {
   planAcquire,
 } from './options/options.js';
 import { CleanUp } from './redis/clean-up.js';
-import { keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
+import { checkConnection, databaseOf, keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
 import { ReconnectPace } from './redis/reconnect-pace.js';
 import { ScriptSender } from './redis/script-sender.js';
 import { shareConnection } from './redis/shared-connection.js';
@@ -73,8 +73,7 @@ export class ClientCore {
 
   constructor(options: LockClientOptions, servers: Servers = { connections: [options.redis] }) {
     const { redis, store = DEFAULT_STORE, resourceRules, keyPrefixes, defaults = {} } = options;
-    if (typeof redis?.on !== 'function')
-      throw invalidOption('redis must be a connection: from createLockConnection, or your own of ioredis');
+    checkConnection('redis', redis);
     if (!storeSchema.safeParse(store).success)
       throw invalidOption('store must be 1 to 64 of A-Z a-z 0-9 _ . -');
     this.tracer = checkTracer(options.tracer);
@@ -84,6 +83,10 @@ export class ClientCore {
       store,
       keyPrefixOf(redis),
       createResourceClassifier(resourceRules, keyPrefixes),
+      {
+        classifyChosen: createResourceClassifier(resourceRules, keyPrefixes ?? []),
+        mayChangeStore: options.store === undefined && Boolean(databaseOf(redis)),
+      },
     );
     this.context = makeContext(options, store, servers);
     for (const connection of servers.connections) adviseOnConnection(connection, this.context.warnings);
@@ -153,6 +156,8 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   };
   const channel = emitter.open({
     store,
+    isStoreSet: options.store === undefined ? undefined : true,
+    db: databaseOf(redis),
     // The contract requires an integer.
     commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
     server: () => redisRuns.current,

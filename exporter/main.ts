@@ -87,7 +87,14 @@ export function createParts(
   const epoch = randomUUID();
   const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
   const stores = new Stores({ ...context, metrics, onInternalError, connectionName });
-  const ingest = new Ingest({ epoch, clock, ports: stores.byName, count: metrics.count, onInternalError });
+  const ingest = new Ingest({
+    epoch,
+    clock,
+    ports: stores.byName,
+    portOfDatabase: (db) => stores.portOfDatabase(db),
+    count: metrics.count,
+    onInternalError,
+  });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);
   const started = { startedAtMs: clock.wallMs(), startedMonoMs: clock.monoMs() };

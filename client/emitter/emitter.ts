@@ -1,4 +1,4 @@
-import type { Hold } from '../../contract/wire/batch.js';
+import type { BatchKey, Hold } from '../../contract/wire/batch.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 
 /** Minimum time between two warnings of an emitter about the same problem. */
@@ -12,6 +12,8 @@ export interface PendingEvent {
   readonly urgent: boolean;
   /** The event's lock id, which selects its shard. Without it, an emitter with shards builds the event at once. */
   readonly lock?: string;
+  /** The entry for the batch's `keys`, if the exporter needs the key to name the lock. */
+  readonly batchKey?: BatchKey | undefined;
   /** Builds the event. Deferred, so that the lock operation is not delayed. May be called more than once; never throws. */
   encode(): LockEvent;
   /** @deprecated Not set: use {@link PendingEvent.encode}. */
@@ -46,6 +48,10 @@ export interface EventServer {
 export interface EmitterSource {
   /** Name of the store that the locks live in. */
   readonly store: string;
+  /** True if the user chose the store. */
+  readonly isStoreSet?: true | undefined;
+  /** Database of the locks, if it is known. */
+  readonly db?: number | undefined;
   /** How long an ended hold may stay among `holds()`, while its release is in flight. */
   readonly commandTimeoutMs: number;
   /** The server that is current now. An event that names no server means the one that was current when it was emitted. */

@@ -1,4 +1,5 @@
 import type { LockForm } from '../../contract/forms.js';
+import type { BatchKey } from '../../contract/wire/batch.js';
 import { type LockEvent, MAX_DURATION_MS } from '../../contract/wire/event.js';
 import type { PendingEvent } from '../emitter/emitter.js';
 import type { RedisRun } from '../redis/redis-run.js';
@@ -75,6 +76,10 @@ export class ClientEvent implements PendingEvent {
 
   get lock(): string {
     return this.#subject.name.lock;
+  }
+
+  get batchKey(): BatchKey | undefined {
+    return this.#subject.name.batchKey;
   }
 
   /** Returns the same object each time. */

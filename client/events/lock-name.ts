@@ -1,5 +1,6 @@
 import { lockId } from '../../contract/lock-id.js';
 import { cleanResourceName, DEFAULT_RESOURCE, type ResourceClassifier } from '../../contract/resource.js';
+import type { BatchKey } from '../../contract/wire/batch.js';
 import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/event.js';
 import { fenceKey } from '../../lua/fence-key.js';
 import type { LockLabel } from '../errors.js';
@@ -10,6 +11,14 @@ export type LockKey = string | Buffer;
 /** Size of the cache in {@link LockNames}. A full cache is cleared and refills on demand. */
 const MAX_CACHED_NAMES = 2048;
 
+/** The names that the exporter may replace with its own. */
+interface Guesses {
+  /** Gives only the names that the user chose, and `default` for other keys. Absent: the user chose all. */
+  readonly classifyChosen?: ResourceClassifier | undefined;
+  /** The exporter may have another name for the store, and then needs each key for its lock id. Default false. */
+  readonly mayChangeStore?: boolean;
+}
+
 /** All names of one lock. Digests are computed on first use, because an acquire can be sent without them. */
 export class LockName implements LockLabel {
   /** As given by the caller, and as sent: ioredis puts its `keyPrefix` in front. */
@@ -19,12 +28,21 @@ export class LockName implements LockLabel {
   readonly #store: string;
   readonly #keyPrefix: string;
   readonly #classify: ResourceClassifier;
+  readonly #guesses: Guesses;
+  #batchKey: BatchKey | null | undefined;
   #fenceKey: LockKey | undefined;
   #lock: string | undefined;
   #resource: string | undefined;
   #keyBase64: string | null | undefined;
 
-  constructor(key: LockKey, store: string, keyPrefix: string, classify: ResourceClassifier) {
+  constructor(
+    key: LockKey,
+    store: string,
+    keyPrefix: string,
+    classify: ResourceClassifier,
+    guesses: Guesses = {},
+  ) {
+    this.#guesses = guesses;
     // Copied, because the key may be sent later or resent, and the application may reuse its buffer.
     this.key = typeof key === 'string' ? key : Buffer.from(key);
     this.fullKey = joinPrefix(keyPrefix, this.key);
@@ -45,14 +63,30 @@ export class LockName implements LockLabel {
   }
 
   get resource(): string {
-    this.#resource ??= this.#findResource();
+    this.#resource ??= this.#findResource(this.#classify);
     return this.#resource;
   }
 
   /** Prefixes and rules may be written for the key as stored, or as the application knows it. */
-  #findResource(): string {
-    const resource = this.#classify(this.fullKey);
-    return resource === DEFAULT_RESOURCE && this.#keyPrefix !== '' ? this.#classify(this.key) : resource;
+  #findResource(classify: ResourceClassifier): string {
+    const resource = classify(this.fullKey);
+    return resource === DEFAULT_RESOURCE && this.#keyPrefix !== '' ? classify(this.key) : resource;
+  }
+
+  /** The key for the batches with this lock's events. Undefined if the exporter would change no name. */
+  get batchKey(): BatchKey | undefined {
+    if (this.#batchKey === undefined) this.#batchKey = this.#findBatchKey();
+    return this.#batchKey ?? undefined;
+  }
+
+  #findBatchKey(): BatchKey | null {
+    const { classifyChosen, mayChangeStore } = this.#guesses;
+    // The exporter reads a plain word after `lock:` as the client does. It removes ids from other names.
+    const isPlain = this.#keyPrefix === '' && this.resource !== DEFAULT_RESOURCE && !/\d/.test(this.resource);
+    const isGuessed = !isPlain && classifyChosen && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
+    const keyBase64 = isGuessed || mayChangeStore ? this.keyBase64 : undefined;
+    if (keyBase64 === undefined) return null;
+    return isGuessed ? { keyBase64, guessedResource: this.resource } : { keyBase64 };
   }
 
   /** The bytes of the full key in base64; undefined for a key too long for the contract. */
@@ -70,9 +104,11 @@ export class LockNames {
   readonly #store: string;
   readonly #keyPrefix: string;
   readonly #classify: ResourceClassifier;
+  readonly #guesses: Guesses;
   readonly #cache = new Map<string, LockName>();
 
-  constructor(store: string, keyPrefix: string, classify: ResourceClassifier) {
+  constructor(store: string, keyPrefix: string, classify: ResourceClassifier, guesses: Guesses = {}) {
+    this.#guesses = guesses;
     this.#store = store;
     this.#keyPrefix = keyPrefix;
     this.#classify = classify;
@@ -81,15 +117,17 @@ export class LockNames {
   /** @param resource overrides the rules */
   of(key: LockKey, resource?: string): LockName {
     if (resource !== undefined) {
-      return new LockName(key, this.#store, this.#keyPrefix, () => cleanResourceName(resource));
+      const guesses = { ...this.#guesses, classifyChosen: undefined };
+      return new LockName(key, this.#store, this.#keyPrefix, () => cleanResourceName(resource), guesses);
     }
-    if (typeof key !== 'string') return new LockName(key, this.#store, this.#keyPrefix, this.#classify);
+    if (typeof key !== 'string')
+      return new LockName(key, this.#store, this.#keyPrefix, this.#classify, this.#guesses);
     return this.#cache.get(key) ?? this.#addToCache(key);
   }
 
   #addToCache(key: string): LockName {
     if (this.#cache.size >= MAX_CACHED_NAMES) this.#cache.clear();
-    const name = new LockName(key, this.#store, this.#keyPrefix, this.#classify);
+    const name = new LockName(key, this.#store, this.#keyPrefix, this.#classify, this.#guesses);
     this.#cache.set(key, name);
     return name;
   }

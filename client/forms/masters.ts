@@ -1,6 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { invalidOption } from '../options/option-checks.js';
-import { isEnded, isReady, keyPrefixOf, type LockConnection } from '../redis/lock-connection.js';
+import {
+  checkConnection,
+  databaseOf,
+  isEnded,
+  isReady,
+  keyPrefixOf,
+  type LockConnection,
+} from '../redis/lock-connection.js';
 
 const MIN_MASTERS = 3;
 
@@ -10,7 +17,7 @@ const MIN_MASTERS = 3;
  */
 export class Masters extends EventEmitter implements LockConnection {
   readonly isCluster = true;
-  readonly options: LockConnection['options'];
+  readonly options: LockConnection['options'] & { readonly db: number | undefined };
   readonly all: readonly LockConnection[];
   readonly majority: number;
   readonly #stops: (() => void)[] = [];
@@ -21,7 +28,8 @@ export class Masters extends EventEmitter implements LockConnection {
     checkMasters(all);
     this.all = [...all];
     this.majority = Math.floor(all.length / 2) + 1;
-    this.options = { keyPrefix: all[0]?.options.keyPrefix };
+    const [db, ...others] = new Set(all.map(databaseOf));
+    this.options = { keyPrefix: all[0]?.options.keyPrefix, db: others.length === 0 ? db : undefined };
   }
 
   get status(): string {
@@ -78,6 +86,7 @@ function refuse(): Promise<never> {
 function checkMasters(all: readonly LockConnection[]): void {
   if (!Array.isArray(all) || all.length < MIN_MASTERS || all.some((one) => typeof one?.on !== 'function'))
     throw invalidOption(`masters must be an array of at least ${MIN_MASTERS} connections`);
+  for (const master of all) checkConnection('each of masters', master);
   if (new Set(all.map(addressOf)).size < all.length)
     throw invalidOption('masters must be different servers, but two connections have the same address');
   if (new Set(all.map(keyPrefixOf)).size > 1) throw invalidOption('masters must all have the same keyPrefix');

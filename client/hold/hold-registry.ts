@@ -102,5 +102,6 @@ function reportOf(
     leftMs: knownLoss === undefined ? Math.max(0, Math.round(term.endMs - nowMs)) : 0,
     renewals: term.renewals,
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),
+    ...(name.batchKey?.guessedResource === undefined ? {} : { isResourceGuessed: true }),
   };
 }

@@ -1,4 +1,5 @@
 import type { ScriptConnection } from '../../lua/connection.js';
+import { invalidOption } from '../options/option-checks.js';
 
 /**
  * The connection of a lock client: a `Redis` or `Cluster` of ioredis 5 or later, to one server, through Sentinel, or to a
@@ -13,6 +14,31 @@ export interface LockConnection extends ScriptConnection {
   info(section: string): Promise<unknown>;
   on(event: string, listener: (error: Error) => void): unknown;
   off(event: string, listener: (error: Error) => void): unknown;
+}
+
+/**
+ * Refuses the clients of other libraries, with which every call would fail as if its answer were lost.
+ * @throws RedisLockError `invalid_option`
+ */
+export function checkConnection(option: string, connection: LockConnection): void {
+  const given: Readonly<Record<string, unknown>> = Object(connection);
+  const missing =
+    ['on', 'evalsha', 'eval'].find((method) => typeof given[method] !== 'function') ??
+    (given.options ? undefined : 'options');
+  const isNodeRedis = typeof given.evalSha === 'function' && 'isOpen' in given;
+  if (missing === undefined && !isNodeRedis) return;
+  const reason = isNodeRedis
+    ? 'This is a client of node-redis, which sends scripts differently. Keep it for your data, and give the locks createLockConnection({ url })'
+    : `This value has no "${missing}"`;
+  throw invalidOption(
+    `${option} must be a connection: from createLockConnection, or your own of ioredis. ${reason}`,
+  );
+}
+
+/** The database that the connection's options select. A later SELECT is not seen. */
+export function databaseOf({ options }: LockConnection): number | undefined {
+  const db = Number('db' in options ? options.db : undefined);
+  return Number.isSafeInteger(db) && db >= 0 ? db : undefined;
 }
 
 /** Text that ioredis puts in front of every key; empty without one. */

@@ -45,8 +45,20 @@ export const holdSchema = z.object({
     .describe(
       'The key’s bytes, so that the exporter can sample this key without a sweep. Never logged; shown and saved only with --reveal-keys',
     ),
+  isResourceGuessed: z
+    .boolean()
+    .optional()
+    .describe('Nobody chose the resource, so the exporter may name it by the key'),
 });
 export type Hold = z.infer<typeof holdSchema>;
+
+const batchKeySchema = z.object({
+  keyBase64: field.keyBase64.describe('The key’s bytes'),
+  guessedResource: field.resource
+    .optional()
+    .describe('Nobody chose this resource, so the exporter may replace it in the events of this key'),
+});
+export type BatchKey = z.infer<typeof batchKeySchema>;
 
 const name = z.string().min(1).max(64).regex(plainTextPattern(), 'must hold no control characters');
 
@@ -66,6 +78,21 @@ const envelope = {
     .describe('Number of this batch, from 1. A resend has the same number and the same body'),
   sentAtMs: field.wallMs.describe('Wall time at which the batch was built'),
   store: storeSchema.describe('Configured name of the Redis (deployment and database) that the locks are in'),
+  isStoreSet: z.boolean().optional().describe('The user chose the store, so db does not change it'),
+  db: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      'Database of the locks. Above 0, a batch of the store default goes to the store of that database',
+    ),
+  keys: z
+    .array(batchKeySchema)
+    .max(MAX_BATCH_EVENTS)
+    .optional()
+    .describe(
+      'Keys of the events whose store or resource the exporter may change, each as keyBase64. With guessedResource, it may replace that resource in the key’s events',
+    ),
   serverId: field.serverId
     .optional()
     .describe(

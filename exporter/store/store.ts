@@ -1,8 +1,5 @@
 import type { Clock, Random, Timer } from '../../contract/clock.js';
-import { lockId } from '../../contract/lock-id.js';
-import { createResourceClassifier, DEFAULT_RESOURCE } from '../../contract/resource.js';
 import type { Wishes } from '../../contract/wire/batch.js';
-import type { LockEvent } from '../../contract/wire/event.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { changedOptions, discovers, policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { StoreDiscovery } from '../discovery/store-discovery.js';
@@ -36,6 +33,7 @@ import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import type { UnfollowedReason } from '../sources/trace/events.js';
 import { LargeValues } from '../sources/trace/large-values.js';
+import { ClientNames } from './client-names.js';
 import { ClientReports } from './client-reports.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
@@ -98,7 +96,7 @@ export class Store implements ReportPort {
   /** Readers of Redis: periodic SCAN, change notifications and MONITOR. Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
   readonly #context: StoreContext;
-  #nameResource: ReturnType<typeof createResourceNamer>;
+  #clientNames: ClientNames;
   readonly #hotKeys: HotKeys;
   /** The report that the hot-lock metrics currently show. */
   #shownHot: HotReport;
@@ -123,7 +121,7 @@ export class Store implements ReportPort {
     this.settings = settings;
     this.#context = context;
     this.sinceAtMs = clock.wallMs();
-    this.ledger = new Ledger({}, store);
+    this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;
     const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
@@ -131,7 +129,7 @@ export class Store implements ReportPort {
     this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.largeValues = new LargeValues(clock);
-    this.#nameResource = createResourceNamer(settings);
+    this.#clientNames = new ClientNames(settings);
     this.#hotKeys = new HotKeys(clock.monoMs(), DEFAULT_HOT_KEYS, {
       longestHeld: () =>
         longestHeld(
@@ -196,7 +194,10 @@ export class Store implements ReportPort {
     this.discovery = new StoreDiscovery(settings, {
       ...{ clock, log, coverage },
       onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
-      onSelection: (found) => this.sampling?.setFound(found),
+      onSelection: (found) => {
+        this.#clientNames = new ClientNames(this.settings, found);
+        this.sampling?.setFound(found);
+      },
       kindOf: (resource) => (coverage.all.has(resource) ? this.#uses.kindOf(resource) : undefined),
       onEvicted: (resource) => this.#removeEvicted(resource),
       onPolicies: () => this.#publishPolicies(),
@@ -241,8 +242,8 @@ export class Store implements ReportPort {
       (option) => option !== 'revealKeys' && option !== 'team',
     );
     this.settings = settings;
-    this.#nameResource = createResourceNamer(settings);
     this.discovery.reconfigure(settings);
+    this.#clientNames = new ClientNames(settings, this.discovery.selection);
     this.#publishPolicies();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     if (changed.length === 0 && this.sampling?.nameResources([...settings.policies.keys()]) !== false) return;
@@ -280,7 +281,7 @@ export class Store implements ReportPort {
    */
   applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
     const wallMs = this.#context.clock.wallMs();
-    const events = reported.map(this.#nameResource);
+    const events = this.#clientNames.ofEvents(reported, batch);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
       const record = this.coverage.of(event.resource);
@@ -309,7 +310,7 @@ export class Store implements ReportPort {
   }
 
   applyHolds(part: HoldsPart, batch: BatchFacts): void {
-    const holds = part.holds.map(this.#nameResource);
+    const holds = this.#clientNames.ofHolds(part.holds, batch);
     for (const { resource } of holds) this.coverage.of(resource).hasClient = true;
     this.#publishAll(this.ledger.applyHolds({ ...part, holds }, batch));
   }
@@ -743,33 +744,4 @@ function isShownByRedis(event: ClientEvent): boolean {
   return (
     'outcome' in event && ['acquired', 'contended', 'timeout', 'renewed', 'released'].includes(event.outcome)
   );
-}
-
-type NamingSettings = Pick<Settings, 'store' | 'keyPrefixes' | 'resourceRules' | 'policies'>;
-
-/**
- * Creates a function that moves a lock client's events from the `default` resource to one named in the exporter's
- * settings, so that the policy of `nightly-report` covers the key `lock:nightly-report`. Clients do not know these
- * settings, so the lock is recognised by its lock id (the hash of its key). A resource that the client set itself is
- * kept.
- */
-function createResourceNamer(settings: NamingSettings) {
-  const byLock = listLocks(settings);
-  return <T extends Pick<LockEvent, 'lock' | 'resource'>>(report: T): T => {
-    const resource = report.resource === DEFAULT_RESOURCE ? byLock.get(report.lock) : undefined;
-    return resource === undefined ? report : { ...report, resource };
-  };
-}
-
-/** Resources by lock id, for every combination of a key prefix and a configured resource name. */
-function listLocks(settings: NamingSettings): ReadonlyMap<string, string> {
-  const { store, keyPrefixes, resourceRules, policies } = settings;
-  const names = [...policies.keys(), ...resourceRules.map((rule) => rule.name)];
-  const classify = createResourceClassifier(resourceRules, keyPrefixes, [...policies.keys()]);
-  const byLock = new Map<string, string>();
-  for (const key of keyPrefixes.flatMap((prefix) => names.map((name) => prefix + name))) {
-    const resource = classify(key);
-    if (resource !== DEFAULT_RESOURCE) byLock.set(lockId(store, key), resource);
-  }
-  return byLock;
 }

@@ -1,12 +1,20 @@
+import { DEFAULT_STORE } from '../../contract/wire/batch.js';
+import { serverKey } from '../config/redis-url.js';
 import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { DiscoveryManager } from '../discovery/discovery-manager.js';
+import { storeOfDatabase } from '../discovery/settings-text.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { MESSAGES, withFields } from '../model/log.js';
+import type { StorePort } from '../sources/client/ingest.js';
+import { WaitingPort } from '../sources/client/waiting-port.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './client-reports.js';
 import { MemoryLimits, Quota } from './limits.js';
 import { Store } from './store.js';
+
+/** Lock clients can add stores for the databases below this, which are those of a Redis with its default settings. */
+const DATABASES = 16;
 
 interface StoresContext extends Surroundings {
   readonly metrics: Metrics;
@@ -23,6 +31,8 @@ export class Stores {
   readonly #discovery: DiscoveryManager;
   /** Settings of the stores that the user configured. */
   #given: readonly Settings[] = [];
+  /** Databases that lock clients have named, each with the batches that came before its store was open. */
+  readonly #ofClients = new Map<number, WaitingPort>();
   #applied: Promise<void> = Promise.resolve();
   #isDiscovering = true;
 
@@ -40,7 +50,7 @@ export class Stores {
     return [...this.#byName.values()];
   }
 
-  /** Whether `--discover` has added this store, for locks in another database. */
+  /** Whether `--discover` or a lock client has added this store, for locks in another database. */
   isAdded({ settings }: Store): boolean {
     return !this.#given.some(({ store }) => store === settings.store);
   }
@@ -63,6 +73,34 @@ export class Stores {
     });
   }
 
+  /**
+   * The store of a database, for a lock client whose user chose none. It is added if the address names no database.
+   * Undefined if there is none, or if the settings have several servers and none is the default.
+   */
+  portOfDatabase(db: number): StorePort | undefined {
+    const home = this.#given.find(({ store }) => store === DEFAULT_STORE);
+    const [server, ...others] = new Set(
+      (home ? [home] : this.#given).map(({ redisUrl }) => serverKey(redisUrl)),
+    );
+    if (others.length > 0 || home?.redisUrl.db === db) return undefined;
+    const open = this.all().find(
+      ({ settings: { redisUrl } }) => redisUrl.db === db && serverKey(redisUrl) === server,
+    );
+    if (open) return { store: open.settings.store, port: open };
+    const [first] = this.#given;
+    const mayAdd =
+      first?.isDatabaseNamed === false &&
+      first.sampleMode !== 'off' &&
+      first.redisUrl.address.kind !== 'cluster';
+    if (!mayAdd || db >= DATABASES || !this.#isDiscovering || this.#byName.has(storeOfDatabase(db)))
+      return undefined;
+    const port = this.#ofClients.get(db) ?? new WaitingPort();
+    if (port.isFull) return undefined;
+    this.#ofClients.set(db, port);
+    void this.#enqueue(() => this.#addFoundStores()).catch(this.#context.onInternalError);
+    return { store: storeOfDatabase(db), port };
+  }
+
   #enqueue(step: () => Promise<void>): Promise<void> {
     const done = this.#applied.then(step);
     this.#applied = done.catch(() => {});
@@ -72,9 +110,10 @@ export class Stores {
   #foundStores(): Settings[] {
     const [home] = this.#given;
     const discovery = home && !home.isDatabaseNamed ? this.#byName.get(home.store)?.discovery : undefined;
-    return (discovery?.databases.map((db) => discovery.settingsFor(db)) ?? []).filter(
-      ({ store }) => store !== home?.store,
-    );
+    if (discovery === undefined) return [];
+    return [...new Set([...discovery.databases, ...this.#ofClients.keys()])]
+      .map((db) => discovery.settingsFor(db))
+      .filter(({ store }) => store !== home?.store);
   }
 
   async #addFoundStores(): Promise<void> {
@@ -99,6 +138,7 @@ export class Stores {
     for (const store of await Promise.all(added)) {
       this.#byName.set(store.settings.store, store);
       store.start();
+      this.#ofClients.get(store.settings.redisUrl.db)?.passTo(store);
     }
     const removed = [...this.#byName].filter(([name]) => !names.has(name));
     for (const [name] of removed) {

@@ -33,7 +33,7 @@ export interface ProducerIdentity {
 }
 
 /** Settings of the lock client that each batch reports. */
-type ProducerSettings = Pick<EmitterSource, 'store' | 'commandTimeoutMs'>;
+type ProducerSettings = Pick<EmitterSource, 'store' | 'isStoreSet' | 'db' | 'commandTimeoutMs'>;
 
 /** Content of the next batch. */
 export interface BatchContent {
@@ -87,7 +87,7 @@ export class BatchEncoder {
     const closing = this.#closing && this.#queue.length === 0 && (holds?.last ?? true);
     this.#seq += 1;
     const envelope = JSON.stringify({ ...this.#envelope(server?.id), closing: closing || undefined });
-    const body = `${envelope.slice(0, -1)}${holds ? holdsMembers(holds) : ''},"events":${events.json}}`;
+    const body = `${envelope.slice(0, -1)}${holds ? holdsMembers(holds) : ''}${events.keysMember},"events":${events.json}}`;
     return {
       body: Buffer.from(body),
       events: events.sizes.reduce((sum, size) => sum + size, 0),
@@ -113,7 +113,7 @@ export class BatchEncoder {
 
   #envelope(serverId: string | undefined): object {
     const { producer, startedAtMs, app, instance } = this.#identity;
-    const { store, commandTimeoutMs } = this.#settings;
+    const { store, isStoreSet, db, commandTimeoutMs } = this.#settings;
     return {
       v: CONTRACT_VERSION,
       producer,
@@ -121,6 +121,8 @@ export class BatchEncoder {
       seq: this.#seq,
       sentAtMs: this.#clock.wallMs(),
       store,
+      isStoreSet,
+      db,
       serverId,
       app,
       instance,

@@ -1,3 +1,4 @@
+import type { BatchKey } from '../../../contract/wire/batch.js';
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { DropReason } from '../../../contract/wire/outcomes.js';
 import { EVENTS_PER_PAIR } from '../../../contract/wire/pair.js';
@@ -11,6 +12,9 @@ export const MAX_EVENT_LENGTH = 5000;
 export interface EncodedEvents {
   /** A JSON array. */
   readonly json: string;
+  /** The JSON member `keys` with a comma before it, or nothing. */
+  readonly keysMember: string;
+  /** Of both texts. */
   readonly bytes: number;
   /** Number of events in each entry: a pair is two. */
   readonly sizes: readonly number[];
@@ -22,10 +26,13 @@ export interface EncodedEvents {
 export function encodeEvents(pending: readonly PendingEvent[], { asPairs = false } = {}): EncodedEvents {
   const dropped: DropReason[] = [];
   const events: LockEvent[] = [];
+  const keys = new Set<BatchKey>();
   for (const one of pending) {
     const event = attempt(() => one.encode());
     if (event === undefined) dropped.push('encode_failed');
     else events.push(event);
+    const key = event && one.batchKey;
+    if (key) keys.add(key);
   }
   const texts: string[] = [];
   const sizes: number[] = [];
@@ -41,7 +48,8 @@ export function encodeEvents(pending: readonly PendingEvent[], { asPairs = false
     }
   }
   const json = `[${texts.join(',')}]`;
-  return { json, bytes: Buffer.byteLength(json), sizes, dropped };
+  const keysMember = keys.size > 0 ? `,"keys":${JSON.stringify([...keys])}` : '';
+  return { json, keysMember, bytes: Buffer.byteLength(json) + Buffer.byteLength(keysMember), sizes, dropped };
 }
 
 function attempt<T>(build: () => T): T | undefined {

@@ -57,6 +57,8 @@ export class ShardedChannel implements HttpEventChannel {
 function sourceOfShard(source: EmitterSource, shard: number, shardCount: number): EmitterSource {
   return {
     store: source.store,
+    isStoreSet: source.isStoreSet,
+    db: source.db,
     commandTimeoutMs: source.commandTimeoutMs,
     server: () => source.server(),
     holdCount: () => source.holdCount(),

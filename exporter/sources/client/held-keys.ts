@@ -9,6 +9,8 @@ export interface HeldLock {
   /** Name of the key, one character for each byte. */
   readonly name: string;
   readonly resource: string;
+  /** Its client may use another database. Default false. */
+  readonly isDatabaseUnknown?: boolean;
 }
 
 /** The locks whose keys are sampled by name. */
@@ -29,6 +31,8 @@ export type HeldKeyReading = {
   /** Redis's clock at the reading; comparable only within one `serverId`, which is `null` where it is not known. */
   readonly serverUs: number;
   readonly serverId: string | null;
+  /** Another database of the server has keys. Only asked for a client whose database is unknown. Default false. */
+  readonly hasOtherDatabases?: boolean;
 } & (
   | { readonly state: 'gone' }
   | {
@@ -94,7 +98,8 @@ export class HeldKeys implements HeldLocks {
   find(lock: string): HeldLock | undefined {
     for (const hold of this.#table.holdsOf(lock)) {
       const name = isToRead(hold) ? this.#checkedKey(hold) : undefined;
-      if (name !== undefined) return { lock, name, resource: hold.resource };
+      if (name !== undefined)
+        return { lock, name, resource: hold.resource, isDatabaseUnknown: !hold.producer.isInDatabase };
     }
     return undefined;
   }

@@ -2,6 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import {
   type Answer,
   DEFAULT_COMMAND_TIMEOUT_MS,
+  DEFAULT_STORE,
   type Envelope,
   type Refusal,
   type Wishes,
@@ -22,6 +23,11 @@ export interface ReportPort {
   wishes(batch: BatchFacts): Wishes;
 }
 
+export interface StorePort {
+  readonly store: string;
+  readonly port: ReportPort;
+}
+
 /** The metrics that ingest counts. */
 type IngestCounter =
   | 'exporter_batches_total'
@@ -38,6 +44,8 @@ export interface IngestOptions {
   readonly clock: Clock;
   /** By store; it may change. If a call throws, only the report of that call is lost. */
   readonly ports: ReadonlyMap<string, ReportPort>;
+  /** The store of a database, for a client whose user chose none. Undefined: the store that the batch names. */
+  readonly portOfDatabase?: (db: number) => StorePort | undefined;
   /** @param labels values in the order of the catalogue */
   readonly count: (counter: IngestCounter, amount: number, ...labels: readonly string[]) => void;
   /** Called with an error that the port threw, which is a bug of this program and no problem of the batch. */
@@ -61,7 +69,8 @@ const DEFAULT_LIMITS = {
 interface ProducerRun {
   /** Includes the store, because an emitter may use one name for several. */
   readonly name: string;
-  readonly store: string;
+  /** The store that got its last batch. */
+  store: string;
   readonly startedAtMs: number;
   readonly window: SeqWindow;
   readonly drops: DropCounts;
@@ -95,12 +104,13 @@ export class Ingest {
     const read = readEnvelope(body);
     if (!('envelope' in read)) return this.#refuse('bad_envelope', read.message);
     const { envelope } = read;
-    const port = this.#options.ports.get(envelope.store);
+    const { store, port } = this.#route(envelope);
     if (port === undefined) return this.#refuse('wrong_store', this.#describeStores(envelope.store));
     const nowMonoMs = this.#options.clock.monoMs();
     this.forgetIdle();
     const known = this.#producers.get(nameOf(envelope));
     const producer = known && !isOfLaterRun(envelope, known) ? known : createRun(envelope);
+    producer.store = store;
     producer.seenMonoMs = nowMonoMs;
     this.#producers.put(producer);
     const fresh = producer.window.isNew(envelope.seq) && !isOfEarlierRun(envelope, producer);
@@ -124,6 +134,15 @@ export class Ingest {
     const counts = new Map<string, number>();
     for (const { store } of this.#producers.values()) counts.set(store, (counts.get(store) ?? 0) + 1);
     return counts;
+  }
+
+  #route({ store, isStoreSet, db }: Envelope): {
+    readonly store: string;
+    readonly port: ReportPort | undefined;
+  } {
+    const { ports, portOfDatabase } = this.#options;
+    const routed = db && store === DEFAULT_STORE && !isStoreSet ? portOfDatabase?.(db) : undefined;
+    return routed ?? { store, port: ports.get(store) };
   }
 
   #accept(envelope: Envelope, producer: ProducerRun, port: ReportPort): Answer {
@@ -236,9 +255,9 @@ function factsOf(
   eventsLost: boolean,
   receivedMonoMs: number,
 ): BatchFacts {
-  const { producer, seq, app, instance, sentAtMs, serverId } = envelope;
+  const { producer, seq, app, instance, sentAtMs, serverId, store, db, keys } = envelope;
   const { commandTimeoutMs = DEFAULT_COMMAND_TIMEOUT_MS } = envelope;
   const closing = envelope.closing === true;
   const sender = { producer, seq, app, instance, startedAtMs, sentAtMs, serverId };
-  return { receivedMonoMs, commandTimeoutMs, eventsLost, closing, ...sender };
+  return { receivedMonoMs, commandTimeoutMs, eventsLost, closing, store, db, keys, ...sender };
 }

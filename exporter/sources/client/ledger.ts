@@ -73,6 +73,7 @@ export interface FreedHold {
  */
 export class Ledger {
   readonly heldKeys: HeldKeys;
+  readonly #database: () => number;
   readonly #time = new AwakeTime();
   readonly #evicted: Evicted = { holds: 0, ended: 0, producers: 0 };
   readonly #servers = new ServerHistory();
@@ -91,7 +92,8 @@ export class Ledger {
   readonly #emitted = new EmittedUntil();
   #nowMs = 0;
 
-  constructor(limits: Partial<LedgerLimits> = {}, store = DEFAULT_STORE) {
+  constructor(limits: Partial<LedgerLimits> = {}, store = DEFAULT_STORE, database = () => 0) {
+    this.#database = database;
     const all = { ...DEFAULT_LEDGER_LIMITS, ...limits };
     this.#table = new HoldTable(all, this.#evicted);
     this.heldKeys = new HeldKeys(this.#table, store);
@@ -213,7 +215,9 @@ export class Ledger {
   /** A sample found the key of this owner gone before its lease ended. */
   freed(owner: string): void {
     const hold = this.#table.find(owner);
-    if (hold) hold.mark('freed');
+    if (hold === undefined) return;
+    hold.mark('freed');
+    hold.producer.isInDatabase = true;
   }
 
   /**
@@ -309,6 +313,7 @@ export class Ledger {
     const known = this.#producers.get(batch.producer);
     this.#producer = known && !known.isOtherRun(batch) ? known : new Producer(batch);
     this.#producers.put(this.#producer);
+    this.#producer.isInDatabase ||= batch.db === this.#database();
     this.#producer.hear(batch, this.#nowMs);
     this.#producer.clock.shareWith(this.#clocks, this.#nowMs);
     return this.#producer;

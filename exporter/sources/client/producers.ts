@@ -67,6 +67,8 @@ export class Producer {
   /** All its holds are known: no batch or event is missing since its first batch or its last full set. */
   hasFullSet = false;
   closed = false;
+  /** Its locks are known to be in the database that is sampled: it says so, or one of them was seen there. */
+  isInDatabase = false;
   /** Some of its holds are marked `silent`. */
   hasSilent = false;
   /** Number of its live holds by resource. Zeros are removed when they are read, because most holds are short. */

@@ -20,7 +20,7 @@ import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair, pairSchema } from '../../../c
 import type { RejectReason } from '../../../contract/wire/refusals.js';
 
 /** Metadata of a batch, shared by its events, holds and heartbeat. */
-export interface BatchFacts {
+export interface BatchFacts extends Partial<Pick<Envelope, 'store' | 'db' | 'keys'>> {
   readonly producer: string;
   /** Number of the batch, from 1. */
   readonly seq: number;
@@ -108,10 +108,16 @@ function versionProblem({ v }: { v?: unknown }): string | undefined {
 }
 
 /** Checked before the schema, which would check every entry first. */
-function sizeProblem(batch: { events?: unknown; holds?: unknown; dropped?: unknown }): string | undefined {
+function sizeProblem(batch: {
+  events?: unknown;
+  holds?: unknown;
+  keys?: unknown;
+  dropped?: unknown;
+}): string | undefined {
   const lists = [
     ['events', batch.events, MAX_BATCH_EVENTS],
     ['holds', batch.holds, MAX_BATCH_HOLDS],
+    ['keys', batch.keys, MAX_BATCH_EVENTS],
     ['dropped', batch.dropped instanceof Object ? Object.keys(batch.dropped) : [], MAX_DROP_REASONS],
   ] as const;
   for (const [name, list, most] of lists)

@@ -6,6 +6,7 @@ import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, NodeSet, SampledNode } from '../../redis/deployment.js';
 import type { DutyBudget } from '../../redis/duty-budget.js';
 import { readFailure, StepFailure } from '../../redis/errors.js';
+import { Info } from '../../redis/info.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import type { HeldKeyReading, HeldLock, HeldLocks } from '../client/held-keys.js';
 import type { ReadingTime } from '../keys/known-key.js';
@@ -37,6 +38,8 @@ export interface HeldSamplerOptions {
   readonly port: HeldSamplePort;
   readonly duty: DutyBudget;
 }
+
+type ServerFacts = Pick<HeldKeyReading, 'hasOtherDatabases'>;
 
 type OnReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
 
@@ -107,7 +110,11 @@ class HeldSample {
     this.#onReading = onReading;
   }
 
-  add(locks: readonly HeldLock[], { serverUs, serverId, costUs, readings }: QueryReply): void {
+  add(
+    locks: readonly HeldLock[],
+    { serverUs, serverId, costUs, readings }: QueryReply,
+    server: ServerFacts,
+  ): void {
     const { clock, port } = this.#options;
     const time = { monoMs: clock.monoMs(), serverUs };
     const reports: HeldKeyReading[] = [];
@@ -121,7 +128,7 @@ class HeldSample {
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
       // The spread comes last, because V8 creates a hidden class for each object that begins with one.
-      reports.push({ lock, resource, serverUs, serverId, ...reading });
+      reports.push({ lock, resource, serverUs, serverId, ...server, ...reading });
     }
     port.heldKeysRead(reports);
   }
@@ -146,6 +153,13 @@ async function groupByNode(
   return byNode;
 }
 
+/** Call it before the keys are read, because a database is not listed once its last lock is released. */
+async function readDatabases(node: SampledNode): Promise<ServerFacts> {
+  const [reply] = (await node.ask([['INFO', 'keyspace']])).replies;
+  const databases = [...(Info.of(reply)?.keysByDatabase().keys() ?? [])];
+  return databases.some((db) => db !== node.redis.settings.db) ? { hasOtherDatabases: true } : {};
+}
+
 /** Returns why the node failed, if it did. */
 async function readNode(
   node: SampledNode,
@@ -156,10 +170,11 @@ async function readNode(
   const known = node.redis.errorReason();
   try {
     if (known !== undefined) throw new StepFailure(known);
+    const server = locks.some(({ isDatabaseUnknown }) => isDatabaseUnknown) ? await readDatabases(node) : {};
     let at = 0;
     do {
       const some = locks.slice(at, at + KEYS_PER_QUERY);
-      sample.add(some, await node.query(some.map(({ name }) => Buffer.from(name, 'latin1'))));
+      sample.add(some, await node.query(some.map(({ name }) => Buffer.from(name, 'latin1'))), server);
       at += KEYS_PER_QUERY;
     } while (at < locks.length);
     return undefined;

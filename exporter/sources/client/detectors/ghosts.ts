@@ -90,6 +90,8 @@ export class Ghosts {
     const found = reading.state === 'there' ? reading.owner : undefined;
     const isOwn = typeof found === 'string' && hold.owner === found;
     if (isOwn) this.clear(hold);
+    hold.producer.isInDatabase ||= isOwn;
+    if (reading.hasOtherDatabases && !hold.producer.isInDatabase) return;
     if (isOwn || found === null || reading.serverId === null || hold.is('loss')) return;
     if (hold.suspicion?.serverId === reading.serverId || !this.#isOlder(hold, reading)) return;
     const { serverId, serverUs: seenUs } = reading;
