@@ -71,11 +71,12 @@ end
 return table.concat(replies, '\\n')
 `;
 
+export const JOINT_SCRIPT = nameScript(SOURCE);
+
 /** Makes the call of the joint script. It rejects with `bad_reply` when the answer as a whole is none of the script's. */
 export function makeJointScript() {
-  const script = nameScript(SOURCE);
   return (connection: ScriptConnection, calls: readonly JointCall[]): Promise<JointReply[]> =>
-    runScript(connection, script, keysOfAll(calls), argvOfAll(calls), (reply) => decode(calls, reply));
+    runScript(connection, JOINT_SCRIPT, keysOfAll(calls), argvOfAll(calls), (reply) => decode(calls, reply));
 }
 
 /** KEYS of the joint script. */

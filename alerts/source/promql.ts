@@ -44,6 +44,18 @@ export function increases(counter: string, window: number, by = RESOURCE): strin
   return `sum by (${by}) (increase(redis_lock_${counter}[${duration(window)}]))`;
 }
 
+/**
+ * As `increases`, for losses, which a sidecar and the exporter beside Redis may both count. It is the larger of two sums:
+ * over the exporters that get reports, and over the others, which may have replaced each other within the window.
+ */
+export function increasesOnce(counter: string, window: number): string {
+  const counts = `increase(redis_lock_${counter}[${duration(window)}])`;
+  const reporters = `last_over_time(redis_lock_resource_source_info{source=~"client|application"}[${duration(window)}])`;
+  const sumOf = (operator: string) =>
+    `sum by (${RESOURCE}) (${counts} ${operator} on (${RESOURCE_AT}) ${reporters})`;
+  return `${sumOf('and')}\n>\n${sumOf('unless')}\nor\n${sumOf('unless')}\nor\n${sumOf('and')}`;
+}
+
 /** As `increases`, per second. */
 export function rates(counter: string, window: number, by = RESOURCE): string {
   return `sum by (${by}) (rate(redis_lock_${counter}[${duration(window)}]))`;

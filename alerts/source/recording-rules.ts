@@ -2,6 +2,8 @@ import {
   counted,
   duration,
   EXPORTERS_ONLY,
+  increases,
+  increasesOnce,
   JOB,
   orZero,
   quantile,
@@ -51,10 +53,15 @@ function failureRatio(by: string): string {
   return `(\n  ${orZero(failures, calls).replaceAll('\n', '\n  ')}\n)\n/\n(${calls} > 0)`;
 }
 
+function increaseOf(counter: string, window: number, by = RESOURCE): string {
+  const isLoss = counter === 'lost_total' || counter === 'release_not_owned_total';
+  return isLoss ? increasesOnce(counter, window) : increases(counter, window, by);
+}
+
 function eventRules(): RecordingRule[] {
   const increase = (family: string) => ({
     record: `resource:redis_lock_${family}:increase15m`,
-    expr: `sum by (${RESOURCE}) (increase(redis_lock_${family}_total[15m]))`,
+    expr: increaseOf(`${family}_total`, 15 * 60),
   });
   return [
     increase('lost'),
@@ -97,7 +104,7 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
   const day = duration((HOURS_A_DAY - 0.5) * hour);
   const hourly = (family: string, counter: string, level = 'resource', by = RESOURCE) => ({
     record: `${level}:redis_lock_${family}:increase1h`,
-    expr: `sum by (${by}) (increase(redis_lock_${counter}[${duration(hour)}]))`,
+    expr: increaseOf(counter, hour, by),
   });
   const daily = (family: string) => ({
     record: `resource:redis_lock_${family}:increase1d`,
@@ -106,7 +113,7 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
   // An increment between the last scrape of one hour and the first of the next is in neither, and here every single one matters.
   const wholeDay = (family: string) => ({
     record: daily(family).record,
-    expr: `sum by (${RESOURCE}) (increase(redis_lock_${family}_total[${duration(HOURS_A_DAY * hour)}]))`,
+    expr: increaseOf(`${family}_total`, HOURS_A_DAY * hour),
   });
   const counters = Object.entries({ acquire: daily, lost: wholeDay, overlaps: wholeDay, release: daily });
   const rules = [

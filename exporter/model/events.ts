@@ -70,6 +70,8 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly lastWrite?: TimeSpan | undefined;
   /** A renewal had brought its expiry forward, and left this much time. Only the watch knows that. */
   readonly shortenedToMs?: number;
+  /** Of our lock client: the watch is sure that `holdAtLeastMs` did not set this expiry. Default false. */
+  readonly isLeaseCertain?: boolean;
   /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
   readonly isUnseen?: boolean;
   /** It stands for an eviction that Redis has named. Default false. */

@@ -77,6 +77,21 @@ export class MarkedHolds {
     else if (!coverage.hasClient(event.resource)) observed.traced(event);
   }
 
+  /** Whether a release with `holdAtLeastMs` may have set this expiry before the watch could read the key. */
+  mayBeMinimumHold({
+    reports,
+    source,
+    isLeaseCertain,
+    isUnseen,
+    resource,
+    leaseMs,
+    owner,
+  }: ExpiredEvent): boolean {
+    if (reports !== 'yes' || source === 'trace' || isLeaseCertain || isUnseen) return false;
+    const isUsual = this.#context.coverage.of(resource).isUsualLease(leaseMs);
+    return !isUsual && this.#context.reports.of(owner) === 'nothing';
+  }
+
   /** Call it every second. */
   tick(nowMs: number): void {
     const { clock, coverage, reports, sampling } = this.#context;

@@ -611,6 +611,7 @@ export class Store implements ReportPort {
     if (event.kind === 'release') {
       const isCounted =
         event.lost && this.#observed.unreleased.countedOf(event.lock, event.owner)?.lateRelease;
+      if (isCounted && this.coverage.of(event.resource).hearing.stoodInAt(event.atMs)) return;
       metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
       this.leaseUse.add(event, wallMs);
     } else if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
@@ -639,13 +640,14 @@ export class Store implements ReportPort {
   #meaningOf(expiry: ExpiredEvent): ExpiryMeaning {
     const { settings, discovery } = this;
     const { resource, key } = expiry;
-    return meaningOfExpiry(this.#uses.ofEvent(expiry), {
+    const meaning = meaningOfExpiry(this.#uses.ofEvent(expiry), {
       kind: this.policyOf(resource).kind,
       isKindLearned: discovers(settings) && !settings.policies.has(resource),
       isKindInQuestion: discovery.isKindInQuestion(resource, this.sampling?.isNamedByUser(key) === false),
       wasMutex: discovery.wasMutex(resource),
       isNormallyReleased: this.#uses.isNormallyReleased(expiry),
     });
+    return meaning !== 'meant' && this.#marked.mayBeMinimumHold(expiry) ? 'guessed' : meaning;
   }
 
   /** Keys that may be meant to expire get few windows. They are not counted, because the alert would fire forever. */

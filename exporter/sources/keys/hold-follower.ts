@@ -19,6 +19,9 @@ export type DropCause = Pick<DroppedEvent, 'cause' | 'failover' | 'outageMs' | '
 
 type HoldEnd = 'released' | 'expired';
 
+/** A release with `holdAtLeastMs` that reaches Redis late moves the expiry too, but by less than this share of the lease. */
+const MIN_RENEWED_SHARE = 0.1;
+
 /** Most free locks whose last owner is remembered. At the limit all are forgotten; busy locks are soon added again. */
 const MAX_LAST_OWNERS = 10_000;
 
@@ -60,6 +63,7 @@ export class HoldFollower {
     const state = isLate(time) || (key.facts.staysAfterRelease && time.writes > 1) ? 'joined' : 'granted';
     const lastWrite = writeSpanOf(time);
     key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, lastWrite, offset, renewals: 0, peakUse: 0 };
+    if (key.facts.reports === 'yes') key.hold.isLeaseCertain = time.writes === 1 && !isLate(time);
     const last = this.#lastOwners.get(key.name);
     this.#lastOwners.delete(key.name);
     const isHandover = last !== undefined && last !== key.owner;
@@ -96,6 +100,8 @@ export class HoldFollower {
     hold.lastWrite = writeSpanOf(time);
     hold.offset = time.offset;
     hold.renewals += 1;
+    if (key.facts.reports === 'yes')
+      hold.isLeaseCertain = (expiryMonoMs(key) ?? 0) - expiredMs > MIN_RENEWED_SHARE * leaseMs;
     if (hold.shortenedToMs !== undefined) hold.shortenedToMs = undefined;
     this.#emit({
       kind: 'renew',
@@ -135,6 +141,7 @@ export class HoldFollower {
    */
   mayBeRewritten({ facts, hold }: KnownKey): void {
     if (facts.staysAfterRelease && hold?.state === 'granted') hold.state = 'joined';
+    if (hold?.isLeaseCertain) hold.isLeaseCertain = false;
   }
 
   /** Marks a lock as released while its key stays in Redis until it expires. */
@@ -220,6 +227,7 @@ export class HoldFollower {
         kind: 'expired',
         mayBeRelease: mayBeRelease(key) || mayBeKept(key),
         lastWrite: key.hold?.lastWrite,
+        ...(key.hold?.isLeaseCertain && { isLeaseCertain: true }),
         ...(key.hold?.shortenedToMs !== undefined && { shortenedToMs: key.hold.shortenedToMs }),
         disturbedBy,
         ...end,

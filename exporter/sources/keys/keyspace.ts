@@ -428,7 +428,8 @@ export class KeyspaceView {
     if (updateKey(key, { isFollowed: true, ...reading }) === 'renewals')
       this.#follower.renewed(key, time, expiresMs);
     else if (isRenewal(expiryUs(key), beforeUs)) this.#follower.shortened(key);
-    else if (time.mayBeForeign && time.writes > 0) this.#follower.mayBeRewritten(key);
+    else if ((time.mayBeForeign || key.facts.reports === 'yes') && time.writes > 0)
+      this.#follower.mayBeRewritten(key);
   }
 
   #followSwept(key: KnownKey, reading: LockReading, time: ChangeTime): void {

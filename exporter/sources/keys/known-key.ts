@@ -115,6 +115,8 @@ interface FollowedHold {
   /** The replication offset just after the grant or the last renewal. */
   offset?: number | undefined;
   renewals: number;
+  /** Of our lock client: no write since its grant or renewal can have been a release that keeps the key. */
+  isLeaseCertain?: boolean;
   /** The remaining TTL, if the last write shortened it. */
   shortenedToMs?: number | undefined;
   /** Largest share of a lease that passed before the next renewal. */

@@ -11,6 +11,8 @@ const MAX_ENDS = 1000;
 const WINDOW_EVERY_MS = 600_000;
 /** After this many grants of other libraries in a row, our lock client no longer uses the resource. */
 const MAX_UNMARKED = 100;
+/** Leases of our lock client that are remembered, and the share by which two readings of one lease may differ. */
+const MARKED_LEASES = { count: 8, tolerance: 0.1 };
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** How the holds of a resource have ended, which shows `--discover` whether its keys are locks at all. */
@@ -93,6 +95,8 @@ export class ResourceRecord {
   #measured = { longest: longestOf(), quickest: longestOf() };
   /** Grants without a token of our lock client, since the last with one. */
   #unmarked = 0;
+  /** Leases of recent holds that our lock client has released by deleting their keys. */
+  #deletedLeasesMs: readonly number[] = [];
 
   get reportsElsewhere(): boolean {
     return this.isMarked && !this.hasClient;
@@ -110,9 +114,16 @@ export class ResourceRecord {
     this.#unmarked =
       seen.reports === 'yes' ? 0 : this.#unmarked + Number(seen.kind === 'acquire' && seen.reports === 'no');
     this.isMarked = seen.reports === 'yes' || (this.isMarked && this.#unmarked < MAX_UNMARKED);
+    if (seen.reports === 'yes' && seen.kind === 'release' && leaseMs && !this.isUsualLease(leaseMs))
+      this.#deletedLeasesMs = [...this.#deletedLeasesMs, leaseMs].slice(-MARKED_LEASES.count);
     if (seen.kind !== 'acquire' || leaseMs === undefined || serverUs - notBeforeUs > LATE_MS * 1000) return;
     this.#inverseLeases = withDuration(this.#inverseLeases, 1 / leaseMs, nowMs);
     this.shortestLeaseMs = 1 / usualMsOf(this.#inverseLeases);
+  }
+
+  /** Whether our lock client deletes keys with this TTL, which is therefore no rest of `holdAtLeastMs`. */
+  isUsualLease(leaseMs = 0): boolean {
+    return this.#deletedLeasesMs.some((one) => Math.abs(one - leaseMs) <= MARKED_LEASES.tolerance * one);
   }
 
   ended(how: 'released' | 'expired'): void {

@@ -39,11 +39,25 @@ groups:
           /
           (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
       - record: resource:redis_lock_lost:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
       - record: resource:redis_lock_release_not_owned:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_acquire:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m

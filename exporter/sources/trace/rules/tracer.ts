@@ -12,6 +12,7 @@ import type {
 import { Calls } from './calls.js';
 import { applyCommand } from './command-rules.js';
 import { describe, InferredHolds } from './holds.js';
+import { splitJointCalls } from './joint-calls.js';
 import { KeyGroups, nameOf } from './key-groups.js';
 import { LockProofs } from './lock-proofs.js';
 import { LockTable, MAX_SLEEP_US } from './lock-table.js';
@@ -69,6 +70,11 @@ class StreamTracer implements Tracer {
     const { name, client, atUs } = command;
     this.tick(atUs);
     const script = this.#scripts.read(command);
+    const calls = script && splitJointCalls(command, script);
+    if (calls) {
+      for (const call of calls) this.apply(call);
+      return;
+    }
     if (this.#proofs) for (const hold of this.#proofs.apply(command, script)) this.#proven(command.db, hold);
     if (script) this.#applyScript(command, script);
     else if (name === 'multi') setBounded(this.#transactions, copyOf(client), true, MAX_TRANSACTIONS);

@@ -105,7 +105,7 @@ describe('with a selection', () => {
     [
       'a lock of our own client',
       [`0 1 ${take(`rle~${A}`)}`, `9 2 ${take(`rle~${B}`)}`, `20 1 ${release(`rle~${A}`)}`],
-      '',
+      'granted released failed_call',
     ],
     [
       'SETNX, then EXPIRE',

@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
+import { REPORTING_MARK } from '../../../../contract/token-mark.js';
+import type { ClientEvent } from '../../../../exporter/model/events.js';
+import { readSeries } from '../metrics/page-reader.js';
+import { acquired, BATCH, lost, release } from '../sources/client/events.js';
+import { makeStore, START_MS } from './make-store.js';
+
+const KEY = 'stock:1';
+const TOKEN = `${REPORTING_MARK}abcdefghijklmnopqrstuvwx`;
+const HOLD = { lock: lockId('orders', KEY), owner: ownerDigest(TOKEN), resource: 'stock' };
+const at = (ms: number) => (START_MS + ms) * 1000;
+const held = (leftMs: number) =>
+  ({ state: 'there', type: 'string', leftMs, owner: HOLD.owner, reply: Buffer.from(TOKEN) }) as const;
+const LATE = {
+  hold: {
+    ...{ ...HOLD, db: 0, key: KEY, library: 'redis-lock-exporter', ownerInfo: undefined },
+    ...{ client: '10.0.0.7:5100', grantedUs: at(0), leaseMs: 1000, renewals: 0, peakUse: 1.5 },
+    isMarked: true,
+  },
+  lapse: { by: 'expired', atUs: at(1000) },
+  proof: 'token',
+  ...{ next: undefined, isTaken: false, atUs: at(1500) },
+} as const;
+
+function bench(others = 'some') {
+  const { store, clock, watch, conclude, metrics, answers, trace } = makeStore();
+  Object.assign(trace, { mode: 'always', sinceUs: at(-1) });
+  Object.assign(store.sampling ?? {}, { connections: { others, state: 'starting', ask() {} } });
+  const report = (...events: ClientEvent[]) => store.applyEvents(events, BATCH);
+  const wait = async (ms = 3000) => {
+    await clock.advance(ms);
+    store.tick();
+  };
+  const lateRelease = release({ ...HOLD, outcome: 'expired', lost: true });
+  const steps: Record<string, () => unknown> = {
+    grant: () => report(acquired(HOLD)),
+    loss: () => report(lost({ ...HOLD, by: 'deadline' }), lateRelease),
+    maxHold: () => report(lost({ ...HOLD, by: 'max_hold' }), lateRelease),
+    expiry: () => watch(KEY),
+    proof: () => {
+      conclude({ kind: 'lost', by: 'release', ...LATE }, 'always');
+      conclude({ kind: 'late_release', ...LATE }, 'always');
+    },
+    wait,
+  };
+  const total = async (family: string) => {
+    const series = [...(await readSeries(metrics))].filter(
+      ([name]) => name.startsWith(`redis_lock_${family}{`) && !name.includes('max_hold'),
+    );
+    return series.length === 0 ? undefined : series.reduce((sum, [, value]) => sum + value, 0);
+  };
+  const kinds = () => answers.findings().findings.map(({ kind }) => kind);
+  return { clock, watch, trace, report, wait, steps, total, kinds };
+}
+
+describe('a late release of our client is one loss and one finding', () => {
+  it.each([
+    'expiry proof',
+    'proof expiry',
+    'grant expiry proof',
+    'grant loss expiry proof',
+    'grant expiry proof loss',
+    'expiry proof wait grant loss',
+    'expiry wait grant loss proof',
+    'grant maxHold expiry proof',
+    'expiry proof wait grant maxHold',
+  ])('in the order: %s', async (order) => {
+    const { watch, wait, steps, total, kinds } = bench();
+    watch(KEY, held(1000));
+    await wait(1050);
+    for (const step of order.split(' ')) await steps[step]?.();
+    await wait();
+    expect([await total('lost_total'), await total('release_not_owned_total'), kinds()]).toEqual([
+      1,
+      1,
+      ['lost'],
+    ]);
+    expect(await total('hold_seconds_count')).toBe(
+      /loss|maxHold/.test(order) ? 1 : order.includes('grant') ? 0 : undefined,
+    );
+  });
+});
+
+it.each([
+  ['is a finding', [], ['expired']],
+  ['is none after holdAtLeastMs has shortened the lease', [300], []],
+  ['is none after holdAtLeastMs has kept the whole lease', [1000], []],
+])('the expiry of a client that is not heard %s', async (_, rewrites, findings) => {
+  const { watch, wait, kinds } = bench();
+  for (const leftMs of [1000, ...rewrites]) watch(KEY, held(leftMs));
+  await wait(1050);
+  watch(KEY);
+  await wait();
+  expect(kinds()).toEqual(findings);
+});
+
+it.each([
+  ['none', 1],
+  ['some', undefined],
+])('with %s other exporters, the holds of a client that is not heard count as %s', async (others, count) => {
+  const { clock, watch, wait, total, trace, report } = bench(others);
+  Object.assign(trace, { mode: 'off', sinceUs: undefined });
+  for (const pauseMs of [30_000, 1000]) {
+    watch(KEY, held(1000));
+    await wait(100);
+    watch(KEY);
+    await wait(pauseMs);
+  }
+  expect(await total('hold_seconds_count')).toBe(count);
+  report(release({ ...HOLD, outcome: 'released', lost: false, atMs: clock.wallMs() - 1000 }));
+  expect(await total('hold_seconds_count')).toBe(1);
+});
