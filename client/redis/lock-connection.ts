@@ -23,9 +23,9 @@ export interface LockConnection extends ScriptConnection {
 export function checkConnection(option: string, connection: LockConnection): void {
   const given: Readonly<Record<string, unknown>> = Object(connection);
   const missing =
-    ['on', 'evalsha', 'eval'].find((method) => typeof given[method] !== 'function') ??
+    ['on', 'info', 'connect'].find((method) => typeof given[method] !== 'function') ??
     (given.options ? undefined : 'options');
-  const isNodeRedis = typeof given.evalSha === 'function' && 'isOpen' in given;
+  const isNodeRedis = typeof given.EVALSHA === 'function';
   if (missing === undefined && !isNodeRedis) return;
   const reason = isNodeRedis
     ? 'This is a client of node-redis, which sends scripts differently. Keep it for your data, and give the locks createLockConnection({ url })'

@@ -124,6 +124,6 @@ it('runs the guide’s first script, with its own metrics, to a lost lock', asyn
 });
 
 it('refuses a client of node-redis at once', () => {
-  const redis = { on() {}, eval() {}, evalSha() {}, isOpen: true, options: {} };
+  const redis = { on() {}, info() {}, connect() {}, EVALSHA() {}, options: {} };
   expect(() => new LockClient({ redis: redis as never })).toThrow(/node-redis.*createLockConnection/);
 });

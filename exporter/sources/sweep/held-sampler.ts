@@ -37,6 +37,8 @@ export interface HeldSamplerOptions {
   readonly clock: Clock;
   readonly port: HeldSamplePort;
   readonly duty: DutyBudget;
+  /** False if the readings cannot make a ghost of a hold, so that other databases do not matter. Default true. */
+  readonly findsGhosts?: boolean;
 }
 
 type ServerFacts = Pick<HeldKeyReading, 'hasOtherDatabases'>;
@@ -110,6 +112,10 @@ class HeldSample {
     this.#onReading = onReading;
   }
 
+  needsDatabases(locks: readonly HeldLock[]): boolean {
+    return this.#options.findsGhosts !== false && locks.some(({ isDatabaseUnknown }) => isDatabaseUnknown);
+  }
+
   add(
     locks: readonly HeldLock[],
     { serverUs, serverId, costUs, readings }: QueryReply,
@@ -153,7 +159,6 @@ async function groupByNode(
   return byNode;
 }
 
-/** Call it before the keys are read, because a database is not listed once its last lock is released. */
 async function readDatabases(node: SampledNode): Promise<ServerFacts> {
   const [reply] = (await node.ask([['INFO', 'keyspace']])).replies;
   const databases = [...(Info.of(reply)?.keysByDatabase().keys() ?? [])];
@@ -170,11 +175,12 @@ async function readNode(
   const known = node.redis.errorReason();
   try {
     if (known !== undefined) throw new StepFailure(known);
-    const server = locks.some(({ isDatabaseUnknown }) => isDatabaseUnknown) ? await readDatabases(node) : {};
+    const server = sample.needsDatabases(locks) ? await readDatabases(node) : {};
     let at = 0;
     do {
       const some = locks.slice(at, at + KEYS_PER_QUERY);
-      sample.add(some, await node.query(some.map(({ name }) => Buffer.from(name, 'latin1'))), server);
+      const reply = await node.query(some.map(({ name }) => Buffer.from(name, 'latin1')));
+      sample.add(some, reply, server);
       at += KEYS_PER_QUERY;
     } while (at < locks.length);
     return undefined;

@@ -58,6 +58,7 @@ export function watchLeaseEnds(options: LeaseEndWatchOptions): RepeatedSample {
   const readings: HeldKeyReading[] = [];
   const sampler = new HeldSampler({
     ...options,
+    findsGhosts: false,
     port: { heldKeysRead: (some) => void readings.push(...some), heldSampleEnded: () => {} },
     // Ten times a second is too often to ask a cluster for its slots. Other samples ask every few seconds.
     deployment: { nodes: () => (hadErrors ? deployment.nodes() : deployment.knownNodes()) },

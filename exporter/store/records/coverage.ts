@@ -83,7 +83,7 @@ export class Coverage implements Reports {
 
   hasResource(resource: string): boolean {
     const record = this.#records.get(resource);
-    return record !== undefined && (record.hasClient || record.isMarked);
+    return record !== undefined && (record.hasClient || (record.isMarked && !record.hearing.standsIn));
   }
 
   remove(resource: string): void {

@@ -41,6 +41,7 @@ describe('a batch that is taken', () => {
     ingest.receive(batch({ seq: 2, commandTimeoutMs: 5000, events: [commit()] }));
     expect(events[1]?.context.commandTimeoutMs).toBe(5000);
     expect(events[0]?.context).toEqual({
+      store: 'orders',
       producer: 'producer-1',
       seq: 1,
       app: 'shop',

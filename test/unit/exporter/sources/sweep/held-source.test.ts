@@ -11,7 +11,8 @@ import { FakeClock } from '../../../../support/clocks.js';
 
 function failingNode(name: string, reason: RedisReason): SampledNode {
   const redis = { errorReason: () => undefined, explain: () => reason, untilReady: async () => {} };
-  return { name, redis, query: () => Promise.reject(new StepFailure(reason)) } as unknown as SampledNode;
+  const fail = () => Promise.reject(new StepFailure(reason));
+  return { name, redis, query: fail, ask: fail } as unknown as SampledNode;
 }
 
 it('names the unreachable node of a cluster that is down, not a node that answered', async () => {
