@@ -170,15 +170,20 @@ export class MarkedHolds {
     const { coverage, ledger } = this.#context;
     const { hasClient, hearing } = coverage.of(event.resource);
     if (event.kind === 'unwatched') return hasClient;
+    if (event.kind === 'expired' && event.isLeaseCertain) return false;
     return (
       hasClient && !hearing.isUnheard && (event.leaseMs === undefined || ledger.size().evicted.ended > 0)
     );
   }
 
   #endTraced(event: TracedEvent & UnreleasedEvent): void {
-    const { reports, observed, coverage } = this.#context;
+    const { reports, observed, coverage, clock } = this.#context;
+    const { hearing } = coverage.of(event.resource);
     const reported = reports.of(event.owner);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
+    // Beside clients that are heard, a rare one may never have been the one that is awaited.
+    if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !hearing.isUnheard)
+      reports.await(hearing, event.owner, clock.monoMs());
     // The client always sends its token. Only the watch can tell an expiry from the end of `holdAtLeastMs`.
     const isRemoved =
       event.endedBy === 'removed' && reported === 'nothing' && !coverage.hasClient(event.resource);
