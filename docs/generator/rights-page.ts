@@ -9,7 +9,7 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
   sizes:
     'measures a hash or set before it is read, and skips one that is too large. Without it the exporter logs a warning and reads them unmeasured, so a huge field can block Redis',
   info: 'lets findings distinguish one run of the server from another, and a sweep notice FLUSHALL. It also shows whether Redis refuses writes',
-  name: 'shows the connection as `redis-lock-exporter` in `CLIENT LIST`',
+  name: 'shows the connection in `CLIENT LIST` under a name that begins with `redis-lock-exporter`, by which exporters notice each other',
   database: 'selects the database. Has no use in a cluster',
   scan: 'finds the lock keys. Not needed with `--sample-mode held`',
   script:

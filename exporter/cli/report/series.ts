@@ -101,6 +101,8 @@ export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
  */
 export interface Reporter {
   readonly role: 'client' | 'observer' | 'application';
+  /** Lock clients report the resource to this process. */
+  readonly hasClients: boolean;
   readonly samples: readonly CountedSample[];
   /** Undefined: the whole period. */
   readonly span: Span | undefined;
@@ -160,6 +162,7 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
     };
     return [...groupBy(own, roleOf)].map(([role, part]) => ({
       role,
+      hasClients,
       samples: part,
       span: spans.get(instance),
     }));
@@ -237,9 +240,12 @@ export class CountedSeries {
       sumBy(samples, ({ name, labels, value }) =>
         count.metrics.includes(name) && isCounted(count, labels) ? value : 0,
       );
-    return countOnce(this.#reporters, ({ samples }) =>
-      Math.max(...names.map((name) => totalOf(samples, COUNTS[name]))),
-    );
+    const countOf = ({ samples }: Reporter) =>
+      Math.max(...names.map((name) => totalOf(samples, COUNTS[name])));
+    if (!names.includes('lost') && !names.includes('notOwned')) return countOnce(this.#reporters, countOf);
+    // An exporter without clients also sees the losses that they report to their sidecars.
+    const sides = groupBy(this.#reporters, ({ role, hasClients }) => role === 'observer' && !hasClients);
+    return Math.max(0, ...[...sides.values()].map((side) => countOnce(side, countOf)));
   }
 
   /** A quantile, as Prometheus interpolates it; `null` without observations, `Infinity` beyond the last bound. */

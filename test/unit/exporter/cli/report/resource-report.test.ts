@@ -190,6 +190,15 @@ describe('sources', () => {
       twice([...WATCHED, ...from('client'), one('overruns_total', 1), one('lost_total', 2)]),
       { lostWhileAlive: 5 },
     ],
+    [
+      'a sidecar and the exporter beside Redis see one loss',
+      twice([...from('client'), one('lost_total', 1)]).map((sample) =>
+        sample.labels.instance === 'b' && sample.labels.source
+          ? { ...sample, labels: { ...sample.labels, source: 'trace' } }
+          : sample,
+      ),
+      { lost: 1 },
+    ],
     ['two watchers count once', twice(WATCHED), { holds: 100, lost: 4 }],
     ['shards are added', twice([...from('client'), ...held([100, 1, 5])]), { holds: 200 }],
   ])('%s', (_, samples, expected) => {
