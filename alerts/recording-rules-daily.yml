@@ -12,11 +12,24 @@ groups:
         expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
       - record: resource:redis_lock_lost:increase1h
         expr: |-
-          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h])))
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])))
           unless
           last_over_time(resource:redis_lock_lost:increase1h[59m])
       - record: resource:redis_lock_lost:increase1d
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
       - record: resource:redis_lock_overlaps:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))

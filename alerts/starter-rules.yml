@@ -1682,11 +1682,25 @@ groups:
           /
           (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
       - record: resource:redis_lock_lost:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
       - record: resource:redis_lock_release_not_owned:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_acquire:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
@@ -1742,11 +1756,24 @@ groups:
         expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
       - record: resource:redis_lock_lost:increase1h
         expr: |-
-          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h])))
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])))
           unless
           last_over_time(resource:redis_lock_lost:increase1h[59m])
       - record: resource:redis_lock_lost:increase1d
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
       - record: resource:redis_lock_overlaps:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))

@@ -1,10 +1,12 @@
-import type { ClientEvent } from '../model/events.js';
+import type { ClientEvent, TimeSpan } from '../model/events.js';
 import type { Ledger } from '../sources/client/ledger.js';
 import { setBounded } from '../sources/trace/rules/operations.js';
 import type { Hearing } from './records/hearing.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;
+/** Allowed difference between the clocks of a client and of Redis. */
+const CLOCKS_MS = 1000;
 
 /**
  * How much a lock client has reported of one hold:
@@ -22,6 +24,8 @@ export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
 export class ClientReports {
   readonly ledgers = new Set<Ledger>();
   readonly #ends = new Map<string, 'given_up' | 'end'>();
+  /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
+  readonly #unused = new Map<string, TimeSpan>();
   readonly #awaited = new Map<string, Hearing>();
 
   of(owner: string | undefined): Reported {
@@ -32,6 +36,10 @@ export class ClientReports {
   }
 
   apply(event: ClientEvent, wallMs: number): void {
+    if (event.kind === 'acquire') {
+      if (mayLeaveGrant(event)) this.#gaveUp(event);
+      return;
+    }
     if (event.kind === 'lost') this.#ended(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
     else if (event.kind !== 'release') return;
     // If the event of its loss was dropped, only Redis can still show that loss.
@@ -53,7 +61,31 @@ export class ClientReports {
     hearing.heard(wallMs);
   }
 
+  /** Whether a grant at this wall time may be that of a call which failed, so that no work ran under it. */
+  mayBeUnused(lock: string, grantedAtMs: number): boolean {
+    const call = this.#unused.get(lock);
+    return call !== undefined && call.fromMs <= grantedAtMs && grantedAtMs <= call.untilMs;
+  }
+
+  #gaveUp(call: ClientEvent & { readonly kind: 'acquire' }): void {
+    const { lock, atMs, waitMs } = call;
+    if ('owner' in call && call.owner !== undefined) this.#ended(call.owner, 'end');
+    else
+      setBounded(
+        this.#unused,
+        lock,
+        { fromMs: atMs - waitMs - CLOCKS_MS, untilMs: atMs + CLOCKS_MS },
+        MAX_ENDS,
+      );
+  }
+
   #ended(owner: string, how: 'given_up' | 'end'): void {
     setBounded(this.#ends, owner, how, MAX_ENDS);
   }
+}
+
+/** Whether Redis may have granted a call that failed. Its clean-up can come after the expiry, like a late release. */
+export function mayLeaveGrant(event: ClientEvent): boolean {
+  if (event.kind !== 'acquire' || !('reason' in event)) return false;
+  return event.outcome === 'unknown' || ['slow_reply', 'signal', 'closed'].includes(event.reason);
 }

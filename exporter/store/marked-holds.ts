@@ -1,5 +1,8 @@
 import type { Clock } from '../../contract/clock.js';
+import { lockId } from '../../contract/lock-id.js';
 import type { Findings } from '../findings/findings.js';
+import { libraryById } from '../libraries/all.js';
+import { US_PER_MS } from '../model/basics.js';
 import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../model/events.js';
 import {
   NOT_TRACED,
@@ -9,7 +12,7 @@ import {
 } from '../model/traced-events.js';
 import type { Ledger } from '../sources/client/ledger.js';
 import type { RedisSources } from '../sources/redis-sources.js';
-import type { ClientReports } from './client-reports.js';
+import type { ClientReports, Reported } from './client-reports.js';
 import type { ObservedHolds } from './observed-holds.js';
 import type { Coverage } from './records/coverage.js';
 import type { Uses } from './uses/uses.js';
@@ -20,6 +23,7 @@ const REPORT_MS = 2000;
 const MAX_PENDING = 10_000;
 
 interface MarkedHoldsContext {
+  readonly store: string;
   readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
   readonly coverage: Coverage;
   readonly ledger: Ledger;
@@ -118,7 +122,9 @@ export class MarkedHolds {
     const { clock, coverage, reports, findings } = this.#context;
     const { hearing, hasClient } = coverage.of(grant.resource);
     // A sweep also finds the keys of clients that ended before this exporter began.
-    const isTelling = grant.source === 'watch' || !hasClient;
+    // Nobody reports the grants of a Redlock that got no majority.
+    const isTelling =
+      !hasClient || (grant.source === 'watch' && !libraryById(grant.library)?.isOnManyMasters);
     if (grant.owner !== undefined && isTelling && hearing.needsGrant(clock.monoMs()))
       reports.await(hearing, grant.owner, clock.monoMs());
     if (
@@ -148,9 +154,18 @@ export class MarkedHolds {
     this.applyDue(-Infinity);
   }
 
+  #reportedOf({ key, owner, sinceUs = 0 }: SeenHold & { readonly sinceUs?: number }): Reported {
+    const { reports, store } = this.#context;
+    const reported = reports.of(owner);
+    if (reported !== 'nothing') return reported;
+    return reports.mayBeUnused(lockId(store, Buffer.from(key, 'latin1')), sinceUs / US_PER_MS)
+      ? 'end'
+      : reported;
+  }
+
   #endRead(event: ObservedEvent, trace: TraceAnswer): void {
-    const { reports, observed, uses } = this.#context;
-    const reported = reports.of(event.owner);
+    const { observed, uses } = this.#context;
+    const reported = this.#reportedOf(event);
     if (reported === 'nothing' && !this.#mayBeForgotten(event)) {
       observed.read(event, trace);
       return;
@@ -179,7 +194,7 @@ export class MarkedHolds {
   #endTraced(event: TracedEvent & UnreleasedEvent): void {
     const { reports, observed, coverage, clock } = this.#context;
     const { hearing } = coverage.of(event.resource);
-    const reported = reports.of(event.owner);
+    const reported = this.#reportedOf(event);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
     // Beside clients that are heard, a rare one may never have been the one that is awaited.
     if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !hearing.isUnheard)

@@ -34,7 +34,7 @@ import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import type { UnfollowedReason } from '../sources/trace/events.js';
 import { LargeValues } from '../sources/trace/large-values.js';
 import { ClientNames } from './client-names.js';
-import { ClientReports } from './client-reports.js';
+import { ClientReports, mayLeaveGrant } from './client-reports.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
 import { usualHoldMs } from './hold-limits.js';
@@ -187,7 +187,7 @@ export class Store implements ReportPort {
     this.#reports = context.reports ?? new ClientReports();
     this.#reports.ledgers.add(this.ledger);
     this.#marked = new MarkedHolds({
-      ...{ clock, coverage, ledger: this.ledger, findings: this.findings },
+      ...{ store, clock, coverage, ledger: this.ledger, findings: this.findings },
       ...{ reports: this.#reports, observed: this.#observed, uses: this.#uses },
       sampling: () => this.sampling,
     });
@@ -287,6 +287,7 @@ export class Store implements ReportPort {
       const record = this.coverage.of(event.resource);
       record.hasClient = true;
       record.hearing.standDown(wallMs);
+      if (mayLeaveGrant(event) && !record.hearing.isUnheard) record.hearing.heard(wallMs);
       this.#reports.apply(event, wallMs);
       if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
         record.ended('released');

@@ -209,7 +209,7 @@ export const POLICY_FAMILIES = {
       OBSTACLES,
     )
       .map((reason) => `"${reason}"`)
-      .join(', ')}. Absent if the lock client of the resource reports elsewhere.`,
+      .join(', ')}. Absent until it is known whether the reports of the resource’s lock client arrive here.`,
   },
   resource_library_info: {
     ...POLICY,

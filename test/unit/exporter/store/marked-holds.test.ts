@@ -111,3 +111,16 @@ it.each([
   report(release({ ...HOLD, outcome: 'released', lost: false, atMs: clock.wallMs() - 1000 }));
   expect(await total('hold_seconds_count')).toBe(1);
 });
+
+it.each([
+  { outcome: 'unknown', reason: 'command_timeout' },
+  { outcome: 'timeout', reason: 'slow_reply', owner: undefined },
+])('the late clean-up of a call that failed with $reason is no loss', async (failure) => {
+  const { watch, wait, steps, report, total, kinds } = bench();
+  watch(KEY, held(1000));
+  await wait(1500);
+  for (const step of ['expiry', 'proof']) steps[step]?.();
+  report(Object.assign(acquired({ ...HOLD, atMs: START_MS + 1500, waitMs: 1500 }), failure));
+  await wait();
+  expect([await total('lost_total'), kinds()]).toEqual([0, []]);
+});

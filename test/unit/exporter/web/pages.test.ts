@@ -138,7 +138,6 @@ describe('the verdict', () => {
     ['Not known', 'Redis is not read', { stores: [{ ...STORE, sampler: { mode: 'off' } }] }],
     ['Not known', 'only sampled', only({ sources: ['sweep'] })],
     ['Not known', 'only sampled', only({ sources: ['client', 'sweep'] })],
-    ['Not known', 'does not report', only({ reportsElsewhere: true })],
     ['Not known', 'released or lost', only({ unknownEnds: 1 })],
     ['Not known', 'database 1 has locks', { databases: [1] }],
     ['Not known', 'database 1 has locks', { databases: [1], resources: [] }],

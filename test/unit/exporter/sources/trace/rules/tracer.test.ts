@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../../../contract/lock-id.js';
 import type { KnownHold } from '../../../../../../exporter/sources/trace/events.js';
+import { JOINT_SCRIPT } from '../../../../../../lua/joint-script.js';
 import { runs } from '../../../../../support/properties.js';
 import { A, B, SELECTION, START_US, tracing, unitOf } from './stream.js';
 
@@ -106,6 +107,15 @@ describe('with a selection', () => {
       'a lock of our own client',
       [`0 1 ${take(`rle~${A}`)}`, `9 2 ${take(`rle~${B}`)}`, `20 1 ${release(`rle~${A}`)}`],
       'granted released failed_call',
+    ],
+    [
+      'a release and the next grant that our client has joined',
+      [
+        `0 1 ${take(A)}`,
+        `9 1 evalsha ${JOINT_SCRIPT.sha} 2 k k TrTLa ${A}${B} ${A.length} ${B.length} 1000 0 | get k | del k | get k | set k ${B} PX 1000`,
+        `20 1 ${release(B)}`,
+      ],
+      'granted released granted released',
     ],
     [
       'SETNX, then EXPIRE',
