@@ -1682,11 +1682,25 @@ groups:
           /
           (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
       - record: resource:redis_lock_lost:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
       - record: resource:redis_lock_release_not_owned:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
       - record: resource:redis_lock_acquire:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
@@ -1709,13 +1723,13 @@ groups:
       - record: resource:redis_lock_verdict:max
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            redis_lock_verdict{reason!~"only_scanned|not_reported|sampling_off|starting|no_lock"}
+            redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"}
             or
-            redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock",resource!=""}
-              unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock"})
+            redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource!=""}
+              unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
             or
-            redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock",resource=""}
-              unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|not_reported|sampling_off|starting|no_lock"})
+            redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
+              unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
             or
             520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
             or
@@ -1742,11 +1756,24 @@ groups:
         expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
       - record: resource:redis_lock_lost:increase1h
         expr: |-
-          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h])))
+          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])))
           unless
           last_over_time(resource:redis_lock_lost:increase1h[59m])
       - record: resource:redis_lock_lost:increase1d
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]))
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          >
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          or
+          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
       - record: resource:redis_lock_overlaps:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))

@@ -17,7 +17,7 @@ export function verdictRule(): RecordingRule {
   return { record: VERDICT_RULE, expr: `max by (${RESOURCE}) (\n  ${indent(parts.join('\nor\n'))}\n)` };
 }
 
-/** An idle sidecar, or an exporter that a client does not report to, leaves the answer to one that sees the locks. */
+/** An idle sidecar, or an exporter that only scans, leaves the answer to one that sees the locks. */
 function ofExporters(): string[] {
   const local = (more = '') => `${VERDICT}{reason=~"${LOCAL_REASONS}"${more}}`;
   const seeing = `(${VERDICT} unless ignoring (reason) ${local()})`;

@@ -65,7 +65,6 @@ export const REASONS = {
   gap: counted(335, 'unwatchedS'),
   not_selected: unknown(330, 'some locks are not monitored', 'The web UI offers settings that select them.'),
   only_scanned: local(325, 'locks are only scanned', 'Use --sample-mode watch, or read why in the log.'),
-  not_reported: local(320, 'a lock client is not heard', 'Check that the clients reach their exporter.'),
   sampling_off: local(315, 'sampling is off', 'Start the exporter without --sample-mode off.'),
   starting: local(310, 'the exporter is starting', 'Wait a few seconds.'),
   no_lock: local(305, 'no lock was seen', 'Use your application, and start the exporter with --discover.'),

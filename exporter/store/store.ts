@@ -1,8 +1,6 @@
 import type { Clock, Random, Timer } from '../../contract/clock.js';
 import { lockId } from '../../contract/lock-id.js';
-import { createResourceClassifier, DEFAULT_RESOURCE } from '../../contract/resource.js';
 import type { Wishes } from '../../contract/wire/batch.js';
-import type { LockEvent } from '../../contract/wire/event.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { changedOptions, discovers, policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { StoreDiscovery } from '../discovery/store-discovery.js';
@@ -43,6 +41,8 @@ import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import type { UnfollowedReason } from '../sources/trace/events.js';
 import { LargeValues } from '../sources/trace/large-values.js';
+import { ClientNames } from './client-names.js';
+import { ClientReports, mayLeaveGrant } from './client-reports.js';
 import { awaitEarlierHolders } from './earlier-expiries.js';
 import { CountHistory } from './figures.js';
 import { usualHoldMs } from './hold-limits.js';
@@ -50,6 +50,7 @@ import { DEFAULT_HOT_KEYS, HotKeys, type HotReport } from './hot-locks.js';
 import { KeyJoin } from './key-join.js';
 import { LeaseUseLog } from './lease-use.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
+import { MarkedHolds } from './marked-holds.js';
 import { ObservedHolds } from './observed-holds.js';
 import { Coverage } from './records/coverage.js';
 import type { PolicyFacts } from './records/paging.js';
@@ -71,6 +72,8 @@ export interface StoreContext {
   readonly log: Log;
   readonly metrics: StoreMetrics;
   readonly memory: MemoryLimits;
+  /** Shared with the other stores. Default: this store's own. */
+  readonly reports?: ClientReports;
   readonly onInternalError: (error: unknown) => void;
   /** Called each time `--discover` has searched Redis for lock keys and the result is applied. */
   readonly onDiscoveryReport?: () => void;
@@ -103,7 +106,7 @@ export class Store implements ReportPort {
   /** Readers of Redis: periodic SCAN, change notifications and MONITOR. Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
   readonly #context: StoreContext;
-  #nameResource: ReturnType<typeof createResourceNamer>;
+  #clientNames: ClientNames;
   readonly #hotKeys: HotKeys;
   /** The report that the hot-lock metrics currently show. */
   #shownHot: HotReport;
@@ -113,6 +116,8 @@ export class Store implements ReportPort {
   readonly #refused = new RefusedCallers();
   readonly #reach: TraceReach;
   readonly #observed: ObservedHolds;
+  readonly #reports: ClientReports;
+  readonly #marked: MarkedHolds;
   readonly #paging: PagingReport;
   readonly #memory: MemoryShare;
   /** Evictions already added to `exporter_ledger_evicted_total`, by table. */
@@ -126,7 +131,7 @@ export class Store implements ReportPort {
     this.settings = settings;
     this.#context = context;
     this.sinceAtMs = clock.wallMs();
-    this.ledger = new Ledger({}, store);
+    this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;
     const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
@@ -134,7 +139,7 @@ export class Store implements ReportPort {
     this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.largeValues = new LargeValues(clock);
-    this.#nameResource = createResourceNamer(settings);
+    this.#clientNames = new ClientNames(settings);
     this.#hotKeys = new HotKeys(clock.monoMs(), DEFAULT_HOT_KEYS, {
       longestHeld: () =>
         longestHeld(
@@ -189,10 +194,20 @@ export class Store implements ReportPort {
       tracedSinceUs: (key) => this.sampling?.tracing.tracedSinceUs(key),
       note: (lock, entry, key) => this.#note(lock, entry, key),
     });
+    this.#reports = context.reports ?? new ClientReports();
+    this.#reports.ledgers.add(this.ledger);
+    this.#marked = new MarkedHolds({
+      ...{ store, clock, coverage, ledger: this.ledger, findings: this.findings },
+      ...{ reports: this.#reports, observed: this.#observed, uses: this.#uses },
+      sampling: () => this.sampling,
+    });
     this.discovery = new StoreDiscovery(settings, {
       ...{ clock, log, coverage },
       onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
-      onSelection: (found) => this.sampling?.setFound(found),
+      onSelection: (found) => {
+        this.#clientNames = new ClientNames(this.settings, found);
+        this.sampling?.setFound(found);
+      },
       kindOf: (resource) => (coverage.all.has(resource) ? this.#uses.kindOf(resource) : undefined),
       onEvicted: (resource) => this.#removeEvicted(resource),
       onPolicies: () => this.#publishPolicies(),
@@ -241,8 +256,8 @@ export class Store implements ReportPort {
       (option) => option !== 'revealKeys' && option !== 'team',
     );
     this.settings = settings;
-    this.#nameResource = createResourceNamer(settings);
     this.discovery.reconfigure(settings);
+    this.#clientNames = new ClientNames(settings, this.discovery.selection);
     this.#publishPolicies();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     if (changed.length === 0 && this.sampling?.nameResources([...settings.policies.keys()]) !== false) return;
@@ -258,6 +273,7 @@ export class Store implements ReportPort {
   /** Stops reading Redis and stops the periodic checks, so that the counts no longer change. Safe to repeat. */
   freeze(): void {
     this.#stopped ??= this.sampling?.stop();
+    this.#marked.applyDue(Infinity);
     this.#timer?.cancel();
     this.#keyJoin.stop();
     this.reportedLosses.stopWaiting();
@@ -271,6 +287,7 @@ export class Store implements ReportPort {
     this.sampling?.close();
     await this.stateFile?.close();
     this.#memory.leave();
+    this.#reports.ledgers.delete(this.ledger);
   }
 
   /**
@@ -278,19 +295,21 @@ export class Store implements ReportPort {
    * because that keeps the loop's tables in the CPU cache; the ingest benchmark shows the difference.
    */
   applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
-    const { clock, metrics } = this.#context;
-    const wallMs = clock.wallMs();
-    const events = reported.map(this.#nameResource);
+    const wallMs = this.#context.clock.wallMs();
+    const events = this.#clientNames.ofEvents(reported, batch);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
       const record = this.coverage.of(event.resource);
       record.hasClient = true;
+      record.hearing.standDown(wallMs);
+      if (mayLeaveGrant(event) && !record.hearing.isUnheard) record.hearing.heard(wallMs);
+      this.#reports.apply(event, wallMs);
       if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
         record.ended('released');
         this.#uses.reported(event, wallMs);
       }
-      if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
-      if (event.kind === 'release') this.leaseUse.add(event, wallMs);
+      if (!(record.hearing.stoodInAt(event.atMs) && isShownByRedis(event)))
+        this.#countReported(event, wallMs);
     });
     this.#forEach(events, (event) => this.#hotKeys.applyEvent(event, batch.receivedMonoMs));
     this.#forEach(events, (event, index) => {
@@ -307,7 +326,7 @@ export class Store implements ReportPort {
   }
 
   applyHolds(part: HoldsPart, batch: BatchFacts): void {
-    const holds = part.holds.map(this.#nameResource);
+    const holds = this.#clientNames.ofHolds(part.holds, batch);
     for (const { resource } of holds) this.coverage.of(resource).hasClient = true;
     this.#publishAll(this.ledger.applyHolds({ ...part, holds }, batch));
   }
@@ -321,13 +340,14 @@ export class Store implements ReportPort {
   }
 
   /**
-   * Applies a lock event read from Redis, by periodic SCAN, change notification or MONITOR. If our lock client also
-   * reports the hold, only the `observed_` counters change, so that the hold does not count twice.
+   * Applies a lock event read from Redis, by periodic SCAN, change notification or MONITOR. {@link MarkedHolds} keeps
+   * the holds that our lock client reports from counting twice.
    */
   applyObserved(event: ObservedEvent | TracedEvent): void {
     const seen = (this.settings.revealKeys && this.sampling?.names.named(event)) || event;
     this.coverage.of(seen.resource).observed(seen, this.#context.clock.monoMs());
     if (!('streamMode' in seen)) this.#applyRead(seen);
+    else if (seen.reports === 'yes') this.#marked.traced(seen);
     else if (countingSource(seen, this.coverage) === 'trace') this.#observed.traced(seen);
   }
 
@@ -359,6 +379,7 @@ export class Store implements ReportPort {
   tick(): void {
     const { clock, metrics } = this.#context;
     const nowMs = clock.monoMs();
+    this.#marked.tick(nowMs);
     this.#publishAll(this.ledger.tick(nowMs));
     this.#observed.tick(nowMs);
     this.reportedLosses.tick();
@@ -497,6 +518,11 @@ export class Store implements ReportPort {
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
     const isCounted = countingSource(event, this.coverage) === event.source;
     if (!(isCounted && mayHaveHadNoHolder(event))) this.#context.metrics.recordObserved(event);
+    // A sidecar reads a key only while its own clients hold it, so it cannot tell how the holds of others end.
+    if (event.reports === 'yes' && this.settings.sampleMode !== 'held') {
+      for (const confirmed of this.#marked.read(event)) this.applyObserved(confirmed);
+      return;
+    }
     if (!isCounted) {
       this.#uses.observed(event, { isReported: true });
       return;
@@ -567,6 +593,7 @@ export class Store implements ReportPort {
           return this.coverage.of(resource).claimRareWindow(clock.monoMs()) ? 'guess' : 'none';
         },
         countEvicted: () => metrics.count('exporter_ledger_evicted_total', 1, 'trace'),
+        isExplained: (owner) => this.#reports.of(owner) === 'end',
         needsNoWindow: (resource) => this.#expiresByDesign(resource),
       },
       port: {
@@ -622,9 +649,25 @@ export class Store implements ReportPort {
     });
   }
 
+  /** Counts an event of a lock client, except for a loss or a late release that Redis has shown first. */
+  #countReported(event: ClientEvent, wallMs: number): void {
+    const { metrics } = this.#context;
+    if (event.kind === 'release') {
+      const isCounted =
+        event.lost && this.#observed.unreleased.countedOf(event.lock, event.owner)?.lateRelease;
+      if (isCounted && this.coverage.of(event.resource).hearing.stoodInAt(event.atMs)) return;
+      metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
+      this.leaseUse.add(event, wallMs);
+    } else if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
+  }
+
   /** Whether the lock client reports a loss that the exporter has already found in Redis and counted. */
   #isCountedLoss(event: ClientEvent): boolean {
-    return event.kind === 'lost' && this.ledger.hasReportedLoss(event.owner);
+    if (event.kind !== 'lost') return false;
+    const { lock, owner } = event;
+    return (
+      this.ledger.hasReportedLoss(owner) || this.#observed.unreleased.countedOf(lock, owner)?.loss === true
+    );
   }
 
   #expiresByDesign(resource: string): boolean {
@@ -641,13 +684,14 @@ export class Store implements ReportPort {
   #meaningOf(expiry: ExpiredEvent): ExpiryMeaning {
     const { settings, discovery } = this;
     const { resource, key } = expiry;
-    return meaningOfExpiry(this.#uses.ofEvent(expiry), {
+    const meaning = meaningOfExpiry(this.#uses.ofEvent(expiry), {
       kind: this.policyOf(resource).kind,
       isKindLearned: discovers(settings) && !settings.policies.has(resource),
       isKindInQuestion: discovery.isKindInQuestion(resource, this.sampling?.isNamedByUser(key) === false),
       wasMutex: discovery.wasMutex(resource),
       isNormallyReleased: this.#uses.isNormallyReleased(expiry),
     });
+    return meaning !== 'meant' && this.#marked.mayBeMinimumHold(expiry) ? 'guessed' : meaning;
   }
 
   /** Keys that may be meant to expire get few windows. They are not counted, because the alert would fire forever. */
@@ -684,6 +728,11 @@ export class Store implements ReportPort {
   #publish(finding: Finding | Loss): void {
     const { clock, metrics } = this.#context;
     const wallMs = clock.wallMs();
+    if (
+      finding.kind === 'ghost_holder' &&
+      this.#observed.unreleased.countedOf(finding.lock, finding.holder.owner)?.loss
+    )
+      return;
     if (finding.kind !== 'lost') {
       metrics.recordFinding(finding);
       this.#noteFinding(finding, wallMs);
@@ -736,32 +785,9 @@ export class Store implements ReportPort {
   }
 }
 
-type NamingSettings = Pick<Settings, 'store' | 'keyPrefixes' | 'resourceRules' | 'policies'>;
-
-/**
- * Creates a function that moves a lock client's events from the `default` resource to one named in the exporter's
- * settings, so that the policy of `nightly-report` covers the key `lock:nightly-report`. Clients do not know these
- * settings, so the lock is recognised by its lock id (the hash of its key). A resource that the client set itself is
- * kept.
- */
-function createResourceNamer(settings: NamingSettings) {
-  const byLock = listLocks(settings);
-  return <T extends Pick<LockEvent, 'lock' | 'resource'>>(report: T): T => {
-    const resource = report.resource === DEFAULT_RESOURCE ? byLock.get(report.lock) : undefined;
-    return resource === undefined ? report : { ...report, resource };
-  };
-}
-
-/** Resources by lock id, for each key prefix with each configured name, and for rules that name one key. */
-function listLocks(settings: NamingSettings): ReadonlyMap<string, string> {
-  const { store, keyPrefixes, resourceRules, policies } = settings;
-  const names = [...policies.keys(), ...resourceRules.map((rule) => rule.name)];
-  const classify = createResourceClassifier(resourceRules, keyPrefixes, [...policies.keys()]);
-  const byLock = new Map<string, string>();
-  const prefixed = keyPrefixes.flatMap((prefix) => names.map((name) => prefix + name));
-  for (const key of [...prefixed, ...resourceRules.map(({ pattern }) => pattern)]) {
-    const resource = classify(key);
-    if (resource !== DEFAULT_RESOURCE) byLock.set(lockId(store, key), resource);
-  }
-  return byLock;
+/** Whether watch and trace count such an event themselves, while they stand in for a client that is not heard. */
+function isShownByRedis(event: ClientEvent): boolean {
+  return (
+    'outcome' in event && ['acquired', 'contended', 'timeout', 'renewed', 'released'].includes(event.outcome)
+  );
 }

@@ -6,6 +6,7 @@ import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, NodeSet, SampledNode } from '../../redis/deployment.js';
 import type { DutyBudget } from '../../redis/duty-budget.js';
 import { readFailure, StepFailure } from '../../redis/errors.js';
+import { Info } from '../../redis/info.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import type { HeldKeyReading, HeldLock, HeldLocks } from '../client/held-keys.js';
 import type { ReadingTime } from '../keys/known-key.js';
@@ -36,7 +37,11 @@ export interface HeldSamplerOptions {
   readonly clock: Clock;
   readonly port: HeldSamplePort;
   readonly duty: DutyBudget;
+  /** False if the readings cannot make a ghost of a hold, so that other databases do not matter. Default true. */
+  readonly findsGhosts?: boolean;
 }
+
+type ServerFacts = Pick<HeldKeyReading, 'hasOtherDatabases'>;
 
 type OnReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
 
@@ -107,7 +112,15 @@ class HeldSample {
     this.#onReading = onReading;
   }
 
-  add(locks: readonly HeldLock[], { serverUs, serverId, costUs, readings }: QueryReply): void {
+  needsDatabases(locks: readonly HeldLock[]): boolean {
+    return this.#options.findsGhosts !== false && locks.some(({ isDatabaseUnknown }) => isDatabaseUnknown);
+  }
+
+  add(
+    locks: readonly HeldLock[],
+    { serverUs, serverId, costUs, readings }: QueryReply,
+    server: ServerFacts,
+  ): void {
     const { clock, port } = this.#options;
     const time = { monoMs: clock.monoMs(), serverUs };
     const reports: HeldKeyReading[] = [];
@@ -121,7 +134,7 @@ class HeldSample {
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
       // The spread comes last, because V8 creates a hidden class for each object that begins with one.
-      reports.push({ lock, resource, serverUs, serverId, ...reading });
+      reports.push({ lock, resource, serverUs, serverId, ...server, ...reading });
     }
     port.heldKeysRead(reports);
   }
@@ -146,6 +159,12 @@ async function groupByNode(
   return byNode;
 }
 
+async function readDatabases(node: SampledNode): Promise<ServerFacts> {
+  const [reply] = (await node.ask([['INFO', 'keyspace']])).replies;
+  const databases = [...(Info.of(reply)?.keysByDatabase().keys() ?? [])];
+  return databases.some((db) => db !== node.redis.settings.db) ? { hasOtherDatabases: true } : {};
+}
+
 /** Returns why the node failed, if it did. */
 async function readNode(
   node: SampledNode,
@@ -156,10 +175,12 @@ async function readNode(
   const known = node.redis.errorReason();
   try {
     if (known !== undefined) throw new StepFailure(known);
+    const server = sample.needsDatabases(locks) ? await readDatabases(node) : {};
     let at = 0;
     do {
       const some = locks.slice(at, at + KEYS_PER_QUERY);
-      sample.add(some, await node.query(some.map(({ name }) => Buffer.from(name, 'latin1'))));
+      const reply = await node.query(some.map(({ name }) => Buffer.from(name, 'latin1')));
+      sample.add(some, reply, server);
       at += KEYS_PER_QUERY;
     } while (at < locks.length);
     return undefined;

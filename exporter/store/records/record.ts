@@ -3,6 +3,7 @@ import type { Observation, Source } from '../../model/events.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
 import { ResourceHabits } from '../uses/resource-habits.js';
+import { Hearing } from './hearing.js';
 
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
@@ -10,6 +11,8 @@ const MAX_ENDS = 1000;
 const WINDOW_EVERY_MS = 600_000;
 /** After this many grants of other libraries in a row, our lock client no longer uses the resource. */
 const MAX_UNMARKED = 100;
+/** Leases of our lock client that are remembered, and the share by which two readings of one lease may differ. */
+const MARKED_LEASES = { count: 8, tolerance: 0.1 };
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** How the holds of a resource have ended, which shows `--discover` whether its keys are locks at all. */
@@ -76,6 +79,7 @@ export class ResourceRecord {
   countedMs = NEVER;
 
   readonly ends: Ends = { released: 0, expired: 0 };
+  readonly hearing = new Hearing();
   readonly habits = new ResourceHabits();
   /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
   guessedExpiryMs = NEVER;
@@ -83,7 +87,7 @@ export class ResourceRecord {
   unmatchedMs = NEVER;
   /** When a hold last used nearly all of its lease: by its library's punctual renewal, and otherwise. */
   readonly nearLeaseMs = { punctual: NEVER, other: NEVER };
-  /** Undefined until the resource has had a hold that our lock client does not report. */
+  /** Undefined until the resource has had a hold in Redis. */
   trace: TraceRecord | undefined;
   /** Wall time at which each counter that decides the verdict last rose before the exporter restarted. */
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};
@@ -93,6 +97,8 @@ export class ResourceRecord {
   #measured = { longest: longestOf(), quickest: longestOf() };
   /** Grants without a token of our lock client, since the last with one. */
   #unmarked = 0;
+  /** Leases of recent holds that our lock client has released by deleting their keys. */
+  #deletedLeasesMs: readonly number[] = [];
 
   get reportsElsewhere(): boolean {
     return this.isMarked && !this.hasClient;
@@ -110,9 +116,16 @@ export class ResourceRecord {
     this.#unmarked =
       seen.reports === 'yes' ? 0 : this.#unmarked + Number(seen.kind === 'acquire' && seen.reports === 'no');
     this.isMarked = seen.reports === 'yes' || (this.isMarked && this.#unmarked < MAX_UNMARKED);
+    if (seen.reports === 'yes' && seen.kind === 'release' && leaseMs && !this.isUsualLease(leaseMs))
+      this.#deletedLeasesMs = [...this.#deletedLeasesMs, leaseMs].slice(-MARKED_LEASES.count);
     if (seen.kind !== 'acquire' || leaseMs === undefined || serverUs - notBeforeUs > LATE_MS * 1000) return;
     this.#inverseLeases = withDuration(this.#inverseLeases, 1 / leaseMs, nowMs);
     this.shortestLeaseMs = 1 / usualMsOf(this.#inverseLeases);
+  }
+
+  /** Whether our lock client deletes keys with this TTL, which is therefore no rest of `holdAtLeastMs`. */
+  isUsualLease(leaseMs = 0): boolean {
+    return this.#deletedLeasesMs.some((one) => Math.abs(one - leaseMs) <= MARKED_LEASES.tolerance * one);
   }
 
   ended(how: 'released' | 'expired'): void {
