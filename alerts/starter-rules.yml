@@ -1735,8 +1735,8 @@ groups:
             or
             400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
             or
-            390 * group by (cluster, namespace, job, store, resource) ((up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
-              or redis_lock_verdict and on (cluster, namespace, job) (up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
+            390 * group by (cluster, namespace, job, store, resource) ((up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
+              or redis_lock_verdict and on (cluster, namespace, job) (up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
             or
             380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
             or
@@ -1805,6 +1805,6 @@ groups:
             sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[1h:1m]))
           )
           / on (cluster, namespace, job, store) group_left ()
-          count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m])
+          (count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m]) > 0)
       - record: resource:redis_lock_hot_busy_ratio:peak_hour1d
         expr: max_over_time(resource:redis_lock_hot_busy_ratio:avg1h[1410m])

@@ -24,7 +24,7 @@ export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
     ...failureRules(),
     ...eventRules(),
     ...leaseRules(),
-    verdictRule(),
+    verdictRule(job),
     {
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
@@ -140,6 +140,6 @@ function peakHours(hour: number, day: string): RecordingRule[] {
   const minutes = `[${duration(hour)}:${duration(hour / 60)}]`;
   const held = `sum by (${RESOURCE}, lock) (sum_over_time(redis_lock_hot_busy_ratio${minutes}))`;
   const monitored = `count_over_time(group by (${STORE}) (redis_lock_store_info)${minutes})`;
-  const busyLock = `max by (${RESOURCE}) (\n  ${held}\n)\n/ on (${STORE}) group_left ()\n${monitored}`;
+  const busyLock = `max by (${RESOURCE}) (\n  ${held}\n)\n/ on (${STORE}) group_left ()\n(${monitored} > 0)`;
   return [...peak('busy', rates('hold_seconds_sum', hour)), ...peak('hot_busy_ratio', busyLock)];
 }

@@ -5,15 +5,15 @@ import {
   type ReasonRow,
   VERDICT_RULE,
 } from '../../exporter/model/reasons.js';
-import { counted, indent, JOB, RESOURCE, STORE } from './promql.js';
+import { counted, EXPORTERS_ONLY, indent, JOB, RESOURCE, STORE } from './promql.js';
 import type { RecordingRule } from './rule.js';
 
 const VERDICT = 'redis_lock_verdict';
 const TARGET = `${JOB}, instance`;
 
 /** The most urgent reason of each resource: from the verdicts of its exporters, and from what only Prometheus knows. */
-export function verdictRule(): RecordingRule {
-  const parts = [...ofExporters(), ...ofPrometheus()];
+export function verdictRule(job: string): RecordingRule {
+  const parts = [...ofExporters(), ...ofPrometheus(job)];
   return { record: VERDICT_RULE, expr: `max by (${RESOURCE}) (\n  ${indent(parts.join('\nor\n'))}\n)` };
 }
 
@@ -29,9 +29,9 @@ function ofExporters(): string[] {
 }
 
 /** The most urgent first, because `or` keeps the first of two series with the same labels. */
-function ofPrometheus(): string[] {
+function ofPrometheus(job: string): string[] {
   const ranked = ({ rank }: ReasonRow, when: string) => `${rank} * group by (${RESOURCE}) (${when})`;
-  const down = `(up == 0 and on (${TARGET}) last_over_time(redis_lock_exporter_build_info[1d]))`;
+  const down = `(up{job="${job}",${EXPORTERS_ONLY}} == 0 and on (${TARGET}) last_over_time(redis_lock_exporter_build_info[1d]))`;
   return [
     // Also the losses that an application counts itself, or whose exporter is gone.
     ranked(REASONS.lost, `increase(redis_lock_${counted('lost')}[15m]) > 0`),

@@ -1,5 +1,13 @@
 import { busyLocks, growing, lastDays } from './capacity-history.js';
-import { BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, quantileShown, sumBy } from './expressions.js';
+import {
+  anyOf,
+  BY_RESOURCE,
+  increaseShown,
+  maxBy,
+  ONE_RESOURCE,
+  quantileShown,
+  sumBy,
+} from './expressions.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
 import { counts, type FamilyName, family, lookup, recorded } from './metrics.js';
@@ -111,16 +119,19 @@ function headroom(): PanelSource {
   const now = acquires(BY_RESOURCE);
   const before = acquires(BY_RESOURCE, ' offset 7d');
   const hours = recorded('resource:redis_lock_hot_busy_ratio:avg1h');
-  const peak = maxBy(BY_RESOURCE, everMutexesOfTeam(`max_over_time(${hours}[$__range])`));
+  // The running hour is not recorded yet, so the mean may be higher.
+  const peak = maxBy(
+    BY_RESOURCE,
+    anyOf(everMutexesOfTeam(`max_over_time(${hours}[$__range])`), busy(BY_RESOURCE)),
+  );
   return table({
     title: 'Headroom and growth by resource',
     description:
-      'Good: more headroom than growth. Busy is the share of the time shown in which the resource’s busiest lock was held. Headroom is what it left in its busiest hour; with 30 % left, 1.4 × more is all there is. “–”: a leader, or none of its locks was among the ten hottest. Growth compares the last seven days with the seven before, whatever time is shown.',
+      'Good: more headroom than growth. Busy is the share of the time shown in which the resource’s busiest lock was held. Headroom is what it left in its busiest full hour, or on average if that is less; with 30 % left, 1.4 × more is all there is. “–”: a leader, or none of its locks was among the ten hottest. Growth compares the last seven days with the seven before, whatever time is shown.',
     noData: NOTHING.traffic,
     width: 24,
     height: 7,
     rows: ['resource', 'store'],
-    widths: { 'Headroom in the peak hour': 210 },
     links: [RESOURCE_LINK],
     columns: [
       {
@@ -132,11 +143,11 @@ function headroom(): PanelSource {
         due: 'minutes',
       },
       {
-        title: 'Headroom in the peak hour',
+        title: 'Least headroom',
         unit: 'percentunit',
         decimals: 0,
         expr: `1 - clamp_max(${peak}, 1)`,
-        due: 'daily',
+        due: 'minutes',
       },
       { title: 'Acquires in 7 days', unit: 'locale', decimals: 0, expr: now },
       { title: '7 days before', unit: 'locale', decimals: 0, expr: before, due: 'weeks' },

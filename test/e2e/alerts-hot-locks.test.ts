@@ -108,6 +108,7 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   expect(await one('Skew of the whole store', { store: 'hot' })).toBeCloseTo(150 / attempts, 9);
   const byResource = await readTable('Headroom and growth by resource', 'resource', askHot);
   expect(byResource.Busy?.get('till')).toBeCloseTo(till, 6);
+  expect(byResource['Least headroom']?.get('till')).toBeCloseTo(1 - till, 6);
   // A leader is always held, and is not a busy lock.
   expect([byResource.Busy?.has('throne'), byColumn.Busy?.size]).toEqual([false, HOT.length - 1]);
 

@@ -69,7 +69,7 @@ describe('jsonText', () => {
 });
 
 it.each([
-  ['daily', /1[dh]\{/],
+  ['daily', /1d\{/],
   ['weeks', /offset 7d/],
 ] as const)('queries that are due %s ask for %s', (due, asks) => {
   const queries = listQueries().filter((query) => query.due === due);

@@ -10,7 +10,7 @@ const ALWAYS = '1x20';
 const ONCE = '0x9 1x10';
 const UNTIL_HALFWAY = '1x10 stale';
 
-const target = (instance: string) => `job="locks", instance="${instance}"`;
+const target = (instance: string) => `job="redis-lock", instance="${instance}"`;
 const lock = (instance = 'a', resource = 'stock') =>
   `${target(instance)}, store="default", resource="${resource}"`;
 const one = (name: string, labels: string, values = ALWAYS) => ({

@@ -61,6 +61,6 @@ groups:
             sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[1h:1m]))
           )
           / on (cluster, namespace, job, store) group_left ()
-          count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m])
+          (count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m]) > 0)
       - record: resource:redis_lock_hot_busy_ratio:peak_hour1d
         expr: max_over_time(resource:redis_lock_hot_busy_ratio:avg1h[1410m])

@@ -92,8 +92,8 @@ groups:
             or
             400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
             or
-            390 * group by (cluster, namespace, job, store, resource) ((up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
-              or redis_lock_verdict and on (cluster, namespace, job) (up == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
+            390 * group by (cluster, namespace, job, store, resource) ((up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
+              or redis_lock_verdict and on (cluster, namespace, job) (up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
             or
             380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
             or

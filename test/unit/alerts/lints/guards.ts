@@ -31,7 +31,10 @@ function division(name: string, expr: string): string[] {
     .filter(({ op }) => op === '/');
   return divisions.flatMap(({ left, right }) => [
     ...(/> 0\s*\)$/.test(right) ? [] : [`${name}: a divisor may be 0`]),
-    ...(isFilled(left) || names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
+    // A lock that is not among the hottest has no known busy share, so 0 would be wrong.
+    ...(isFilled(left) ||
+    names(left).join() === 'redis_lock_hot_busy_ratio' ||
+    names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
       ? []
       : [`${name}: the numerator may lack its series`]),
   ]);
