@@ -26,7 +26,7 @@ interface AnnotationSource {
 /** Events that are marked on every graph. */
 export const ANNOTATIONS: readonly AnnotationSource[] = [
   {
-    name: 'Pages',
+    name: 'Mark pages',
     // One region however many fire: in an incident a region for each would drown the graphs in red.
     expr: `max(${unlessOtherTeam(alerts('page="true"'))})`,
     colour: COLOURS.bad,
@@ -64,7 +64,7 @@ export function annotations(): readonly PromAnnotation[] {
     datasource: DATA_SOURCE,
     enable: true,
     // The other switches would take a further line of the first screen.
-    hide: source.name !== 'Pages',
+    hide: source.name !== 'Mark pages',
     iconColor: source.colour,
     target: {
       refId: 'Anno',

@@ -89,9 +89,19 @@ function lineColour({ judged, shades = 'line' }: GraphWords) {
   return { color: { mode: 'shades', fixedColor: COLOURS[shades] } as const };
 }
 
+/** A grey line must not cover one that shows trouble. */
+const DOTTED = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [2, 6] } };
+
 function queryColours(queries: readonly QuerySource[]): FieldOverride[] {
   return queries.flatMap(({ meaning }, index) =>
-    meaning ? [{ matcher: { id: 'byFrameRefID', options: refId(index) }, properties: [fixed(meaning)] }] : [],
+    meaning
+      ? [
+          {
+            matcher: { id: 'byFrameRefID', options: refId(index) },
+            properties: [fixed(meaning), ...(meaning === 'unknown' ? [DOTTED] : [])],
+          },
+        ]
+      : [],
   );
 }
 

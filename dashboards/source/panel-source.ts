@@ -4,7 +4,7 @@ import type { Meaning } from './meaning.js';
 
 /**
  * When a query must give data. `alive`: whenever an exporter is scraped; `load`: once clients take locks; `trouble`:
- * only when something is wrong that the demo does not show; `minutes`: after
+ * only in a state that the demo does not always show; `minutes`: after
  * a few full minutes of load; `daily`: with the daily recording rules; `weeks`: when there is data of the week before.
  */
 export type Due = 'alive' | 'load' | 'trouble' | 'minutes' | 'daily' | 'weeks';

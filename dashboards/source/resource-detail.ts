@@ -87,7 +87,7 @@ function facts(): PanelSource[] {
         'Good: about as long as the work takes. A lower bound. Leaders and throttles are left out.',
       noData: 'No mutex seen held',
       unit: 's',
-      queries: [{ expr: maxBy([], family('oldest_mutex_hold_seconds')) }],
+      queries: [{ expr: maxBy([], family('oldest_mutex_hold_seconds')), due: 'trouble' }],
     }),
   ];
 }
