@@ -9,9 +9,6 @@ export const NAMED = '{{resource}} ({{store}})';
 /** Reasons that are a failure of service. */
 export const FAILED = matchersOf(COUNTS.failedCalls).join(', ');
 
-/** Losses that were not given up on purpose by a hold's own limit. */
-export const UNWANTED = matchersOf(COUNTS.lost).join(', ');
-
 /** 1 or 0 for each target that was an exporter within a day. Applications may be scraped under the same job. */
 export function exporterTargets(): string {
   return `${target('up')} and on (cluster, namespace, job, instance) last_over_time(${lookup('exporter_build_info')}[1d])`;

@@ -11,7 +11,7 @@ const AT_TARGET = [...ONE_RESOURCE, 'instance'];
  * The whole number of events in each series. A rate would spread one event over several bars, so a bar is the counter's
  * step; `increase` stands in where the counter began, ended or was reset within the bar.
  */
-function events(name: CountName, period: Period): string {
+export function events(name: CountName, period: Period): string {
   const [metric] = COUNTS[name].metrics;
   const counter = family(metric, ...matchersOf(COUNTS[name]));
   if (period === 'shown') return `round(${increaseShown(counter)})`;

@@ -1,5 +1,6 @@
-import { FAILED, NAMED, UNWANTED } from './common-queries.js';
-import { maxBy, ONE_RESOURCE, perBar, rate, sumBy } from './expressions.js';
+import { FAILED, NAMED } from './common-queries.js';
+import { events } from './counts.js';
+import { maxBy, ONE_RESOURCE, rate, sumBy } from './expressions.js';
 import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
@@ -94,7 +95,7 @@ function ofClient(): Section {
         description:
           'Good: no bars. The lost locks that another caller was granted before the work ended. Follow the runbook of RedisLockOverlap.',
         noData: NOTHING.client,
-        queries: [{ legend: NAMED, expr: ofTeam(sumBy(ONE_RESOURCE, perBar(family('overlaps_total')))) }],
+        queries: [{ legend: NAMED, expr: ofTeam(sumBy(ONE_RESOURCE, events('overlaps', 'bar'))) }],
       }),
       timeseries({
         ...bars,
@@ -105,7 +106,7 @@ function ofClient(): Section {
         queries: [
           {
             legend: '{{instance}}',
-            expr: sumBy(['instance'], ofTeam(perBar(family('lost_total', UNWANTED)))),
+            expr: sumBy(['instance'], ofTeam(events('lost', 'bar'))),
           },
         ],
       }),

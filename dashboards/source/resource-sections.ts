@@ -1,4 +1,5 @@
 import { attempts, NAMED } from './common-queries.js';
+import { events } from './counts.js';
 import {
   BY_RESOURCE,
   increase,
@@ -135,11 +136,10 @@ export function ofClient(): Section {
         ...bars,
         title: 'Lost by detection',
         description:
-          'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction. max_hold: given up on purpose.',
+          'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction.',
         noData: NOTHING.traffic,
         shades: 'bad',
-        meanings: { deadline: 'warn', max_hold: 'unknown' },
-        queries: [{ legend: '{{detected_by}}', expr: sumBy(['detected_by'], perBar(family('lost_total'))) }],
+        queries: [{ legend: '{{detected_by}}', expr: sumBy(['detected_by'], events('lost', 'bar')) }],
       }),
       timeseries({
         ...bars,

@@ -40,7 +40,7 @@ export function troubleTile(): PanelSource {
     title: 'Where, and why?',
     description:
       'Good: none. The three most urgent resources that are not known to be safe. Click one for its details and the next step.',
-    noData: 'No trouble seen',
+    noData: 'No resource to name',
     unit: 'none',
     width: 9,
     words: CAUSES,

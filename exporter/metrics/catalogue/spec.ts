@@ -67,7 +67,8 @@ export const METRIC_PREFIX = 'redis_lock_';
 
 /**
  * Unit of a value. `seconds`: a duration; `timestamp_seconds`: seconds since the epoch; `ratio`: a share, which may
- * exceed 1; `boolean`: 0 or 1; `info`: always 1, the facts are in the labels; `count`: a number of things.
+ * exceed 1; `boolean`: 0 or 1; `info`: always 1, the facts are in the labels; `count`: a number of things;
+ * `rank`: a larger value is more urgent.
  */
 export type Unit =
   | 'seconds'
