@@ -1,5 +1,5 @@
 import { attempts, busyNow, NAMED } from './common-queries.js';
-import { BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
 import { counts, family, recorded, sums } from './metrics.js';
@@ -14,19 +14,23 @@ export function busyLocks(): Section {
   const unmet = 'reason=~"contended|wait_limit|deadline"';
   const mean = (name: string) =>
     `${sumBy(ONE_RESOURCE, rate(sums(name)))}\n  / (${sumBy(ONE_RESOURCE, rate(counts(name)))} > 0)`;
+  const mutexes = family('resource_info', 'team=~"$team"', 'kind=~"mutex|try"');
   const graph = { width: 12, noData: NOTHING.traffic } as const;
   return {
     title: 'How busy are they?',
     panels: [
       timeseries({
         ...graph,
-        title: 'Busy share of the hottest lock',
+        title: 'Busy share of the hottest lock, at least',
         description:
-          'Good: below 70 %. Share of each minute in which the hottest lock of a resource was held. Near 100 % it is a queue: split the lock, or shorten the work.',
+          'Good: below 70 %. Share of each minute in which the hottest lock of a resource was held; 0 while it is not among the ten hottest. Near 100 % it is a queue: split the lock, or shorten the work.',
         unit: 'percentunit',
         softMax: 1,
         steps: BUSY,
-        queries: [{ legend: NAMED, expr: busyNow(), due: 'minutes' }],
+        byMean: true,
+        queries: [
+          { legend: NAMED, expr: anyOf(busyNow(), `0 * ${maxBy(BY_RESOURCE, mutexes)}`), due: 'minutes' },
+        ],
       }),
       timeseries({
         ...graph,

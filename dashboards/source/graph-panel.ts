@@ -16,6 +16,8 @@ interface GraphWords extends WithQueries {
   readonly timeFrom?: string;
   /** Each of many lines has the colour of its largest value by `steps`, so that the culprit stands out. */
   readonly judged?: boolean;
+  /** The legend begins with the largest mean, and not with the largest value. */
+  readonly byMean?: boolean;
   /** All lines mean the same, and have shades of its colour. Default: blue. */
   readonly shades?: Meaning;
   /** Colours of lines by their names. */
@@ -48,12 +50,10 @@ export function timeseries(words: GraphWords): PanelSource {
       targets: targets(words.queries, { instant: false, format: 'time_series' }),
       options: {
         legend: {
-          calcs: words.bars ? ['sum'] : words.width < WIDE ? ['max'] : ['lastNotNull', 'max'],
+          ...legendOrder(words),
           displayMode: 'table',
           placement: 'bottom',
           showLegend: true,
-          // Grafana's names of the calculations, not their ids.
-          sortBy: words.bars ? 'Total' : 'Max',
           sortDesc: true,
         },
         tooltip: { mode: words.judged ? 'single' : 'multi', sort: 'desc' },
@@ -82,6 +82,13 @@ export function timeseries(words: GraphWords): PanelSource {
       },
     },
   };
+}
+
+/** `sortBy` takes Grafana's name of a calculation, not its id. */
+function legendOrder({ bars, byMean, width }: GraphWords): { calcs: string[]; sortBy: string } {
+  if (bars) return { calcs: ['sum'], sortBy: 'Total' };
+  if (byMean) return { calcs: ['mean', 'max'], sortBy: 'Mean' };
+  return { calcs: width < WIDE ? ['max'] : ['lastNotNull', 'max'], sortBy: 'Max' };
 }
 
 function lineColour({ judged, shades = 'line' }: GraphWords) {
