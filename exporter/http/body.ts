@@ -101,7 +101,7 @@ function parseJson(bytes: Buffer): unknown {
 }
 
 function tooLarge(maxBytes: number): RequestRefused {
-  const message = `The body is larger than ${maxBytes} bytes, after inflation: send fewer events in one batch`;
+  const message = `The body is larger than ${maxBytes} bytes, after inflation: send less, such as fewer events in one batch`;
   return new RequestRefused('too_large', message);
 }
 

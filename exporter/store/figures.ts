@@ -108,12 +108,15 @@ export class CountHistory {
 
   figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
     const { store, coverage } = this.#context;
-    return coverage.shown().map(([resource, { sources = [], reportsElsewhere, watchedSinceMs = nowMs }]) => {
+    return coverage.shown().map(([resource, record]) => {
+      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing } = record;
       const steps = allSteps.get(resource) ?? [];
       return {
         ...{ store, resource, sources, reportsElsewhere, periodMs },
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
+        // Renewals are left to the exporter that the lock client reports to.
+        ...(reportsElsewhere && !hearing.standsIn && { renewals: sumOf(steps, 'renewals') || null }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(
           ({ holds = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [

@@ -89,7 +89,10 @@ export function judgeStore(all: VerdictInput): Verdict {
     : [
         ...resources.flatMap((one) => sourceReason(one, input) ?? []),
         ...otherDatabaseReasons(input),
-        ...emptyReasons(input),
+        // A resource may be known only from the loss that an application has posted.
+        ...(found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined
+          ? []
+          : emptyReasons(input)),
       ];
   const troubled = troubles.map(
     ({ kind, statement, advice, resource }): Reason => ({

@@ -41,6 +41,7 @@ interface Unmeasured {
 
 const WATCH: Unmeasured = { needs: '--sample-mode watch', ifWatched: 'change notifications for these keys' };
 const CLIENT: Unmeasured = { needs: 'the lock client' };
+const REPORTS: Unmeasured = { needs: 'the reports of the lock client' };
 const FULL_TRACE: Unmeasured = {
   needs: '--trace auto',
   ifTraced: 'a call while the trace runs all the time',
@@ -212,13 +213,14 @@ function leaseCell({ leaseUseP99, holds, expired }: ResourceFigures): Html | Unm
   return figure(`≤ ${percent(atMost)}`, basis, above >= TROUBLE_LIMITS.nearLease && 'warn');
 }
 
-function renewalsCell({ renewals, periodMs }: ResourceFigures): Html | Unmeasured {
-  if (renewals === null) return WATCH;
+function renewalsCell({ renewals, periodMs, reportsElsewhere }: ResourceFigures): Html | Unmeasured {
+  if (renewals === null) return reportsElsewhere ? REPORTS : WATCH;
   const perMinute = (renewals * 60_000) / Math.max(1000, periodMs);
   return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'), renewals > 0 && 'per minute');
 }
 
-function failedCell({ calls, failedCalls, sources }: ResourceFigures): Html | Unmeasured {
+function failedCell({ calls, failedCalls, sources, reportsElsewhere }: ResourceFigures): Html | Unmeasured {
+  if (calls === null && reportsElsewhere) return REPORTS;
   if (calls === null) return sources.includes('trace_always') ? CLIENT : FULL_TRACE;
   if (calls === 0) return dash('no calls');
   return figure(percentText((failedCalls ?? 0) / calls), `of ${amount(calls, 'call')}`);

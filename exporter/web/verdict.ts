@@ -126,11 +126,14 @@ function basisText({ resources: all, stores, verdict }: Scene): Html {
   const isTraced = ({ sources }: ResourceFigures) =>
     sources.includes('trace_always') && !sources.includes('client');
   const traced = resources.filter(isTraced).length;
-  const watched = resources.length - reported - traced;
+  const elsewhere = resources.filter((one) => one.reportsElsewhere && !isTraced(one)).length;
+  const watched = resources.length - reported - traced - elsewhere;
   const basis = [
     reported > 0 && `${amount(reported, 'resource')} reported by the lock client`,
     traced > 0 && `${amount(traced, 'resource')} traced`,
     watched > 0 && `${amount(watched, 'resource')} monitored without the trace`,
+    elsewhere > 0 &&
+      `${amount(elsewhere, 'resource')} of a lock client, whose holds are checked but not counted here`,
   ].filter(Boolean);
   return html`This rests on ${amount(
     sumBy(resources, (one) => one.holds ?? 0),

@@ -51,7 +51,7 @@ function bench(others = 'some') {
     return series.length === 0 ? undefined : series.reduce((sum, [, value]) => sum + value, 0);
   };
   const kinds = () => answers.findings().findings.map(({ kind }) => kind);
-  return { clock, watch, trace, report, wait, steps, total, kinds };
+  return { clock, watch, trace, report, wait, steps, total, kinds, answers };
 }
 
 describe('a late release of our client is one loss and one finding', () => {
@@ -99,7 +99,7 @@ it.each([
   ['none', 1],
   ['some', undefined],
 ])('with %s other exporters, the holds of a client that is not heard count as %s', async (others, count) => {
-  const { clock, watch, wait, total, trace, report } = bench(others);
+  const { clock, watch, wait, total, trace, report, answers } = bench(others);
   Object.assign(trace, { mode: 'off', sinceUs: undefined });
   for (const pauseMs of [30_000, 1000]) {
     watch(KEY, held(1000));
@@ -108,6 +108,7 @@ it.each([
     await wait(pauseMs);
   }
   expect(await total('hold_seconds_count')).toBe(count);
+  expect(answers.resources()).toMatchObject([{ renewals: count ? 0 : null }]);
   report(release({ ...HOLD, outcome: 'released', lost: false, atMs: clock.wallMs() - 1000 }));
   expect(await total('hold_seconds_count')).toBe(1);
 });

@@ -164,6 +164,13 @@ it.each([
   expect(store.findings.shown()).toMatchObject([{ kind: 'lost', source: 'watch', hold: { sinceUs } }]);
 });
 
+it('does not doubt the name of a resource that is known only from a report', async () => {
+  const { report, result, answers } = await start();
+  report({ key: 'lock:pay:1' });
+  await result();
+  expect(answers().verdict('pay').reasons).toMatchObject([{ answer: 'unsafe', code: 'lost' }]);
+});
+
 it('does not blame the lease for a loss within it', async () => {
   const { report, result } = await start();
   report({ holdMs: 500, leaseMs: 2000 });
