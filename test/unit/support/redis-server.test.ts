@@ -62,7 +62,7 @@ describe('startRedis', () => {
   it('stands still between pause() and resume()', async () => {
     const server = await redis();
     const client = server.client({ commandTimeout: 50 });
-    await client.set('a', '1');
+    await waitFor(() => client.set('a', '1'), { what: 'the server to answer in time' });
     await server.pause();
     await expect(client.get('a')).rejects.toThrow('Command timed out');
     await server.resume();
