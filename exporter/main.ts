@@ -23,6 +23,7 @@ import { createMetrics } from './metrics/metrics.js';
 import { MESSAGES } from './model/log.js';
 import { sleep } from './model/sleep.js';
 import { CONNECTION_NAME } from './redis/connection-options.js';
+import { LatestInfos } from './redis/info-reader.js';
 import { Ingest } from './sources/client/ingest.js';
 import type { Surroundings } from './sources/redis-sources.js';
 import { statusOfStores } from './store/status.js';
@@ -87,7 +88,13 @@ export function createParts(
   const metrics = createMetrics({ clock, version, firstIncrementHoldMs, processMetrics });
   const epoch = randomUUID();
   const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
-  const stores = new Stores({ ...context, metrics, onInternalError, connectionName });
+  const stores = new Stores({
+    ...context,
+    metrics,
+    onInternalError,
+    connectionName,
+    latestInfos: new LatestInfos(),
+  });
   const ingest = new Ingest({
     epoch,
     clock,

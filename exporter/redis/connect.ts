@@ -1,7 +1,7 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import { type CommandGroup, loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import { OPTIONS } from '../config/options.js';
-import { writeRedisAddress } from '../config/redis-url.js';
+import { serverKey, writeRedisAddress } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
 import type { Log } from '../model/log.js';
 import type { ReadFile } from '../model/read-file.js';
@@ -12,6 +12,7 @@ import type { ConnectionSettings, IgnoredLogin, ServerAddress } from './connecti
 import { type ConnectedNode, createNode, type Deployment, type Listen, singleServer } from './deployment.js';
 import { readFailure, redisReasonOf } from './errors.js';
 import { failureHint } from './failure-hint.js';
+import type { LatestInfos } from './info-reader.js';
 import { redisLogin } from './login.js';
 import { followingAddress } from './moving-address.js';
 
@@ -35,6 +36,8 @@ export interface ConnectionContext {
   readonly connector?: Connector;
   /** Name of the connections in CLIENT LIST, by which exporters recognise each other. */
   readonly connectionName?: string | undefined;
+  /** Default: each connection reads INFO for itself. */
+  readonly latestInfos?: LatestInfos;
 }
 
 interface ConnectedRedis {
@@ -71,7 +74,7 @@ function connectDeployment(
   context: ConnectionContext,
   onError: (error: Error) => void,
 ): Deployment {
-  const { clock, random, readFile, connector = SOCKETS } = context;
+  const { clock, random, readFile, latestInfos: latest, connector = SOCKETS } = context;
   const login = redisLogin(settings, readFile);
   const scripts = loadSamplingScripts();
   const onIgnoredLogin = ignoredLoginLog(context.log, settings);
@@ -86,7 +89,8 @@ function connectDeployment(
     const connection = { ...login, address, readOnly, clock, random, name: context.connectionName };
     const redis = connector.commands({ ...connection, onError, onIgnoredLogin, onNewLogin });
     const listen: Listen = (handlers) => connector.changes(connection, handlers);
-    return createNode(name, redis, scripts, clock, { ...options, listen });
+    const sharing = latest && { latest, address: `${serverKey(settings.redisUrl)} ${name}` };
+    return createNode(name, redis, scripts, clock, { ...options, listen, sharing });
   };
   const { address } = settings.redisUrl;
   const fromReplica = settings.sampleFrom === 'replica';

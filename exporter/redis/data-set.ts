@@ -2,6 +2,7 @@ import { MS_PER_SECOND } from '../model/basics.js';
 import type { BatchCommand, SampleRedis } from './connection.js';
 import { redisReasonOf, StepFailure } from './errors.js';
 import { Info } from './info.js';
+import type { InfoReader } from './info-reader.js';
 
 /** A server's position in a history of writes, which a master shares with its replicas. Offsets count bytes. */
 export interface Replication {
@@ -35,20 +36,23 @@ export interface DataSet {
   readonly connection: number;
 }
 
-/** Identifies the current data set of a server. Rejects only with {@link StepFailure}. */
-export type ReadDataSet = () => Promise<DataSet>;
+/** Identifies the data set of a server. Rejects only with {@link StepFailure}. @param maxAgeMs see {@link InfoReader.read} */
+export type ReadDataSet = (maxAgeMs?: number) => Promise<DataSet>;
 
 /** One section per call, because servers before version 7 accept only one. */
 const infoCommand = (section: string): BatchCommand => ['INFO', section];
-const SECTIONS = ['server', 'replication', 'commandstats', 'keyspace', 'stats', 'memory'].map(infoCommand);
 
-/** Each read is one cheap round trip. @param db number of the database that is sampled */
-export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>, db: number): ReadDataSet {
-  return async () => {
+/** @param db number of the database that is sampled */
+export function dataSetReader(
+  redis: Pick<SampleRedis, 'connections'>,
+  reader: InfoReader,
+  db: number,
+): ReadDataSet {
+  return async (maxAgeMs) => {
     const connection = redis.connections();
-    const replies = await redis.batch(SECTIONS);
-    failIfUnavailable(replies);
-    if (!replies.every(Buffer.isBuffer))
+    const { info, error } = await reader.read(maxAgeMs);
+    failIfUnavailable([error]);
+    if (info === undefined)
       return {
         name: null,
         fullFlushes: 0,
@@ -58,7 +62,6 @@ export function dataSetReader(redis: Pick<SampleRedis, 'batch' | 'connections'>,
         evicted: undefined,
         connection,
       };
-    const info = new Info(replies.join('\n'));
     const data = {
       name: nameOf(info),
       replication: replicationOf(info),

@@ -6,6 +6,7 @@ import type { HostPort } from './connection-options.js';
 import { dataSetReader, type ReadDataSet } from './data-set.js';
 import { refusalText } from './errors.js';
 import { type ReadServerInfo, serverInfoReader } from './info.js';
+import { InfoReader, type InfoSharing } from './info-reader.js';
 import { createCommandQueries } from './plain-queries.js';
 import { createFallback, createScriptQueries, type Queries, RefusedCommands } from './queries.js';
 
@@ -18,6 +19,7 @@ export interface SampledNode extends Queries {
     CommandConnection,
     'errorReason' | 'explain' | 'untilReady' | 'connections' | 'reconnect' | 'keepOpen' | 'batch' | 'settings'
   >;
+  readonly info: InfoReader;
   readonly readDataSet: ReadDataSet;
   readonly readServerInfo: ReadServerInfo;
   readonly listen: Listen;
@@ -94,6 +96,7 @@ export interface NodeOptions {
   readonly onRefused?: (group: CommandGroup) => void;
   /** Needed only for the watch. */
   readonly listen?: Listen;
+  readonly sharing?: InfoSharing | undefined;
 }
 
 /** Creates a node that queries by script, and falls back to plain commands if the server refuses scripts. */
@@ -102,10 +105,18 @@ export function createNode(
   redis: CommandConnection,
   scripts: SamplingScripts,
   clock: Clock,
-  { db = 0, commands = 'auto', onFallback = () => {}, onRefused, listen = cannotListen }: NodeOptions = {},
+  {
+    db = 0,
+    commands = 'auto',
+    onFallback = () => {},
+    onRefused,
+    listen = cannotListen,
+    sharing,
+  }: NodeOptions = {},
 ): ConnectedNode {
   const readServerInfo = serverInfoReader(redis);
-  const node = { name, db, redis, readDataSet: dataSetReader(redis, db), readServerInfo, listen };
+  const info = new InfoReader(redis, clock, sharing);
+  const node = { name, db, redis, info, readDataSet: dataSetReader(redis, info, db), readServerInfo, listen };
   const refused = new RefusedCommands(redis, onRefused);
   const byCommands = createCommandQueries(redis, clock, readServerInfo, refused);
   if (commands === 'plain') return { ...node, ...byCommands };

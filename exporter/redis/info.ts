@@ -8,7 +8,7 @@ export class Info {
   readonly #text: string;
 
   constructor(text: string) {
-    this.#text = text;
+    this.#text = `\n${text}`;
   }
 
   /** Undefined unless the reply is text, as when the server refuses INFO. */
@@ -34,7 +34,7 @@ export class Info {
 
   /** Whether the server shows the calls of any command. Section `commandstats`. */
   get hasCalls(): boolean {
-    return this.#find('(cmdstat_)') !== undefined;
+    return this.#text.includes('\ncmdstat_');
   }
 
   /**
@@ -48,33 +48,33 @@ export class Info {
 
   /** A field whose value is one short word. */
   id(name: string): string | undefined {
-    return this.#find(`${name}:([\\w-]{1,40})\\r?$`);
+    return this.#find(name, /^([\w-]{1,40})\r?$/);
   }
 
   number(name: string): number | undefined {
-    const value = this.#find(`${name}:([\\d.]+)`);
+    const value = this.#find(name, /^([\d.]+)/);
     return value === undefined ? undefined : Number(value);
   }
 
   /** The first two parts of a version, such as 7.2. Section `server`. */
   version(name: string): number | undefined {
-    const value = this.#find(`${name}:(\\d+\\.\\d+)`);
+    const value = this.#find(name, /^(\d+\.\d+)/);
     return value === undefined ? undefined : Number(value);
   }
 
   /** Calls of a command since the start. Section `commandstats`. @param command in lower case */
   calls(command: string): number {
-    return Number(this.#find(`cmdstat_${command}:calls=(\\d+)`) ?? 0);
+    return Number(this.#find(`cmdstat_${command}`, /^calls=(\d+)/) ?? 0);
   }
 
   /** Calls of a command that the server has refused without running them. Section `commandstats`. */
   rejectedCalls(command: string): number {
-    return Number(this.#find(`cmdstat_${command}:.*rejected_calls=(\\d+)`) ?? 0);
+    return Number(this.#find(`cmdstat_${command}`, /rejected_calls=(\d+)/) ?? 0);
   }
 
   /** Replies with this error code since the start; always 0 before Redis 6.2. Section `errorstats`. */
   errors(code: string): number {
-    return Number(this.#find(`errorstat_${code}:count=(\\d+)`) ?? 0);
+    return Number(this.#find(`errorstat_${code}`, /^count=(\d+)/) ?? 0);
   }
 
   /** Number of keys in each database that has any. Section `keyspace`. */
@@ -89,8 +89,17 @@ export class Info {
     return sumBy(lines, ([, , expires]) => Number(expires)) / sumBy(lines, ([, keys]) => Number(keys)) || 0;
   }
 
-  #find(line: string): string | undefined {
-    return new RegExp(`^${line}`, 'm').exec(this.#text)?.[1];
+  /** @param name in lower case */
+  hasSection(name: string): boolean {
+    return new RegExp(`\n# ${name}`, 'i').test(this.#text);
+  }
+
+  #find(name: string, value: RegExp): string | undefined {
+    const label = `\n${name}:`;
+    const at = this.#text.indexOf(label);
+    if (at < 0) return undefined;
+    const end = this.#text.indexOf('\n', at + 1);
+    return value.exec(this.#text.slice(at + label.length, end < 0 ? undefined : end))?.[1];
   }
 }
 

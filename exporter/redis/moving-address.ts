@@ -21,8 +21,8 @@ export function followingAddress(
   const askAfter = (pauseMs: number) => {
     next = { atMs: clock.monoMs() + pauseMs, pauseMs };
   };
-  const readDataSet = async () => {
-    const data = await node.readDataSet();
+  const readDataSet = async (maxAgeMs?: number) => {
+    const data = await node.readDataSet(maxAgeMs);
     if (!data.isReplica) next = undefined;
     else if (next === undefined) askAfter(PAUSE_MS.first);
     else if (clock.monoMs() >= next.atMs) {

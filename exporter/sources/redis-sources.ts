@@ -40,6 +40,11 @@ export interface SourcePorts {
   readonly shortestLeaseMs: (resource: string) => number | undefined;
   /** Whether a lock of this library was seen. */
   readonly usesLibrary: (id: string) => boolean;
+  /**
+   * Whether a page may depend on the exact time of a grant, and of the connections around it. That is so for each lock
+   * whose late holder the open trace would not recognise. Default: always.
+   */
+  readonly needsCloseTiming?: () => boolean;
   /** Counts an entry for which a table had no room. */
   readonly countDropped: (table: 'interrupted' | 'connections') => void;
 }
@@ -94,7 +99,7 @@ export interface RedisSources {
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
   const connectionName = context.connectionName && nameWithWork(context.connectionName, settings);
   const { deployment, lastError } = connectRedis(settings, { ...context, connectionName });
-  const { clock, log, onInternalError, heldKeys } = context;
+  const { clock, log, onInternalError, heldKeys, needsCloseTiming = () => true } = context;
   const selection = new LiveSelection(selectionOf(settings));
   const { recognizer, patterns, lockKeys } = selection;
   const unused = new UnusedKeys(settings.sampleMode === 'held' ? NO_KEYS : settings, {
@@ -111,7 +116,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   });
   const server = context.servers.join(settings, clock);
   const keys = context.servers.keys.join(() => view.size, settings.sampleMaxKeys);
-  const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError };
+  const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError, needsCloseTiming };
 
   const sweep: Sweeping = makeSweep(settings, {
     ...context,

@@ -92,10 +92,15 @@ export function msToMultiple(nowMs: number, intervalMs: number): number {
   return intervalMs - (Math.floor(nowMs) % intervalMs);
 }
 
-/** Ticks at a fixed interval of the monotonic clock. The first tick comes after a random part of the interval. */
-export function intervalSchedule(intervalMs: number, clock: Clock, random: Random): StartSchedule {
+/** The multiple of the interval that lies nearest to one interval after `lastMs`. Checks that use it are due together. */
+export function nextMultiple(lastMs: number, intervalMs: number): number {
+  return (Math.round(lastMs / intervalMs) + 1) * intervalMs;
+}
+
+/** Ticks at the multiples of an interval of the monotonic clock; with `random`, at a random phase. */
+export function intervalSchedule(intervalMs: number, clock: Clock, random?: Random): StartSchedule {
   return (tick) => {
-    let dueMs = clock.monoMs() + random() * intervalMs;
+    let dueMs = clock.monoMs() + (random ? random() * intervalMs : msToMultiple(clock.monoMs(), intervalMs));
     let timer: Timer;
     const arm = () => {
       timer = clock.setTimer(run, dueMs - clock.monoMs());

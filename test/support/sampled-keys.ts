@@ -1,3 +1,4 @@
+import { InfoReader } from '../../exporter/redis/info-reader.js';
 import type { KeyReading } from '../../lua/exporter/sampling-scripts.js';
 
 /** A reply of step.lua with these keys, each with its readings, as the connection gives it. */
@@ -34,8 +35,17 @@ export function live(leftMs: number | null = null, owner: string | null = null, 
 /** The part of a node that only a watch uses, for nodes that none watches. */
 export const UNWATCHED = {
   db: 0,
+  info: infoReaderOf(''),
   readServerInfo: async () => ({ id: null, isCluster: false }),
   listen: (): never => {
     throw new Error('nobody listens to this node');
   },
 };
+
+/** Reads a server that answers each INFO with this text. */
+export function infoReaderOf(text: string): InfoReader {
+  return new InfoReader(
+    { connections: () => 1, batch: async () => [Buffer.from(text)] },
+    { monoMs: () => 0 },
+  );
+}

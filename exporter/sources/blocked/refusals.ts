@@ -1,8 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { Refusal, RefusalCause } from '../../model/refusals.js';
-import type { BatchCommand } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import { Info } from '../../redis/info.js';
+import type { Info } from '../../redis/info.js';
 
 /** Refusals still count as rising after a pause of this length. */
 const PAUSE_MS = 60_000;
@@ -37,9 +36,8 @@ const CAUSES: Readonly<Record<RefusalCause, { readonly error: string; stateOf(in
 };
 const CAUSE_NAMES = Object.keys(CAUSES) as readonly RefusalCause[];
 
-/** One section per call, because servers before version 7 accept only one. */
-const STATE = ['memory', 'replication', 'persistence'].map((section): BatchCommand => ['INFO', section]);
-const ERRORS = ['errorstats', 'commandstats'].map((section): BatchCommand => ['INFO', section]);
+/** The watch reads INFO every second, and its latest reading is new enough. */
+const MAX_AGE_MS = 1200;
 
 interface ErrorCount {
   readonly count: number;
@@ -50,14 +48,15 @@ interface ErrorCount {
 
 /** Finds out whether one master refuses writes, from its state and its counts of errors. */
 export class ServerRefusals {
-  readonly #node: Pick<SampledNode, 'redis'>;
+  readonly #node: Pick<SampledNode, 'redis' | 'info'>;
   readonly #clock: Pick<Clock, 'monoMs'>;
   #errors = new Map<RefusalCause, ErrorCount>();
   #causes: readonly RefusalCause[] = [];
   /** A refused INFO is not sent again on this connection, because it would fill the server's ACL LOG. */
   #refusedOn: number | undefined;
+  #askedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(node: Pick<SampledNode, 'redis'>, clock: Pick<Clock, 'monoMs'>) {
+  constructor(node: Pick<SampledNode, 'redis' | 'info'>, clock: Pick<Clock, 'monoMs'>) {
     this.#node = node;
     this.#clock = clock;
   }
@@ -77,12 +76,11 @@ export class ServerRefusals {
 
   /** Never rejects. */
   async read(): Promise<void> {
-    const state = await this.#ask(STATE);
+    const state = await this.#ask();
     const suspects = CAUSE_NAMES.filter((cause) => state && CAUSES[cause].stateOf(state));
-    const errors = suspects.length > 0 ? await this.#ask(ERRORS) : undefined;
     const nowMs = this.#clock.monoMs();
     this.#errors = new Map(
-      suspects.flatMap((cause) => (errors ? [[cause, this.#count(cause, errors, nowMs)] as const] : [])),
+      suspects.flatMap((cause) => (state ? [[cause, this.#count(cause, state, nowMs)] as const] : [])),
     );
     this.#causes = suspects.filter(
       (cause) =>
@@ -102,13 +100,15 @@ export class ServerRefusals {
       : { count, firstMs, lastMs: before.lastMs };
   }
 
-  async #ask(commands: readonly BatchCommand[]): Promise<Info | undefined> {
+  async #ask(): Promise<Info | undefined> {
     const { redis } = this.#node;
     if (this.#refusedOn === redis.connections()) return undefined;
-    const replies = await redis.batch(commands);
-    if (replies.some((reply) => reply instanceof Error && reply.message.startsWith('NOPERM')))
-      this.#refusedOn = redis.connections();
-    return replies.every(Buffer.isBuffer) ? new Info(replies.join('\n')) : undefined;
+    const { info, error } = await this.#node.info.read(
+      Math.min(MAX_AGE_MS, this.#clock.monoMs() - this.#askedMs),
+    );
+    this.#askedMs = this.#clock.monoMs();
+    if (error instanceof Error && error.message.startsWith('NOPERM')) this.#refusedOn = redis.connections();
+    return info;
   }
 }
 

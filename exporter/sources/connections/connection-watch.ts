@@ -16,6 +16,8 @@ export interface ConnectionWatchOptions {
   readonly connectionName?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
+  /** See `SourcePorts.needsCloseTiming`. Default: always. */
+  readonly needsCloseTiming?: () => boolean;
   /** Called for each expired lock whose holder is not checked, because `MAX_PENDING` checks are already waiting. */
   readonly onTooMany: () => void;
   readonly onInternalError: (error: unknown) => void;
@@ -167,7 +169,7 @@ export class ConnectionWatch {
   }
 
   async #refresh(): Promise<void> {
-    const { clock, deployment, onInternalError, connectionName } = this.#options;
+    const { clock, deployment, onInternalError, connectionName, needsCloseTiming } = this.#options;
     this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
     this.#logState();
     this.#warnOfAddress();
@@ -178,7 +180,8 @@ export class ConnectionWatch {
     const hooks = { needsList: () => this.#pending.size > 0, onListed: () => this.#answerAll() };
     this.#nodes.update(set, (node) => node.close());
     this.#nodes.fill(
-      (master) => new NodeConnections(master, { clock, onInternalError, connectionName, ...hooks }),
+      (master) =>
+        new NodeConnections(master, { clock, onInternalError, connectionName, needsCloseTiming, ...hooks }),
     );
   }
 

@@ -3,6 +3,7 @@ import { MS_PER_SECOND } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isTransient, redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
+import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
 import { msToMultiple } from '../schedule.js';
 import { parseClientList } from './client-list.js';
 import { ConnectionLog } from './connection-log.js';
@@ -30,6 +31,8 @@ export interface NodeConnectionsOptions {
    * Whether a check of an expired lock's holder needs a fresh CLIENT LIST, even if no connection has opened or closed.
    */
   readonly needsList: () => boolean;
+  /** See `SourcePorts.needsCloseTiming`. Default: always. */
+  readonly needsCloseTiming?: (() => boolean) | undefined;
   readonly onListed: () => void;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -38,9 +41,10 @@ export interface NodeConnectionsOptions {
 export const MAX_CLIENTS = 2000;
 /**
  * Interval for polling the connection counters in INFO. If a connection opens and closes between two polls, it may have
- * been the holder of any lock taken between them. So polling is faster after such a connection was seen.
+ * been the holder of any lock taken between them. So polling is faster after such a connection was seen. `coarse` applies
+ * while no page depends on it, and costs nothing beside the trace, which reads INFO as often.
  */
-const COUNT_MS = { stable: 200, afterShortLived: 40 };
+const COUNT_MS = { coarse: 500, stable: 200, afterShortLived: 40 };
 const AFTER_SHORT_LIVED_MS = 60_000;
 const LIST_MS = 1000;
 /**
@@ -57,12 +61,13 @@ const PAUSE_MS: Readonly<Partial<Record<ConnectionsState, number>>> = {
   incomplete_list: 60_000,
   replica: 5000,
 };
-/** Two commands, because INFO takes only one section before Redis 7. */
-const COUNT = [
+/** One write, so that the counts fit the list. INFO takes only one section before Redis 7. */
+const LIST = [
   ['INFO', 'clients'],
   ['INFO', 'stats'],
+  ['CLIENT', 'LIST'],
+  ['INFO', 'replication'],
 ] as const;
-const LIST = [...COUNT, ['CLIENT', 'LIST'], ['INFO', 'replication']] as const;
 
 /** Polls INFO and CLIENT LIST on one master, and feeds its {@link ConnectionLog}. */
 export class NodeConnections {
@@ -77,6 +82,7 @@ export class NodeConnections {
   #timer: Timer | undefined;
   #connection = -1;
   #connected: number | undefined;
+  #readMs = Number.NEGATIVE_INFINITY;
   #shortLivedMs = Number.NEGATIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #timeoutDueMs = Number.NEGATIVE_INFINITY;
@@ -100,9 +106,14 @@ export class NodeConnections {
       await this.#read().catch(onInternalError);
       if (this.#timer !== undefined) this.#readLater();
     };
-    const everyMs =
+    const closeMs =
       nowMs - this.#shortLivedMs < AFTER_SHORT_LIVED_MS ? COUNT_MS.afterShortLived : COUNT_MS.stable;
+    const everyMs = this.#isCoarse() ? COUNT_MS.coarse : closeMs;
     this.#timer = clock.setTimer(() => void read(), msToMultiple(nowMs, everyMs));
+  }
+
+  #isCoarse(): boolean {
+    return this.state !== 'starting' && this.#options.needsCloseTiming?.() === false;
   }
 
   async #read(): Promise<void> {
@@ -116,20 +127,20 @@ export class NodeConnections {
     if (fromMs < this.#pausedUntilMs) return;
     this.#connection = redis.connections();
     const isListing = this.#isListDue(fromMs);
-    const answer = await this.#node.ask(isListing ? LIST : COUNT).catch(ignoreFailure);
+    const { info, error, list, ...span } = await this.#ask({ isListing });
+    this.#readMs = clock.monoMs();
     if (this.#timer === undefined) return;
-    if (answer === undefined || answer.replies.some(isTransientError)) return this.#fail('starting');
-    const [clients, stats, list, replication] = answer.replies;
-    const connected = Info.of(clients)?.number('connected_clients');
-    const received = Info.of(stats)?.number('total_connections_received');
+    if (isTransientError(error) || redisReasonOf(error) === 'no_auth') return this.#fail('starting');
+    const connected = info?.number('connected_clients');
+    const received = info?.number('total_connections_received');
     if (connected === undefined || received === undefined) return this.#fail('refused');
     this.#connected = connected;
     if (connected > MAX_CLIENTS) return this.#fail('too_many_clients');
-    const counts = { fromMs, untilMs: clock.monoMs(), connected, received };
+    const counts = { ...span, connected, received };
     if (!isListing) return this.log.counted(counts);
     const listed = Buffer.isBuffer(list) ? parseClientList(list.toString('latin1')) : undefined;
     if (listed === undefined) return this.#fail('refused');
-    if (Info.of(replication)?.isReplica) return this.#fail('replica');
+    if (info?.isReplica) return this.#fail('replica');
     // Report an incomplete list only the second time in a row, because a client may disconnect between INFO and
     // CLIENT LIST.
     const wasShort = this.#wasShort;
@@ -140,6 +151,24 @@ export class NodeConnections {
     this.state = 'ok';
     onListed();
     if (fromMs >= this.#timeoutDueMs) await this.#readTimeout();
+  }
+
+  async #ask({
+    isListing,
+  }: {
+    readonly isListing: boolean;
+  }): Promise<InfoReading & { readonly list?: unknown }> {
+    const { info, redis } = this.#node;
+    const { clock } = this.#options;
+    const fromMs = clock.monoMs();
+    // A shared reading must be newer than the last own one, because a count that falls means a reset.
+    const maxAgeMs = Math.min(SAME_TICK_MS, fromMs - this.#readMs);
+    if (!isListing) return this.#isCoarse() ? info.read(maxAgeMs) : info.readSections('clients', 'stats');
+    const replies = await redis.batch(LIST);
+    const [clients, stats, list, replication] = replies;
+    const text = [clients, stats, replication].filter(Buffer.isBuffer).join('\n');
+    const error = replies.find(isTransientError) ?? replies.find((one) => one instanceof Error);
+    return { fromMs, untilMs: clock.monoMs(), info: new Info(text), error, list };
   }
 
   /** Reads the `timeout` setting. If CONFIG GET is refused, it is not retried on this connection. */

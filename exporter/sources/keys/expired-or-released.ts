@@ -13,6 +13,8 @@ import type { KnownKey, LockReading, ReadingTime } from './known-key.js';
 export interface ChangeTime extends ReadingTime {
   /** Redis's clock up to which the key is known to have been unchanged. */
   readonly notBeforeUs: number;
+  /** Time after `notBeforeUs` in which the exporter chose to send no ping, and which is therefore no delay. Default 0. */
+  readonly unaskedMs?: number;
   /** Redis's clock at the last change notification before the key was read; at the read itself if there was none. */
   readonly heardUs: number;
   /**
@@ -94,8 +96,8 @@ export function whyVanished(
     : undefined;
 }
 
-export function isLate({ serverUs, notBeforeUs }: ChangeTime): boolean {
-  return serverUs - notBeforeUs > LATE_MS * US_PER_MS;
+export function isLate({ serverUs, notBeforeUs, unaskedMs = 0 }: ChangeTime): boolean {
+  return serverUs - notBeforeUs > (LATE_MS + unaskedMs) * US_PER_MS;
 }
 
 /**

@@ -86,7 +86,7 @@ export function makeSweep(settings: Settings, context: SweepContext): Sweeping {
     watchLeaseEnds({
       ...shared,
       duty: duty('lease_end'),
-      schedule: intervalSchedule(LEASE_END_INTERVAL_MS, clock, random),
+      schedule: intervalSchedule(LEASE_END_INTERVAL_MS, clock),
       leaseEnds: heldPort,
     }),
   ];

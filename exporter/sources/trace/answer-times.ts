@@ -66,6 +66,12 @@ export class AnswerTimes {
 
   async #probe(): Promise<void> {
     const { clock, ask, openCost } = this.#options;
+    // A cheap stream is never blamed, so once the usual time is known an answer would decide nothing.
+    const isCheap = this.#trial === undefined && (openCost() ?? Infinity) < ALERT_COST;
+    if (isCheap && this.#answersMs.length === USUAL_ANSWERS) {
+      this.#evidence = [];
+      return this.#probeAfter(PROBE_MS.calm);
+    }
     const limitMs = this.#trial?.limitMs ?? this.#usualMs() * SLOW.factor + SLOW.ms;
     const isTraced = openCost() !== undefined || (this.#trial?.probes ?? Infinity) < TRIAL.skipped;
     const sentMs = clock.monoMs();

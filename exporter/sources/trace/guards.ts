@@ -3,7 +3,8 @@ import { MS_PER_SECOND } from '../../model/basics.js';
 import type { BatchCommand } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { redisReasonOf } from '../../redis/errors.js';
-import { Info } from '../../redis/info.js';
+import type { Info } from '../../redis/info.js';
+import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
 import type { LargeValues } from './large-values.js';
 import { LEASE_MS } from './lease.js';
 import { isTooLarge, judgeMemory, type Room, roomOf } from './room.js';
@@ -34,6 +35,8 @@ export interface GuardOptions {
 
 /** Most bytes that may wait in Redis for the reader. With a lease, one check may find more, as after a large value. */
 const MAX_OUTPUT_BYTES = 4 * MB;
+/** With less input between two checks, and no larger output buffer, too little waits for the reader to matter. */
+const QUIET_BYTES = 64_000;
 /** After a longer time without a reading, the input says nothing about one value. */
 export const MAX_UNREAD_MS = 15_000;
 /** Redis shows its rates as means of this time. */
@@ -48,11 +51,6 @@ const NO_MEMORY_INFO: Stopped = {
   message: 'The trace needs `used_memory` from INFO, and this server does not show it.',
 };
 
-const READ_LOAD: readonly BatchCommand[] = [
-  ['INFO', 'stats'],
-  ['INFO', 'memory'],
-  ['INFO', 'clients'],
-];
 /** Two commands, because Redis 6 takes one name at a time. */
 const READ_LIMITS: readonly BatchCommand[] = [
   ['CONFIG', 'GET', 'client-output-buffer-limit'],
@@ -84,6 +82,7 @@ export class Guards {
   #readings: Reading[] = [];
   #shown: number[] = [];
   #canListClients = true;
+  #isQuiet = false;
   #wasBehind = false;
   /** A check has stopped the stream for lack of memory, and would have seen a large value. */
   #hasStopped = false;
@@ -157,32 +156,38 @@ export class Guards {
     if (clock.monoMs() - (this.#readings.at(-1)?.atMs ?? Infinity) > LEASE_MS)
       this.#resumedMs = clock.monoMs();
     const { id: serverId } = await node.readServerInfo();
-    const needsKeyspace = this.#readings.length === 0 || this.evictionPolicy === 'volatile-lru';
-    const list: BatchCommand[] = clientId === undefined ? [] : [['CLIENT', 'LIST', 'ID', clientId]];
-    const load: readonly BatchCommand[] = needsKeyspace ? [...READ_LOAD, ['INFO', 'keyspace']] : READ_LOAD;
-    const replies = await node.redis.batch([
-      ...list,
-      ...load,
-      ...(protection === 'server_limit' ? READ_LIMITS : []),
+    const quiet = clientId !== undefined && this.#isQuiet ? await this.#readIfQuiet() : undefined;
+    const list: BatchCommand[] = clientId === undefined || quiet ? [] : [['CLIENT', 'LIST', 'ID', clientId]];
+    const commands = [...list, ...(protection === 'server_limit' ? READ_LIMITS : [])];
+    const [limits, { info, error }] = await Promise.all([
+      commands.length > 0 ? node.redis.batch(commands) : [],
+      quiet ?? node.info.read(),
     ]);
-    const [client] = replies.splice(0, list.length);
-    const limits = replies.splice(load.length);
-    const [, memory] = replies;
+    const [client] = limits.splice(0, list.length);
     if (isRefusal(client)) this.#canListClients = false;
-    if (isRefusal(memory)) return failureOf('INFO', memory);
-    const failure = [memory, ...limits].find((one) => one instanceof Error && !isRefusal(one));
+    if (isRefusal(error)) return failureOf('INFO', error);
+    const failure = [error, ...limits].find((one) => one instanceof Error && !isRefusal(one));
     if (failure !== undefined)
       return connectionFailed(`a check failed (${node.redis.explain(redisReasonOf(failure))})`);
     const ownOutputBytes =
       clientId === undefined ? undefined : Number(/ omem=(\d+)/.exec(textOf(client))?.[1] ?? 0);
-    const reading = readingOf(new Info(replies.map(textOf).join('\n')), {
-      atMs: clock.monoMs(),
-      serverId,
-      ownOutputBytes,
-      limits,
-    });
+    const reading = info && readingOf(info, { atMs: clock.monoMs(), serverId, ownOutputBytes, limits });
+    this.#isQuiet = protection === 'lease' && ownOutputBytes === 0 && this.#showsQuiet(info);
     if (reading) this.#readings = [...this.#readings, reading].slice(-RECENT_CHECKS);
     return reading ?? NO_MEMORY_INFO;
+  }
+
+  /** On a quiet server, the reading that the other sources share is enough. Undefined if it shows more traffic. */
+  async #readIfQuiet(): Promise<InfoReading | undefined> {
+    const reading = await this.#options.node.info.read(SAME_TICK_MS);
+    return reading.info === undefined || this.#showsQuiet(reading.info) ? reading : undefined;
+  }
+
+  #showsQuiet(info: Info | undefined): boolean {
+    const inputBytes =
+      (info?.number('total_net_input_bytes') ?? Infinity) - (this.#readings.at(-1)?.inputBytes ?? 0);
+    const outputBytes = info?.number('client_recent_max_output_buffer') ?? Infinity;
+    return inputBytes >= 0 && Math.max(inputBytes, outputBytes) < QUIET_BYTES;
   }
 
   #judge(reading: Reading, shownBytes: number): Stopped | undefined {

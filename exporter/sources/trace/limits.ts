@@ -1,6 +1,8 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
+import { SAME_TICK_MS } from '../../redis/info-reader.js';
+import { nextMultiple } from '../schedule.js';
 import { AnswerTimes } from './answer-times.js';
 import { AutoMode, MAX_CPU } from './auto-mode.js';
 import { Budget, FIRST_WAIT_MS, type WindowNeed } from './budget.js';
@@ -129,12 +131,15 @@ export class TraceLimits {
 
   async sampleIfDue(awaitsHolder: () => boolean): Promise<void> {
     const { clock, server, port } = this.#options;
-    const isUrgent = !this.isMeasured && awaitsHolder();
-    if (clock.monoMs() < this.#sampledMs + (isUrgent ? URGENT_SAMPLE_MS : SAMPLE_MS)) return;
+    const { isMeasured } = this;
+    const dueMs = isMeasured
+      ? nextMultiple(this.#sampledMs, SAMPLE_MS)
+      : this.#sampledMs + (awaitsHolder() ? URGENT_SAMPLE_MS : SAMPLE_MS);
+    if (clock.monoMs() < dueMs) return;
     const connection = this.#node.redis.connections();
     this.#sampledMs = Infinity;
-    const totals = await server.readTotals(this.#node);
-    this.#sampledMs = clock.monoMs();
+    const totals = await server.readTotals(this.#node, isMeasured ? SAME_TICK_MS : 0);
+    this.#sampledMs = totals?.readMs ?? clock.monoMs();
     if (totals === undefined || connection !== this.#node.redis.connections()) return;
     const { ownMs, allMs } = this.#cost.add(totals, this.#use, this.#sampledMs);
     this.#use = { bytes: 0, openMs: 0, closedMs: 0 };

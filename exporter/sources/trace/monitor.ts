@@ -1,6 +1,7 @@
 import type { Timer } from '../../../contract/clock.js';
 import { renewLogin } from '../../redis/login.js';
 import type { SentinelMaster } from '../../redis/sentinel.js';
+import { nextMultiple } from '../schedule.js';
 import { type ConnectOptions, connectForTrace, type TraceConnection } from './connect.js';
 import { readyWorker } from './drain-worker.js';
 import { type GuardOptions, Guards } from './guards.js';
@@ -217,12 +218,13 @@ class OpenMonitor implements Monitor {
   }
 
   #repeat(everyMs: number, check: () => Promise<Stopped | undefined>): void {
+    const nowMs = this.#options.clock.monoMs();
     const timer = this.#options.clock.setTimer(async () => {
       this.#timers.delete(timer);
       const stop = await check();
       if (stop !== undefined) this.#socket.close(stop);
       else if (!this.#isEnded) this.#repeat(everyMs, check);
-    }, everyMs);
+    }, nextMultiple(nowMs, everyMs) - nowMs);
     this.#timers.add(timer);
   }
 

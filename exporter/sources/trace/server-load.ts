@@ -1,5 +1,5 @@
 import type { SampledNode } from '../../redis/deployment.js';
-import { Info } from '../../redis/info.js';
+import type { Info } from '../../redis/info.js';
 import { isRefusal } from './stopped.js';
 
 /** Commands that a server has run, and the bytes of their requests. */
@@ -10,6 +10,8 @@ export interface Traffic {
 
 /** Totals of a server since its start. One that INFO does not show is undefined. */
 export interface ServerTotals {
+  /** Monotonic time of the answer. Default: now. */
+  readonly readMs?: number;
   readonly traffic: Traffic | undefined;
   /** The present rate, which serves where the total is missing. */
   readonly trafficPerS?: Traffic | undefined;
@@ -33,25 +35,25 @@ const SLOWEST_TEXT_US = 0.049;
 
 /** Undefined if Redis does not answer. Never rejects. */
 export async function readTotals(
-  node: Pick<SampledNode, 'redis' | 'readServerInfo'>,
+  node: Pick<SampledNode, 'info'>,
+  maxAgeMs?: number,
 ): Promise<ServerTotals | undefined> {
-  const { section } = await node.readServerInfo();
-  const replies = await node.redis.batch(['stats', 'cpu', 'commandstats'].map((name) => ['INFO', name]));
-  if (replies.some((reply) => reply instanceof Error && !isRefusal(reply))) return undefined;
-  const [stats, cpu, calls] = replies.map(Info.of);
+  const { info, error, untilMs: readMs } = await node.info.read(maxAgeMs);
+  if (error instanceof Error && !isRefusal(error)) return undefined;
   const [inputBytes, commands] = ['net_input_bytes', 'commands_processed'].map((name) =>
-    stats?.number(`total_${name}`),
+    info?.number(`total_${name}`),
   );
   // The main thread formats the stream. Other threads have cores of their own.
   const [system, user] = ['sys', 'user'].map(
-    (part) => cpu?.number(`used_cpu_${part}_main_thread`) ?? cpu?.number(`used_cpu_${part}`),
+    (part) => info?.number(`used_cpu_${part}_main_thread`) ?? info?.number(`used_cpu_${part}`),
   );
   return {
+    readMs,
     traffic: inputBytes === undefined || commands === undefined ? undefined : { commands, inputBytes },
-    trafficPerS: trafficRateOf(stats),
+    trafficPerS: trafficRateOf(info),
     cpuMs: system === undefined || user === undefined ? undefined : (system + user) * 1000,
-    monitorCalls: calls?.calls('monitor'),
-    textUs: TEXT_US.find(({ field, from }) => (section?.version(field) ?? 0) >= from)?.us ?? SLOWEST_TEXT_US,
+    monitorCalls: info?.calls('monitor'),
+    textUs: TEXT_US.find(({ field, from }) => (info?.version(field) ?? 0) >= from)?.us ?? SLOWEST_TEXT_US,
   };
 }
 

@@ -41,6 +41,8 @@ interface ChangeReaderOptions {
   /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
   readonly disturbances?: Disturbances | undefined;
   readonly clock: Clock;
+  /** Default: always. */
+  readonly needsCloseTiming?: () => boolean;
   /** Called with Redis's time for each reading, in µs. */
   readonly onRead: (costUs: number) => void;
   /** Called when Redis has evicted a lock before its grant was read. */
@@ -64,7 +66,7 @@ const BATCH_MS = 8;
 /** Queries in flight at a time, so that a distant server is read fast enough. */
 const QUERIES = 4;
 /** Time between pings. It bounds how well the time of a change is known, which matters most around an expiry. */
-const PING_MS = { calm: 100, nearExpiry: 20 };
+const PING_MS = { coarse: 300, calm: 100, nearExpiry: 20 };
 /** The reader lags while its newest ping or its oldest unread change is older than this. */
 const LAG_MS = 1000;
 /** It also lags for this time after a late change, so that a scrape sees it. */
@@ -82,6 +84,8 @@ const AHEAD_MS = 2000;
 interface Change {
   /** Up to this time the key had not changed. */
   readonly afterMs: number;
+  /** See {@link ChangeTime.unaskedMs}. */
+  readonly unaskedMs: number;
   readonly firstMs: number;
   /** Undefined: the key is read because it is due. */
   lastMs: number | undefined;
@@ -122,6 +126,8 @@ export class ChangeReader {
   #heardMs: number;
   /** Time since the last answer to a ping, without the time in which this process stood still. */
   #silentMs = 0;
+  /** The part of `#silentMs` for which pings were left out. */
+  #unaskedMs = 0;
   #lateMs = Number.NEGATIVE_INFINITY;
   #hasHeard = false;
   #hasMissed = false;
@@ -268,15 +274,22 @@ export class ChangeReader {
   }
 
   #pingLater(): void {
-    const { clock, disturbances = {}, onInternalError } = this.#options;
-    const isNear = this.#expiries.hasAnyBy(clock.monoMs() + PING_MS.calm * 2);
-    const waitMs = msToMultiple(clock.monoMs(), isNear ? PING_MS.nearExpiry : PING_MS.calm);
+    const { clock, disturbances = {}, needsCloseTiming, onInternalError } = this.#options;
+    const waitMs = msToMultiple(clock.monoMs(), this.#isNearExpiry() ? PING_MS.nearExpiry : PING_MS.calm);
     this.#pingTimer = clock.setTimer(() => {
       this.#silentMs += waitMs;
       if (this.#silentMs >= STALL_MS) disturbances.stall = clock.monoMs();
-      void this.#ping().catch(onInternalError);
+      // The pings of all stores fall on the same multiples, so that those of one server are sent as one.
+      const isDue = Math.floor(clock.monoMs() / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
+      if (isDue || this.#isNearExpiry() || needsCloseTiming?.() !== false)
+        void this.#ping().catch(onInternalError);
+      else this.#unaskedMs += waitMs;
       this.#pingLater();
     }, waitMs);
+  }
+
+  #isNearExpiry(): boolean {
+    return this.#expiries.hasAnyBy(this.#options.clock.monoMs() + PING_MS.calm * 2);
   }
 
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */
@@ -287,7 +300,7 @@ export class ChangeReader {
     if (this.#isClosed) return;
     if (!isAlive) return onBroken();
     this.#heardMs = sentMs;
-    this.#silentMs = 0;
+    this.#silentMs = this.#unaskedMs = 0;
     for (const name of this.#expiries.take(sentMs)) {
       if (view.get(name) === undefined) this.#unconfirmed.delete(name);
       else this.#enqueue(name);
@@ -300,7 +313,14 @@ export class ChangeReader {
     let change = this.#unread.get(name);
     if (change === undefined) {
       const firstMs = clock.monoMs();
-      change = { afterMs: this.#heardMs, firstMs, lastMs: undefined, writes: 0, hasEnd: false };
+      change = {
+        afterMs: this.#heardMs,
+        unaskedMs: this.#unaskedMs,
+        firstMs,
+        lastMs: undefined,
+        writes: 0,
+        hasEnd: false,
+      };
       this.#unread.set(name, change);
     }
     this.#batchTimer ??= clock.setTimer(() => {
@@ -455,6 +475,7 @@ export class ChangeReader {
       notBeforeUs: notBeforeUs ?? Math.min(serverUs, this.#serverClock.earliestUsAt(change.afterMs)),
       heardUs: change.lastMs === undefined ? serverUs : this.#serverClock.latestUsAt(change.lastMs),
       span: notBeforeUs === undefined ? { fromMs: change.afterMs, untilMs: nowMs } : undefined,
+      unaskedMs: change.unaskedMs,
       writes: change.writes,
       mayBeForeign: this.#options.isMixed?.() ?? false,
       offset,

@@ -3,8 +3,8 @@ import type { ChangeConnection } from '../../redis/change-listener.js';
 import type { HostPort } from '../../redis/connection-options.js';
 import { type DataSet, isSameData, wasFlushed } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import { ignoreFailure } from '../../redis/errors.js';
-import { Info } from '../../redis/info.js';
+import { ignoreFailure, isTransient, redisReasonOf, StepFailure } from '../../redis/errors.js';
+import { SAME_TICK_MS } from '../../redis/info-reader.js';
 import {
   areNotificationsOn,
   channelsOf,
@@ -150,7 +150,7 @@ export class ChangeStream {
     if (this.#isChecking || this.#isEnded) return;
     this.#isChecking = true;
     try {
-      const isDue = nowMs - this.#checkedMs >= CHECK_MS;
+      const isDue = Math.floor(nowMs / CHECK_MS) > Math.floor(this.#checkedMs / CHECK_MS);
       await this.#checkDatabases(active, follower, { nowMs, isDue });
       if (isDue) await this.#checkServer(active, nowMs);
     } catch (error) {
@@ -251,7 +251,7 @@ export class ChangeStream {
   ): Promise<void> {
     if (this.isMixed) return this.#noteMixed(nowMs);
     const needsDatabases = method !== 'notifications' && (isDue || reader.shortHolds.isWaiting);
-    if (needsDatabases && (await this.#check.hasOtherDatabase(host, node.db)))
+    if (needsDatabases && (await this.#check.hasOtherDatabase(host, node.db, { isDue })))
       reader.shortHolds.otherDatabaseUsed(nowMs);
   }
 
@@ -350,7 +350,7 @@ class ServerCheck {
   /** Reports changes since the last call. `replaced` follows SWAPDB, or a change of the replica’s master. */
   async compareData(node: SampledNode): Promise<'demoted' | 'replaced' | 'flushed' | undefined> {
     if (this.#isRefused) return undefined;
-    const now = await node.readDataSet();
+    const now = await node.readDataSet(this.data ? SAME_TICK_MS : 0);
     const before = this.data ?? now;
     this.#isRefused = now.name === null;
     if (this.#isRefused) return undefined;
@@ -361,15 +361,15 @@ class ServerCheck {
   }
 
   /** Whether another database than this one has keys. True if the server does not say. */
-  async hasOtherDatabase(node: SampledNode, db: number): Promise<boolean> {
-    const info = await this.#info(node, 'keyspace');
+  async hasOtherDatabase(
+    node: SampledNode,
+    db: number,
+    { isDue }: { readonly isDue: boolean },
+  ): Promise<boolean> {
+    if (this.#isRefused) return true;
+    const { info, error } = await (isDue ? node.info.read(SAME_TICK_MS) : node.info.readSections('keyspace'));
+    if (isTransient(redisReasonOf(error))) throw StepFailure.of(error);
     return info === undefined || [...info.keysByDatabase().keys()].some((other) => other !== db);
-  }
-
-  async #info(node: SampledNode, section: string): Promise<Info | undefined> {
-    if (this.#isRefused) return undefined;
-    const [reply] = (await node.ask([['INFO', section]])).replies;
-    return Info.of(reply);
   }
 }
 

@@ -1,8 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { DataSet } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import { ignoreFailure } from '../../redis/errors.js';
-import { Info } from '../../redis/info.js';
 import {
   channelsOf,
   evictionChannelOf,
@@ -13,6 +11,8 @@ import type { KeyspacePart } from '../keys/known-key.js';
 
 /** After an eviction, locks that disappear early count as unknown for this long. */
 const EVICTING_MS = 5000;
+/** While Redis evicts nothing, it is asked this often whether it has begun to publish evictions. */
+const FLAGS_MS = 30_000;
 
 /** A store that follows the server. */
 interface Follower {
@@ -31,6 +31,7 @@ export class Evictions {
   readonly #clock: Pick<Clock, 'monoMs'>;
   #count: number | undefined;
   #evictedMs = Number.NEGATIVE_INFINITY;
+  #flagsDueMs = Number.NEGATIVE_INFINITY;
   #arePossible = false;
   #areNamed = false;
   /** Asking again would fill the server's ACL LOG. */
@@ -51,16 +52,16 @@ export class Evictions {
       for (const follower of this.#followers) follower.missedEnds();
     this.#arePossible = evictionPolicy !== undefined;
     if (evicted !== undefined || this.#arePossible) this.#counted(evicted);
+    const nowMs = this.#clock.monoMs();
+    if (!this.#areNamed && !this.#isRecent() && nowMs < this.#flagsDueMs) return;
+    if (this.#arePossible) this.#flagsDueMs = nowMs + FLAGS_MS;
     this.#areNamed = this.#arePossible && (await this.#subscribe(subscription));
   }
 
   /** Updates the readers before an end counts. Returns undefined if there is no need. Never rejects. */
   check(node: SampledNode): Promise<void> | undefined {
     if (!this.#arePossible || this.#areNamed || this.#isRecent()) return undefined;
-    return node
-      .ask([['INFO', 'stats']])
-      .catch(ignoreFailure)
-      .then((answer) => this.#counted(Info.of(answer?.replies[0])?.number('evicted_keys')));
+    return node.info.readSections('stats').then(({ info }) => this.#counted(info?.number('evicted_keys')));
   }
 
   /** @param count undefined if the server did not say, which counts as an eviction */

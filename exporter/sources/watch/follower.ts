@@ -24,6 +24,8 @@ export interface FollowerOptions {
   /** Maximum changes of lock keys per second; undefined: only their cost counts. */
   readonly limit: number | undefined;
   readonly clock: Clock;
+  /** See `SourcePorts.needsCloseTiming`. Default: always. */
+  readonly needsCloseTiming?: () => boolean;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;
   /** Called when locks may have been lost unseen since this monotonic time. */

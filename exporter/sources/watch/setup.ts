@@ -14,6 +14,7 @@ type SharedOption =
   | 'onDeposed'
   | 'port'
   | 'clock'
+  | 'needsCloseTiming'
   | 'onInternalError';
 
 interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {

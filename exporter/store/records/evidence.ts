@@ -91,6 +91,13 @@ export function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evi
     : no('no_evidence', 'its library shows no late holder; count losses in the application');
 }
 
+/** Whether the resource has had a lock whose late holder the open trace would not recognise by its token. */
+export function needsCloseTiming({ sources = [], library, key, trace }: ResourceRecord): boolean {
+  if (key === undefined || !sources.includes('watch')) return false;
+  const isTraced = sources.includes('trace_always') && sources.includes('trace');
+  return !isTraced || trace?.isKnownByConnection === true || !lateHolderSigns(libraryById(library)).token;
+}
+
 function connectionEvidence(
   { leaseMs = 0 }: ResourceRecord,
   { connections, periodMs, isNormallyReleased }: StoreFacts,

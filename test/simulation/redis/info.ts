@@ -54,6 +54,11 @@ export const INFO_SECTIONS: Readonly<Record<string, (server: ModelRedis) => Fiel
 };
 
 export function infoOf(server: ModelRedis, section: string): string {
+  if (section === 'default')
+    return Object.keys(INFO_SECTIONS)
+      .filter((name) => name !== 'commandstats')
+      .map((name) => infoOf(server, name))
+      .join('\r\n');
   const fields = INFO_SECTIONS[section]?.(server);
   if (fields === undefined) throw new Error(`The model of Redis lacks INFO ${section}`);
   let text = `# ${section}\r\n`;

@@ -11,7 +11,7 @@ const NO_SCRIPT = replyError('NOSCRIPT No matching script. Please use EVAL.');
 export const SERVER_COMMANDS: Readonly<Record<string, Command>> = {
   ping: () => ({ status: 'PONG' }),
   time: ({ meter }) => [String(Math.floor(meter.nowUs() / 1e6)), String(meter.nowUs() % 1e6)],
-  info: (server, [section = '']) => infoOf(server, section),
+  info: (server, sections) => sections.map((section) => infoOf(server, section)).join('\r\n'),
   'config|get': ({ config }, [name = '']) => {
     const values: Readonly<Record<string, string>> = {
       'notify-keyspace-events': config.notifications,

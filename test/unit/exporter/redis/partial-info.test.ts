@@ -4,6 +4,7 @@ import { continuityOf } from '../../../../exporter/sources/keys/interruption.js'
 import { AutoMode } from '../../../../exporter/sources/trace/auto-mode.js';
 import { readTotals } from '../../../../exporter/sources/trace/server-load.js';
 import { StreamCost } from '../../../../exporter/sources/trace/stream-cost.js';
+import { infoReaderOf } from '../../../support/sampled-keys.js';
 
 const WHOLE = ['maxmemory:0', 'maxmemory_policy:volatile-lru', 'evicted_keys:0', 'cmdstat_info:calls=1'];
 
@@ -14,8 +15,8 @@ it.each([
   [['cmdstat_'], undefined, 'unknown'],
 ])('an INFO without %j does not count the field as 0', async (missing, evictionPolicy, continuity) => {
   const lines = WHOLE.filter((line) => !missing.some((name) => line.startsWith(name)));
-  const text = Buffer.from(['run_id:a', ...lines].join('\r\n'));
-  const data = await dataSetReader({ connections: () => 1, batch: async () => [text] }, 0)();
+  const text = ['run_id:a', ...lines].join('\r\n');
+  const data = await dataSetReader({ connections: () => 1 }, infoReaderOf(text), 0)();
   const now = { data, origin: { kind: 'other', uptimeMs: 0 }, monoMs: 0 } as const;
   expect([data.evictionPolicy, continuityOf({ data, heardMs: 0, isSudden: false }, now)]).toEqual([
     evictionPolicy,
@@ -32,7 +33,7 @@ it.each([
   ['role:master\r\nredis_mode:cluster\r\nmaster_replid:b', 60_000, 'unknown'],
 ])('another server with only %j and an uptime of %d ms means: %s', async (role, uptimeMs, continuity) => {
   const read = (...lines: string[]) =>
-    dataSetReader({ connections: () => 1, batch: async () => [Buffer.from(lines.join('\r\n'))] }, 0)();
+    dataSetReader({ connections: () => 1 }, infoReaderOf(lines.join('\r\n')), 0)();
   const [before, data] = [await read('run_id:a', 'role:master'), await read('run_id:b', role)];
   const now = { data, origin: { kind: 'other', uptimeMs }, monoMs: 1000 } as const;
   expect(continuityOf({ data: before, heardMs: 0, isSudden: true }, now)).toBe(continuity);
@@ -46,13 +47,10 @@ it.each([
   ['instantaneous_ops_per_sec:20000', false],
   ['', false],
 ])('a server without a total of its input, and with %j, is quiet: %s', async (stats, isQuiet) => {
-  const redis = {
-    batch: async () => [Buffer.from(`total_commands_processed:9\r\n${stats}`), Buffer.from('')],
-  };
-  const node = { redis, readServerInfo: async () => ({}) };
+  const node = { info: infoReaderOf(`total_commands_processed:9\r\n${stats}`) };
   const [auto, cost] = [new AutoMode(), new StreamCost()];
   for (let atMs = 0; atMs < 6000; atMs += 1000) {
-    cost.add((await readTotals(node as never)) as never, { bytes: 0, openMs: 0, closedMs: 1000 }, atMs);
+    cost.add((await readTotals(node)) as never, { bytes: 0, openMs: 0, closedMs: 1000 }, atMs);
     auto.judge(cost, atMs);
   }
   expect([auto.isMeasured, auto.isCheap]).toEqual([true, isQuiet]);

@@ -9,6 +9,7 @@ export async function startReader(server: RedisServer, { needsServerLimit = true
   const script = `import { systemClock } from ${from('contract/clock')};
     import { SampleRedis } from ${from('exporter/redis/connection')};
     import { serverInfoReader } from ${from('exporter/redis/info')};
+    import { InfoReader } from ${from('exporter/redis/info-reader')};
     import { LeaseProbe } from ${from('exporter/sources/trace/lease-probe')};
     import { openMonitor } from ${from('exporter/sources/trace/monitor')};
     const [clock, none] = [systemClock(), () => {}];
@@ -16,7 +17,7 @@ export async function startReader(server: RedisServer, { needsServerLimit = true
     const login = { db: 0, readPassword: () => '${password}' || undefined, readTls: none, commandTimeoutMs: ${PATIENCE_MS} };
     const redis = new SampleRedis({ address, ...login, clock, random: Math.random });
     await redis.untilReady(${PATIENCE_MS});
-    const node = { redis, readServerInfo: serverInfoReader(redis) };
+    const node = { redis, info: new InfoReader(redis, clock), readServerInfo: serverInfoReader(redis) };
     const guards = { budgetBytesPerS: Infinity, leaseProbe: new LeaseProbe(), needsServerLimit: ${needsServerLimit} };
     const monitor = await openMonitor({ node, clock, ...guards, onCommand: none, onProgress: none });
     console.log(monitor.message ?? 'open');

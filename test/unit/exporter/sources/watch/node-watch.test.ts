@@ -13,6 +13,7 @@ it('restarts when the server stops answering, and does not report that as a bug'
     redis: { connections: () => 1, errorReason: () => undefined, keepOpen: () => () => {} },
     readServerInfo: async () => ({ id: 'run1' }),
     readDataSet: async () => ({ name: 'run1' }),
+    info: { read: async () => ({ error: isFrozen ? new Error('Command timed out') : undefined }) },
     ask: async () => {
       if (isFrozen) throw new StepFailure('command_timeout');
       return { replies: [] };
