@@ -6,6 +6,7 @@ import { type DataSet, wasFlushed } from '../redis/data-set.js';
 import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
 import { databaseOpener, type Gap, KeyspaceScan } from './keyspace-scan.js';
+import type { TraceKnowledge } from './novelty.js';
 import { ReadPace } from './read-pace.js';
 import type { KeyFamily } from './seen-keys.js';
 import type { ScanLimits } from './server-watch.js';
@@ -64,6 +65,8 @@ interface ServedStores {
    * undefined if none does.
    */
   readonly traceBudget: () => number | undefined;
+  /** Undefined unless the store of this database keeps MONITOR open now. */
+  readonly traceOf: (db: number) => TraceKnowledge | undefined;
 }
 
 /**
@@ -74,7 +77,7 @@ interface ServedStores {
  * - **Rest**: it unsubscribes, and only repeats full SCANs.
  *
  * Both share a {@link TimeBudget} of Redis's CPU time. On a busy Redis a burst uses up the budget and ends early, and
- * the rest is longer.
+ * the rest is longer. `Novelty` leaves out the readings that would show nothing new.
  */
 export class DiscoveryLoop {
   readonly #settings: Settings;
@@ -118,7 +121,13 @@ export class DiscoveryLoop {
     const { clock, random } = this.#context;
     const nodes = await this.#deployment.nodes();
     const openDatabase = databaseOpener(this.#settings, this.#context);
-    const scan = new KeyspaceScan({ nodes, clock, openDatabase, limitsOf: (node) => this.#limitsOf(node) });
+    const scan = new KeyspaceScan({
+      nodes,
+      clock,
+      openDatabase,
+      limitsOf: (node) => this.#limitsOf(node),
+      traceOf: this.#stores.traceOf,
+    });
     const reporter = new ScanReporter(
       scan,
       nodes,
@@ -212,7 +221,7 @@ class ScanReporter {
   async reportIfDue(): Promise<void> {
     const [scan, clock] = [this.#scan, this.#clock];
     if (clock.monoMs() < this.#dueMs) return;
-    await scan.findDatabases();
+    await scan.findDatabases(REPORT_MS / 2);
     const gaps = scan.gaps();
     if (await this.#nodes.missing()) gaps.push('other_nodes');
     await this.#checkData();

@@ -60,15 +60,17 @@ export class DiscoveryManager {
       for (const [at, { discovery }] of (this.#discoveringStores().get(key) ?? []).entries())
         discovery.apply(report, (db) => at === 0 && !hasStore(db));
     };
+    const traced = () =>
+      this.#members.filter(
+        (one) =>
+          one.sampling?.tracing.state().mode === 'always' && serverKey(one.settings.redisUrl) === server,
+      );
+    const traceOf = (db: number) =>
+      traced().find((one) => one.settings.redisUrl.db === db && discovers(one.settings))?.discovery.traced;
     const traceBudget = () => {
-      const budgets = this.#members
-        .filter(
-          (one) =>
-            one.sampling?.tracing.state().mode === 'always' && serverKey(one.settings.redisUrl) === server,
-        )
-        .map((one) => one.settings.traceBudgetBytesPerS);
+      const budgets = traced().map((one) => one.settings.traceBudgetBytesPerS);
       return budgets.length > 0 ? Math.min(...budgets) : undefined;
     };
-    return new DiscoveryLoop(settings, this.#context, { onReport, traceBudget });
+    return new DiscoveryLoop(settings, this.#context, { onReport, traceBudget, traceOf });
   }
 }

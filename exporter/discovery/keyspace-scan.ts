@@ -6,10 +6,11 @@ import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import { READY_MS } from '../redis/connection.js';
 import type { Deployment, NodeSet, SampledNode } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
-import { Info } from '../redis/info.js';
 import { countKeys, type KeysRead } from '../redis/scan.js';
+import { msToMultiple } from '../sources/schedule.js';
+import { Novelty, type TraceKnowledge } from './novelty.js';
 import { type KeyFamily, SeenKeys } from './seen-keys.js';
-import { DatabaseReader, type ScanLimits, ServerWatch } from './server-watch.js';
+import { DatabaseReader, type ScanLimits, ServerWatch, TICK_MS } from './server-watch.js';
 
 /** A reason why locks may have been missed. */
 export type Gap =
@@ -30,13 +31,9 @@ interface KeyspaceScanOptions {
   readonly clock: Clock;
   /** Limits on the load for each server. Undefined for the `discover` command, which scans faster. */
   readonly limitsOf?: (node: SampledNode) => ScanLimits;
+  /** Undefined for the `discover` command, which never slows down. */
+  readonly traceOf?: (db: number) => TraceKnowledge | undefined;
 }
-
-/**
- * Interval at which `KeyspaceScan.run` calls `onTick`, which looks for further databases. It is short, because INFO
- * lists a database only while it has keys, and one with only short locks is mostly empty.
- */
-const TICK_MS = 100;
 
 /** Opens the other databases of the Redis in these settings. Undefined for a cluster, which has only one. */
 export function databaseOpener(settings: Settings, context: ConnectionContext): OpenDatabase | undefined {
@@ -53,14 +50,14 @@ export class KeyspaceScan {
   #homeKeys = 0;
 
   constructor(options: KeyspaceScanOptions) {
-    const { nodes, clock, openDatabase, limitsOf } = options;
+    const { nodes, clock, openDatabase, limitsOf, traceOf } = options;
+    const readerOf = (node: SampledNode, keys = new SeenKeys()) =>
+      new DatabaseReader(node, keys, traceOf && new Novelty(keys, () => traceOf(node.db)));
     const seen = new SeenKeys();
     this.#options = options;
-    this.#watches = nodes.sweep.map(
-      (node) => new ServerWatch(new DatabaseReader(node, seen), clock, limitsOf?.(node)),
-    );
+    this.#watches = nodes.sweep.map((node) => new ServerWatch(readerOf(node, seen), clock, limitsOf?.(node)));
     const [first] = this.#watches;
-    this.#others = openDatabase && first && new OtherDatabases(first.readers, openDatabase);
+    this.#others = openDatabase && first && new OtherDatabases(first.readers, openDatabase, readerOf);
   }
 
   get read(): KeysRead {
@@ -117,20 +114,24 @@ export class KeyspaceScan {
     for (const watch of this.#watches) watch.rest();
   }
 
-  /** Reads keys until `isOver` returns true, and calls `onTick` regularly. */
+  /**
+   * Reads keys until `isOver` returns true. Calls `onTick` often, so that it can look for further databases: INFO lists
+   * one only while it has keys, and one with only short locks is mostly empty.
+   */
   async run(isOver: () => boolean, onTick: () => void | Promise<void>): Promise<void> {
+    const { clock } = this.#options;
     const supervise = async () => {
       while (!isOver()) {
         await onTick();
-        await sleep(this.#options.clock, TICK_MS);
+        await sleep(clock, msToMultiple(clock.monoMs(), TICK_MS));
       }
     };
     await Promise.all([supervise(), ...this.#watches.map((watch) => watch.run(isOver))]);
   }
 
-  /** Looks for further databases that have keys. */
-  async findDatabases(): Promise<void> {
-    await this.#others?.update().catch(ignoreFailure);
+  /** Looks for further databases that have keys. @param maxAgeMs of the reading of INFO */
+  async findDatabases(maxAgeMs = 0): Promise<void> {
+    await this.#others?.update(maxAgeMs).catch(ignoreFailure);
   }
 
   /** Unsubscribes from key changes, and closes the connections to other databases. */
@@ -163,11 +164,17 @@ class OtherDatabases {
   isInfoRefused = false;
   readonly #readers: DatabaseReader[];
   readonly #open: OpenDatabase;
+  readonly #readerOf: (node: SampledNode) => DatabaseReader;
   readonly #tried: Set<number>;
   readonly #opened: Pick<Deployment, 'close'>[] = [];
 
   /** @param readers at first only the reader of the database in the Redis URL; this class appends the others */
-  constructor(readers: DatabaseReader[], open: OpenDatabase) {
+  constructor(
+    readers: DatabaseReader[],
+    open: OpenDatabase,
+    readerOf: (node: SampledNode) => DatabaseReader,
+  ) {
+    this.#readerOf = readerOf;
     this.#readers = readers;
     this.#open = open;
     this.#tried = new Set(readers.map(({ node }) => node.db));
@@ -177,8 +184,8 @@ class OtherDatabases {
    * Adds a reader for each database that has keys and was not tried yet.
    * @throws StepFailure
    */
-  async update(): Promise<void> {
-    for (const [db, keys] of await this.#list()) {
+  async update(maxAgeMs: number): Promise<void> {
+    for (const [db, keys] of await this.#list(maxAgeMs)) {
       if (this.#tried.has(db)) continue;
       this.#tried.add(db);
       if (this.#readers.length < MAX_DATABASES && (await this.#add(db))) this.keys += keys;
@@ -191,12 +198,11 @@ class OtherDatabases {
   }
 
   /** Lists the databases as pairs of database number and key count. */
-  async #list(): Promise<readonly (readonly [number, number])[]> {
+  async #list(maxAgeMs: number): Promise<readonly (readonly [number, number])[]> {
     if (this.isInfoRefused) return [];
-    const [reply] = (await this.#readers[0]?.node.ask([['INFO', 'keyspace']]))?.replies ?? [];
-    const info = Info.of(reply);
+    const { info, error } = (await this.#readers[0]?.node.info.read(maxAgeMs)) ?? {};
     if (info) return [...info.keysByDatabase()];
-    this.isInfoRefused = reply instanceof Error && /^(?:NOPERM|ERR)/.test(reply.message);
+    this.isInfoRefused = error instanceof Error && /^(?:NOPERM|ERR)/.test(error.message);
     return this.isInfoRefused ? Array.from({ length: USUAL_DATABASES }, (_, db) => [db, 0]) : [];
   }
 
@@ -208,7 +214,7 @@ class OtherDatabases {
     // Check SELECT explicitly, because a connection whose SELECT was refused silently stays on database 0.
     const answer = await node?.ask([['SELECT', db]]).catch(ignoreFailure);
     const isSelected = node !== undefined && answer !== undefined && !(answer.replies[0] instanceof Error);
-    if (isSelected) this.#readers.push(new DatabaseReader(node, new SeenKeys()));
+    if (isSelected) this.#readers.push(this.#readerOf(node));
     else deployment.close();
     return isSelected;
   }

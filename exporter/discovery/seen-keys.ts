@@ -18,6 +18,8 @@ const TOLERANCE_MS = 100;
  * in between.
  */
 const SEEN_BEFORE_EXPIRY_MS = 1500;
+/** A held key is read at each poll in its first seconds and near its expiry. In between, the pauses double. */
+const CLOSE_POLLS_MS = { first: 10_000, last: 4000 };
 
 /**
  * Classification of a key by name and value:
@@ -114,6 +116,16 @@ export class SeenKeys {
     return [...this.#families.values()];
   }
 
+  /** Number of shapes of which a sampled key may be a lock. */
+  get lockShapes(): number {
+    return this.#lockShapes.size;
+  }
+
+  /** Whether this possible lock existed when it was last read. */
+  isHeld(name: string): boolean {
+    return this.#followed.get(name)?.history.isHeld ?? false;
+  }
+
   isFollowed(name: string): boolean {
     return this.#followed.has(name);
   }
@@ -130,9 +142,9 @@ export class SeenKeys {
     return undefined;
   }
 
-  /** Names of the possible locks that existed when they were last read. */
-  held(): string[] {
-    return [...this.#followed].filter(([, { history }]) => history.isHeld).map(([name]) => name);
+  /** The possible locks that existed when they were last read. */
+  held(): KeyHistory[] {
+    return [...this.#followed.values()].map(({ history }) => history).filter(({ isHeld }) => isHeld);
   }
 
   /**
@@ -171,6 +183,7 @@ export class SeenKeys {
    */
   confirmReleases(mayHaveEvicted: boolean): void {
     if (mayHaveEvicted) for (const history of this.#released) history.released -= 1;
+    if (mayHaveEvicted) for (const history of this.held()) history.mayBeEvicted = true;
     this.#released = [];
   }
 
@@ -300,6 +313,8 @@ export class KeyHistory {
   /** The key as a latin1 string. */
   readonly name: string;
   isHeld = false;
+  /** Redis has evicted keys since this one was last read. */
+  mayBeEvicted = false;
   /** Times the key was deleted before its expiry. */
   released = 0;
   expired = 0;
@@ -317,9 +332,16 @@ export class KeyHistory {
   token: TokenTraits | undefined;
   #endMs = 0;
   #seenMs = 0;
+  #heldSinceMs = 0;
 
   constructor(name: string) {
     this.name = name;
+  }
+
+  /** Whether a held key should be read again. One reading shortly before its expiry tells a release from an expiry. */
+  isPollDue(nowMs: number): boolean {
+    const pauseMs = this.#seenMs - this.#heldSinceMs - CLOSE_POLLS_MS.first;
+    return nowMs >= Math.min(this.#seenMs + pauseMs, this.#endMs - CLOSE_POLLS_MS.last);
   }
 
   sawHeld({ holders, library }: RecognisedLock, leftMs: number | null, nowMs: number): void {
@@ -333,7 +355,9 @@ export class KeyHistory {
     const isSame = digest === this.token?.digest;
     const endMs = holder?.endsAtMs ?? nowMs + (leftMs ?? Number.POSITIVE_INFINITY);
     if (this.token !== undefined) this.#countChange(isSame ? 'same' : 'other', endMs);
+    if (!isSame || !this.isHeld) this.#heldSinceMs = nowMs;
     this.isHeld = true;
+    this.mayBeEvicted = false;
     if (!isSame) this.token = traitsOf(token, digest);
     this.leaseMs = Math.max(this.leaseMs, endMs - nowMs);
     this.#endMs = endMs;
@@ -350,6 +374,7 @@ export class KeyHistory {
     const lastSeen = { serverUs: this.#seenMs * US_PER_MS };
     const key = { lastSeen, leftMs: this.#endMs - this.#seenMs, longestLeftMs: this.leaseMs };
     const end = whyVanished(key, (nowMs + TOLERANCE_MS) * US_PER_MS, SEEN_BEFORE_EXPIRY_MS);
+    if (end === 'released' && this.mayBeEvicted) return undefined;
     if (end) this[end] += 1;
     return end;
   }

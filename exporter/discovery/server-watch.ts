@@ -9,6 +9,8 @@ import { ignoreFailure } from '../redis/errors.js';
 import { KEYS_PER_QUERY } from '../redis/queries.js';
 import { Scan } from '../redis/scan.js';
 import { channelsOf, type Subscription, subscribe, unsubscribe } from '../redis/subscription.js';
+import { msToMultiple } from '../sources/schedule.js';
+import type { Novelty } from './novelty.js';
 import type { ReadPace } from './read-pace.js';
 import type { SeenKeys } from './seen-keys.js';
 import type { TimeBudget } from './time-budget.js';
@@ -20,6 +22,8 @@ import { readsUnnoticed, ValueChoice } from './value-choice.js';
  */
 const PAUSE_MS = { tracked: 1000, untracked: 100, resting: 2000, refused: 30_000 } as const;
 const IDLE_MS = 50;
+/** An idle discovery wakes at multiples of this time, together with the other sources. */
+export const TICK_MS = 100;
 /**
  * Estimated time that Redis needs to send one change notification, and to receive one request. A client can measure
  * neither.
@@ -125,7 +129,7 @@ export class ServerWatch {
   }
 
   async #round(nowMs: number): Promise<number> {
-    let costUs = await this.#readChanged();
+    let costUs = await this.#readChanged(nowMs);
     const tracked = this.tracking === 'on' ? 'tracked' : 'untracked';
     const pauseMs = PAUSE_MS[this.#isResting ? 'resting' : tracked];
     for (const reader of this.#mayScanAll() ? this.readers : [])
@@ -137,9 +141,10 @@ export class ServerWatch {
    * Reads the changed keys in every database, because a CLIENT TRACKING notification does not name the database.
    * Returns the time that Redis spent, in µs.
    */
-  async #readChanged(): Promise<number> {
-    const names = [...this.#changed].slice(0, KEYS_PER_QUERY);
-    for (const name of names) this.#changed.delete(name);
+  async #readChanged(nowMs: number): Promise<number> {
+    const changed = [...this.#changed].slice(0, KEYS_PER_QUERY);
+    for (const name of changed) this.#changed.delete(name);
+    const names = changed.filter((name) => this.readers.some((reader) => reader.admits(name, nowMs)));
     const missed = new Set(names.filter((name) => !this.#isFollowed(name)));
     let totalUs = 0;
     for (const reader of this.readers) {
@@ -157,7 +162,7 @@ export class ServerWatch {
 
   #idle(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#clock.setTimer(resolve, IDLE_MS);
+      const timer = this.#clock.setTimer(resolve, msToMultiple(this.#clock.monoMs(), TICK_MS));
       this.#wake = () => {
         timer.cancel();
         resolve();
@@ -205,11 +210,19 @@ export class DatabaseReader {
   readings = 0;
   readonly #scan: Scan;
   readonly #choice: ValueChoice;
+  readonly #novelty: Novelty | undefined;
+  /** How far Redis's clock is ahead of the monotonic one, as of the last poll. */
+  #aheadMs = Number.POSITIVE_INFINITY;
+  #steppedMs = 0;
   #nextPassMs = 0;
   #nextPollMs = 0;
   #unpolled: string[] = [];
+  /** Held keys that the last pass did not list, and that were not read since. */
+  #missing = new Set<string>();
 
-  constructor(node: SampledNode, seen: SeenKeys) {
+  /** @param novelty undefined for the `discover` command, which never slows down */
+  constructor(node: SampledNode, seen: SeenKeys, novelty?: Novelty) {
+    this.#novelty = novelty;
     this.node = node;
     this.seen = seen;
     this.#scan = new Scan(node, ALL_KEYS);
@@ -217,7 +230,12 @@ export class DatabaseReader {
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= Math.min(this.#nextPassMs, this.#nextPollMs);
+    return nowMs >= this.#nextPollMs || this.#isStepDue(nowMs);
+  }
+
+  /** See {@link Novelty.admits}. */
+  admits(name: string, nowMs: number): boolean {
+    return this.#novelty?.admits(name, nowMs) ?? true;
   }
 
   /**
@@ -225,10 +243,11 @@ export class DatabaseReader {
    * Returns the time that Redis spent, in µs.
    */
   async advance(nowMs: number, pauseMs: number): Promise<number> {
-    const scanUs = nowMs >= this.#nextPassMs ? await this.#scanOnce(nowMs, pauseMs) : 0;
+    const scanUs = this.#isStepDue(nowMs) ? await this.#scanOnce(nowMs, pauseMs) : 0;
     if (nowMs < this.#nextPollMs) return scanUs;
-    if (this.#unpolled.length === 0) this.#unpolled = this.seen.held();
-    const { costUs } = await this.read(this.#unpolled.splice(-KEYS_PER_QUERY));
+    if (this.#unpolled.length === 0) this.#unpolled = this.#dueForPoll(nowMs);
+    const { costUs, serverUs } = await this.read(this.#unpolled.splice(-KEYS_PER_QUERY));
+    if (serverUs !== undefined) this.#aheadMs = serverUs / 1000 - nowMs;
     if (this.#unpolled.length === 0) this.#nextPollMs = nowMs + pauseMs;
     return scanUs + costUs;
   }
@@ -237,7 +256,7 @@ export class DatabaseReader {
   async read(
     names: readonly string[],
     source: 'scan' | 'change' = 'change',
-  ): Promise<{ readonly costUs: number; readonly found: readonly string[] }> {
+  ): Promise<{ readonly costUs: number; readonly found: readonly string[]; readonly serverUs?: number }> {
     if (names.length === 0) return { costUs: 0, found: [] };
     this.readings += names.length;
     const { readings, serverUs, costUs } = await this.node.query(
@@ -245,21 +264,39 @@ export class DatabaseReader {
     );
     for (const [at, reading] of readings.entries())
       this.seen.add(names[at] ?? '', reading, serverUs / 1000, source);
-    return { costUs, found: names.filter((_, at) => readings[at]?.state !== 'gone') };
+    return { costUs, serverUs, found: names.filter((_, at) => readings[at]?.state !== 'gone') };
+  }
+
+  #isStepDue(nowMs: number): boolean {
+    if (nowMs < this.#nextPassMs) return false;
+    return this.passes === 0 || nowMs >= this.#steppedMs + (this.#novelty?.stepPauseMs(nowMs) ?? 0);
+  }
+
+  #dueForPoll(nowMs: number): string[] {
+    return this.seen
+      .held()
+      .filter(
+        (key) => this.#missing.delete(key.name) || !this.#novelty || key.isPollDue(nowMs + this.#aheadMs),
+      )
+      .map(({ name }) => name);
   }
 
   async #scanOnce(nowMs: number, pauseMs: number): Promise<number> {
-    const step = await ((await readsUnnoticed(this.node)) ? this.#readAll() : this.#readChosen(nowMs));
+    const readsAll = (await readsUnnoticed(this.node)) && (this.passes === 0 || !this.#novelty);
+    this.#steppedMs = nowMs;
+    const step = await (readsAll ? this.#readAll(nowMs) : this.#readChosen(nowMs));
     if (step.isLast) {
+      this.#missing = new Set(this.#choice.endPass(nowMs));
       this.passes += 1;
       this.#nextPassMs = nowMs + pauseMs + (this.seen.hasUnreadable ? PAUSE_MS.refused : 0);
     }
     return step.costUs;
   }
 
-  #readAll(): Promise<StepEnd> {
+  #readAll(nowMs: number): Promise<StepEnd> {
     return this.#scan.step(({ name, reading }, serverUs) => {
       this.#count(1);
+      this.#choice.listed(name, nowMs);
       this.seen.add(name, reading, serverUs / 1000, 'scan');
     });
   }
@@ -270,12 +307,11 @@ export class DatabaseReader {
     let { costUs } = listed;
     this.#count(unread.size);
     // Chosen again after each reading, because more keys of a shape are wanted once one looks like a lock.
-    const choose = () => this.#choice.choose([...unread], nowMs);
+    const choose = () => this.#choice.choose([...unread], nowMs, (name) => this.admits(name, nowMs));
     for (let chosen = choose(); chosen.length > 0; chosen = choose()) {
       costUs += await this.#readValues(chosen);
       for (const name of chosen) unread.delete(name);
     }
-    if (listed.isLast) this.#choice.endPass();
     return { costUs, isLast: listed.isLast };
   }
 

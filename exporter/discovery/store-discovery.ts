@@ -17,6 +17,7 @@ import {
 } from './discovered-locks.js';
 import type { ScanReport } from './discovery-loop.js';
 import type { Gap } from './keyspace-scan.js';
+import type { TraceKnowledge } from './novelty.js';
 import type { SavedDiscovery } from './saved-discovery.js';
 import type { KeyFamily } from './seen-keys.js';
 import { settingsText, storeOfDatabase } from './settings-text.js';
@@ -99,6 +100,10 @@ export class StoreDiscovery {
     this.#discovered = new DiscoveredLocks({ ...context, watched: context.coverage.all });
   }
 
+  get traced(): TraceKnowledge {
+    return this.#traced;
+  }
+
   get selection(): FoundSelection {
     return this.#discovered.selection;
   }
@@ -124,6 +129,7 @@ export class StoreDiscovery {
     return {
       db: this.#settings.redisUrl.db,
       written: (key, how) => this.#traced.written(key, how),
+      mayBeLock: (key) => this.#traced.mayBeLock(key, this.#context.clock.monoMs()),
       deleted: (hold) => this.#traced.deleted(hold, this.#context.clock.monoMs()),
       proven: (hold) => {
         if (this.#traced.proven(hold, this.#context.clock.monoMs()) && hold.expiredUs !== undefined)

@@ -2,17 +2,22 @@ import { shapeOf } from '../libraries/key-shape.js';
 import type { DeletedHold, KeyWrite, ProvenHold } from '../sources/trace/events.js';
 import { Deletions } from './deletions.js';
 import { judge } from './judge.js';
+import type { TraceKnowledge } from './novelty.js';
 import { familyOfRelease, type KeyFamily } from './seen-keys.js';
 
 const MAX_SHAPES = { written: 5000, proven: 500 };
 /** A lock that only MONITOR has shown counts as sampled for this long after its last release. */
 const SAMPLED_MS = 86_400_000;
+/** Keys that are written less often than this may have escaped discovery so far. */
+const RARE_MS = 120_000;
 
 /**
  * Evidence from MONITOR about the keys of each shape (a key name with `*` for each id). It is kept when discovery
  * starts a new sample of keys.
  */
-export class TracedShapes {
+export class TracedShapes implements TraceKnowledge {
+  noveltyMs = Number.NEGATIVE_INFINITY;
+  readonly #lockLikeMs = new Map<string, number>();
   /**
    * How clients write the keys of each name pattern. One conditional write, such as SET NX, outweighs all unconditional
    * ones, because a lock's holder may renew with a plain SET.
@@ -20,6 +25,17 @@ export class TracedShapes {
   readonly #conditional = new Map<string, Deletions>();
   readonly #unconditional = new Map<string, true>();
   readonly #proven = new Map<string, { readonly family: KeyFamily; readonly untilMs: number }>();
+
+  knows(shape: string): boolean {
+    return this.#proven.has(shape) || this.#unconditional.has(shape);
+  }
+
+  mayBeLock(key: string, nowMs: number): void {
+    const shape = shapeOf(key);
+    if (this.#proven.has(shape)) return;
+    if (nowMs - (this.#lockLikeMs.get(shape) ?? -Infinity) > RARE_MS) this.noveltyMs = nowMs;
+    setLatest(this.#lockLikeMs, shape, nowMs, MAX_SHAPES.written);
+  }
 
   written(key: string, how: KeyWrite): void {
     const shape = shapeOf(key);

@@ -33,7 +33,7 @@ export async function readsUnnoticed(node: SampledNode): Promise<boolean> {
 const NEW_KEY_MS = 300_000;
 
 /**
- * Chooses the keys whose values a scan reads where that counts as a use: the new ones, and as many of the others as the
+ * Chooses the keys whose values a scan reads: the new ones, and as many of the others as the
  * sample can keep.
  */
 export class ValueChoice {
@@ -48,13 +48,27 @@ export class ValueChoice {
     this.#seen = seen;
   }
 
-  /** @param names those of one SCAN step */
-  choose(names: readonly string[], nowMs: number): string[] {
+  /** Takes a name of the present pass. */
+  listed(name: string, nowMs: number): void {
+    this.#pass ??= new ScanPass(nowMs);
+    this.#pass.add(name);
+  }
+
+  /**
+   * Leaves out the held keys, which are polled.
+   * @param names those of one SCAN step
+   * @param admits whether to read a key that is new, or has returned
+   */
+  choose(names: readonly string[], nowMs: number, admits: (name: string) => boolean): string[] {
     this.#pass ??= new ScanPass(nowMs);
     const before = this.#passBefore;
     const isNew = (name: string) => before && nowMs - before.startMs <= NEW_KEY_MS && !before.mayHave(name);
     for (const name of names) this.#pass.add(name);
-    return names.filter((name) => this.#seen.isFollowed(name) || this.#takeAsExample(name) || isNew(name));
+    return names.filter((name) =>
+      this.#seen.isFollowed(name)
+        ? !this.#seen.isHeld(name) && admits(name)
+        : this.#takeAsExample(name) || (isNew(name) && admits(name)),
+    );
   }
 
   /** A chosen key was gone when it was read, so another may be the example of its shape. */
@@ -62,9 +76,14 @@ export class ValueChoice {
     this.#chosen.get(shapeOf(name))?.delete(name);
   }
 
-  endPass(): void {
-    this.#passBefore = this.#pass;
+  /** Returns the held keys that the pass before has listed, and this one has not. */
+  endPass(nowMs: number): string[] {
+    const [before, pass] = [this.#passBefore, this.#pass ?? new ScanPass(nowMs)];
+    this.#passBefore = pass;
     this.#pass = undefined;
+    return this.#seen
+      .held()
+      .flatMap(({ name }) => (before?.mayHave(name) && !pass.mayHave(name) ? name : []));
   }
 
   #takeAsExample(name: string): boolean {
@@ -97,7 +116,7 @@ const PASS_BITS = 2 ** 21;
 /** The names of one full scan, as one bit each. Two names may share a bit, which only hides a new key from the scan. */
 class ScanPass {
   readonly startMs: number;
-  readonly #bits = new Uint8Array(PASS_BITS / 8);
+  #bits: Uint8Array | undefined;
 
   constructor(startMs: number) {
     this.startMs = startMs;
@@ -105,12 +124,13 @@ class ScanPass {
 
   add(name: string): void {
     const bit = bitOf(name);
+    this.#bits ??= new Uint8Array(PASS_BITS / 8);
     this.#bits[bit >>> 3] = (this.#bits[bit >>> 3] ?? 0) | (1 << (bit & 7));
   }
 
   mayHave(name: string): boolean {
     const bit = bitOf(name);
-    return ((this.#bits[bit >>> 3] ?? 0) & (1 << (bit & 7))) !== 0;
+    return ((this.#bits?.[bit >>> 3] ?? 0) & (1 << (bit & 7))) !== 0;
   }
 }
 

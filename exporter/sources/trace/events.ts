@@ -201,6 +201,8 @@ export type KeyWrite = 'if_missing' | 'unconditionally';
 
 /** Is told how the keys of one database are used, also those that are not selected. */
 export interface KeyUses {
+  /** A key was written only if it is missing, or a script has given it an expiry. */
+  mayBeLock?(key: string): void;
   readonly db: number;
   /** Not called for an attempt on a key that is known to be held. */
   written(key: string, how: KeyWrite): void;

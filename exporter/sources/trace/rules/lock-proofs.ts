@@ -83,6 +83,7 @@ export class LockProofs {
   #applyCommand(operation: Operation, command: ClientCommand): ProvenHold | undefined {
     const { key, name } = operation;
     const { atUs } = command;
+    if (operation.does === 'take') this.#uses.mayBeLock?.(key);
     if (operation.does === 'take') this.#attempt(operation, command);
     else if (operation.does === 'remove' && /^del/.test(name))
       return this.#prove(key, this.#findOwn(key, [operation.token]), atUs);
@@ -101,6 +102,7 @@ export class LockProofs {
   ): ProvenHold | undefined {
     const { atUs } = command;
     const [first] = operations;
+    if (operations.some((one) => 'leaseMs' in one)) this.#uses.mayBeLock?.(key);
     const hasAsked = first?.does === 'read';
     const grant = operations.find(({ does }) => does === 'take' || (does === 'write' && hasAsked));
     if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, command);
