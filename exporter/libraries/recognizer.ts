@@ -37,6 +37,7 @@ const COUNT = /^[1-9]\d{0,8}$/;
 const HELPERS = LIBRARIES.flatMap((library) =>
   (library.helpers ?? []).map((one) => new HelperNames(library, one)),
 );
+const NAMES = LIBRARIES.filter(({ keys }) => keys.length > 0).map((library) => new LibraryNames(library));
 const ANY_HELPER = anyOf(HELPERS.map(({ expression }) => expression));
 
 type Reading = Pick<RecognisedLock, 'library' | 'holders'>;
@@ -61,9 +62,7 @@ export class LockRecognizer {
   /** @param selected ids of the libraries that the user expects */
   constructor(selected: readonly string[] = []) {
     const isSelected = ({ id }: Library) => selected.includes(id);
-    this.#named = LIBRARIES.filter(
-      (library) => library.keys.length > 0 && (!library.hasCommonNames || isSelected(library)),
-    ).map((library) => new LibraryNames(library));
+    this.#named = NAMES.filter(({ library }) => !library.hasCommonNames || isSelected(library));
     this.#anyName = anyOf(this.#named.flatMap(({ expressions }) => expressions));
     this.#withManyKeys = this.#named.filter(({ library }) => library.mainKeyOf !== undefined);
     this.#distinct = LIBRARIES.filter(({ isDistinct }) => isDistinct);

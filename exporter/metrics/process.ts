@@ -1,4 +1,4 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { createHistogram, type Histogram, performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { LEFT_OUT_PROCESS_FAMILIES, LOOP_DELAY_FAMILIES } from './catalogue/catalogue.js';
@@ -6,8 +6,10 @@ import { LEFT_OUT_PROCESS_FAMILIES, LOOP_DELAY_FAMILIES } from './catalogue/cata
 /** No usual scrape interval is longer, so every scraper sees each stall. */
 const LOOP_DELAY_WINDOW_MS = 60_000;
 
-const RESOLUTION_MS = 10;
+/** The sources wake the process at the multiples of this time anyway. Waking it more often would double its idle cost. */
+const PROBE_MS = 100;
 
+const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
 /** prom-client records event-loop delays as well, and nobody reads them: its timer should fire as rarely as possible. */
 const HARDLY_EVER_MS = 2 ** 31 - 1;
@@ -32,11 +34,15 @@ export function createProcessRegistry(delays = new LoopDelays()): Registry {
  * older one is read, until it is emptied at the end of a window and becomes the newer one.
  */
 export class LoopDelays {
-  #older = startRecording();
-  #newer = startRecording();
+  #older = createHistogram();
+  #newer = createHistogram();
+
+  constructor() {
+    this.#probeLater();
+  }
 
   /** The values that are read. Times in ns. */
-  get recorded(): Pick<IntervalHistogram, 'max' | 'mean' | 'stddev' | 'percentile'> {
+  get recorded(): Pick<Histogram, 'max' | 'mean' | 'stddev' | 'percentile'> {
     return this.#older;
   }
 
@@ -46,12 +52,20 @@ export class LoopDelays {
     this.#older = this.#newer;
     this.#newer = emptied;
   }
-}
 
-function startRecording(): IntervalHistogram {
-  const histogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
-  histogram.enable();
-  return histogram;
+  /** Records how late a timer fires. A long stall began before the timer was due, so all busy time counts for it. */
+  #probeLater(): void {
+    const waitMs = Math.ceil(PROBE_MS - (performance.now() % PROBE_MS)) + 1;
+    const dueMs = performance.now() + waitMs;
+    const before = performance.eventLoopUtilization();
+    setTimeout(() => {
+      const lateMs = performance.now() - dueMs;
+      const busyMs = lateMs > PROBE_MS / 2 ? performance.eventLoopUtilization(before).active : 0;
+      const lateNs = Math.max(1, Math.round(Math.max(lateMs, busyMs) * NS_PER_MS));
+      for (const histogram of [this.#older, this.#newer]) histogram.record(lateNs);
+      this.#probeLater();
+    }, waitMs).unref();
+  }
 }
 
 /** prom-client empties its record with each scrape, so that the second of two scrapers misses what the first one saw. */
