@@ -20,6 +20,7 @@ import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
 import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
+import { asPart, internalErrorReporter, type OnInternalError } from './model/internal-errors.js';
 import { MESSAGES } from './model/log.js';
 import { sleep } from './model/sleep.js';
 import { CONNECTION_NAME } from './redis/connection-options.js';
@@ -78,11 +79,7 @@ export async function startExporter(settings: Settings, context: ExporterContext
 }
 
 /** Builds everything but the listeners. Nothing runs before `stores.apply`. */
-export function createParts(
-  settings: Settings,
-  context: ExporterContext,
-  onInternalError: (error: unknown) => void,
-) {
+export function createParts(settings: Settings, context: ExporterContext, onInternalError: OnInternalError) {
   const { clock, log, version, processMetrics = true } = context;
   const { firstIncrementHoldMs } = settings;
   const metrics = createMetrics({ clock, version, firstIncrementHoldMs, processMetrics });
@@ -97,11 +94,10 @@ export function createParts(
   });
   const ingest = new Ingest({
     epoch,
-    clock,
+    ...asPart('client', { clock, onInternalError }),
     ports: stores.byName,
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
-    onInternalError,
   });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);
@@ -125,6 +121,7 @@ class Exporter implements RunningExporter {
   readonly #settings: Settings;
   readonly #context: ExporterContext;
   readonly #parts: ReturnType<typeof createParts>;
+  readonly #onInternalError: OnInternalError;
   readonly #web: (() => WebConfig) | undefined;
   readonly #logins: Logins | undefined;
   /** In the order in which they close. */
@@ -146,6 +143,9 @@ class Exporter implements RunningExporter {
         : createWebConfigSource(settings.webConfigFile, context);
     this.#web = web;
     this.#logins = web && new Logins(() => web().users, context.clock);
+    this.#onInternalError = internalErrorReporter(context, (part) =>
+      this.#parts.metrics.count('exporter_internal_errors_total', 1, part),
+    );
     this.#parts = createParts(settings, context, this.#onInternalError);
   }
 
@@ -354,11 +354,4 @@ class Exporter implements RunningExporter {
       if (reason === 'too_many_connections') this.#parts.connections.refused(listener);
     };
   }
-
-  /** The stack holds no values; the message of an unknown error could. */
-  #onInternalError = (error: unknown): void => {
-    const name = error instanceof Error ? error.name : typeof error;
-    const stack = error instanceof Error ? error.stack?.split('\n').slice(1).join('\n') : undefined;
-    this.#context.log.error('a fault of this program', { name, stack });
-  };
 }

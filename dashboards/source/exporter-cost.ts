@@ -97,7 +97,7 @@ export function cost(): Section {
       timeseries({
         title: 'Faults of the exporter itself',
         description:
-          'Good: no bars. Values that were refused or families that could not be rendered: a defect of the exporter. Report it with the name of the family.',
+          'Good: no bars. An internal error, a refused value or a family that could not be rendered is a bug of the exporter. Report it with the stack from the log, or the name of the family.',
         noData: 'None seen',
         shades: 'bad',
         unit: 'locale',
@@ -105,6 +105,11 @@ export function cost(): Section {
         height: 5,
         bars: true,
         queries: [
+          line(
+            'error: {{part}}',
+            `${sumBy(['part'], perBar(family('exporter_internal_errors_total')))} > 0`,
+            'trouble',
+          ),
           line(
             'refused: {{family}}',
             sumBy(['family'], perBar(family('exporter_values_refused_total'))),

@@ -2,6 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import { saysLock } from '../libraries/key-shape.js';
 import { ALL_KEYS } from '../libraries/patterns.js';
 import { sumBy } from '../model/basics.js';
+import { rethrowBug } from '../model/internal-errors.js';
 import { sleep } from '../model/sleep.js';
 import type { SampledNode } from '../redis/deployment.js';
 import { COMMAND_DUTY_SHARE, DutyBudget } from '../redis/duty-budget.js';
@@ -87,7 +88,7 @@ export class ServerWatch {
       onNames: (names) => this.#onChanged(names ?? []),
       onEvent: (name) => this.#onChanged([name]),
       onLost: (listener) => listener === this.#subscription?.listener && this.#stopTracking('lost'),
-    }).catch(() => undefined);
+    }).catch(rethrowBug);
     this.tracking = this.#subscription ? 'on' : 'refused';
   }
 

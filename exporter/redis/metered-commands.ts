@@ -1,5 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
 import type { SampleConnection } from '../../lua/connection.js';
+import { rethrowBug } from '../model/internal-errors.js';
 import type { BatchCommand, SampleRedis } from './connection.js';
 import { isTransient, redisReasonOf, StepFailure } from './errors.js';
 
@@ -57,6 +58,7 @@ export class MeteredCommands {
       return reply;
     };
     const reply = await run({ callBuffer }).catch((error: unknown) => {
+      rethrowBug(error);
       throw StepFailure.of(error);
     });
     this.costUs += costBetween(reply.serverUs, timed);

@@ -2,6 +2,7 @@ import { discovers, type Settings, selectionOf } from '../config/settings.js';
 import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
 import type { Observation } from '../model/events.js';
+import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
@@ -59,7 +60,7 @@ export interface Surroundings extends ConnectionContext {
 
 interface SourcesContext extends Surroundings, SourcePorts {
   readonly servers: SharedServers;
-  readonly onInternalError: (error: unknown) => void;
+  readonly onInternalError: OnInternalError;
 }
 
 /** The sweep, the watch and the trace of one store. They share its connections and its view of the lock keys. */
@@ -120,7 +121,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
 
   const sweep: Sweeping = makeSweep(settings, {
     ...context,
-    ...shared,
+    ...asPart('sweep', shared),
     duty: server.duty,
     maxKeys: () => keys.limit(),
     isFound: settings.discover ? (name) => !selection.isGiven(name) : undefined,
@@ -129,7 +130,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     onChange: () => unused.check(),
   });
   const watch = makeWatch(settings, {
-    ...shared,
+    ...asPart('watch', shared),
     port: context.port,
     streamOf: server.streamOf,
     sweepSoon: () => sweep.sampler.sampleSoon(),
@@ -141,7 +142,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     },
   });
   const tracing = makeTracing(settings, {
-    ...shared,
+    ...asPart('trace', shared),
     patterns: () => selection.allPatterns,
     port: context.trace,
     startDrain: context.startDrain,
@@ -154,13 +155,13 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   const connections =
     isWatching && settings.watchConnections
       ? new ConnectionWatch({
-          ...shared,
+          ...asPart('connections', shared),
           connectionName,
           onTooMany: () => context.countDropped('connections'),
         })
       : undefined;
   const blocks = new BlockWatch({
-    ...shared,
+    ...asPart('blocked', shared),
     random: context.random,
     isReadable: () => sweep.sampler.state().status === 'ok',
     usesLibrary: (id) =>
@@ -174,7 +175,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     tracing,
     connections,
     blocks,
-    names: new HolderNames({ ...shared, isTraced: settings.trace !== 'off' }),
+    names: new HolderNames({ ...asPart('connections', shared), isTraced: settings.trace !== 'off' }),
     view,
     selects: (name) => lockKeys.matches(name),
     isNamedByUser: selection.isNamedByUser,

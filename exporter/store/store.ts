@@ -32,6 +32,7 @@ import {
   RECENT_MS,
   type ResourceFigures,
 } from '../model/figures.js';
+import type { OnInternalError } from '../model/internal-errors.js';
 import type { Log } from '../model/log.js';
 import { keepKey } from '../model/revealed.js';
 import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
@@ -75,7 +76,7 @@ export interface StoreContext {
   readonly memory: MemoryLimits;
   /** Shared with the other stores. Default: this store's own. */
   readonly reports?: ClientReports;
-  readonly onInternalError: (error: unknown) => void;
+  readonly onInternalError: OnInternalError;
   /** Called each time `--discover` has searched Redis for lock keys and the result is applied. */
   readonly onDiscoveryReport?: () => void;
   /** Connects to Redis. Not called with `--sample-mode off`. */
@@ -646,7 +647,7 @@ export class Store implements ReportPort {
       try {
         apply(event, index);
       } catch (error) {
-        this.#context.onInternalError(error);
+        this.#context.onInternalError(error, 'client');
       }
     });
   }

@@ -4,6 +4,7 @@ import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { DiscoveryManager } from '../discovery/discovery-manager.js';
 import { storeOfDatabase } from '../discovery/settings-text.js';
 import type { Metrics } from '../metrics/metrics.js';
+import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
 import type { StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
@@ -18,7 +19,7 @@ const DATABASES = 16;
 
 interface StoresContext extends Surroundings {
   readonly metrics: Metrics;
-  readonly onInternalError: (error: unknown) => void;
+  readonly onInternalError: OnInternalError;
 }
 
 /** The stores of the process, one for each monitored Redis database. They open and close as the settings change. */
@@ -38,7 +39,7 @@ export class Stores {
 
   constructor(context: StoresContext) {
     this.#context = context;
-    this.#discovery = new DiscoveryManager(context);
+    this.#discovery = new DiscoveryManager(asPart('discovery', context));
   }
 
   /** The running stores, as a live map. */

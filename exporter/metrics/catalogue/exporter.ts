@@ -1,6 +1,7 @@
 import { EVENT_KINDS } from '../../../contract/wire/event.js';
 import { DROP_REASONS } from '../../../contract/wire/outcomes.js';
 import { BATCH_RESULTS, REJECT_REASONS } from '../../../contract/wire/refusals.js';
+import { PARTS } from '../../model/internal-errors.js';
 import { OBSTACLES } from '../../model/paging.js';
 import type { FamilyTable } from './spec.js';
 
@@ -126,6 +127,12 @@ export const EXPORTER_FAMILIES = {
     labels: ['family'],
     help: 'Values that are not finite or below 0 and were left out of a family.',
   },
+  exporter_internal_errors_total: {
+    ...COUNTER,
+    labels: ['part'],
+    seeds: PARTS.map((part) => [part]),
+    help: 'Bugs of the exporter that it has caught, by the part in which they happened. The log has the stack.',
+  },
   exporter_render_errors_total: {
     ...COUNTER,
     created: 'lazy',
@@ -250,7 +257,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU or slower answers) or "connection". Absent with --trace off.',
+    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU or slower answers), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',
@@ -284,6 +291,7 @@ export const TRACE_FAMILIES = {
       'refused',
       'no_server_limit',
       'low_memory',
+      'internal_error',
     ].map((reason) => [reason]),
     help: 'Expiries whose holder was not waited for, without a gap, until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent or short, or the resource is never released; not counted for the kind unknown. "moved": the slot of the key went to another master. Other reasons as in redis_lock_tracing.',
   },

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { isBug } from '../../model/internal-errors.js';
 import { askingFor } from '../../redis/certificate.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { redisReasonOf } from '../../redis/errors.js';
@@ -8,7 +9,7 @@ import { SentinelMaster } from '../../redis/sentinel.js';
 import type { DrainJob, StartDrain } from './drain-worker.js';
 import type { Words } from './lease.js';
 import { MonitorSocket } from './monitor-socket.js';
-import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
+import { connectionFailed, failureOf, internalError, kindOf, type Stopped } from './stopped.js';
 
 export interface ConnectOptions {
   readonly node: SampledNode;
@@ -42,7 +43,7 @@ export async function connectForTrace<Result extends object>(
   const { address } = settings;
   const sentinels = address.kind === 'sentinel' ? new SentinelMaster(settings, address) : undefined;
   const socket = await openSocket(options, sentinels).catch((error: unknown) =>
-    connectionFailed(`its thread did not start (${kindOf(error)})`),
+    isBug(error) ? internalError(error) : connectionFailed(`its thread did not start (${kindOf(error)})`),
   );
   if ('reason' in socket) {
     sentinels?.close();
@@ -55,7 +56,9 @@ export async function connectForTrace<Result extends object>(
   );
   const login = await logIn(socket, options.node);
   const result =
-    login === undefined || 'reason' in login ? login : await handshake({ socket, login, sentinels });
+    login === undefined || 'reason' in login
+      ? login
+      : await handshake({ socket, login, sentinels }).catch(internalError);
   timer.cancel();
   if (result !== undefined && !('reason' in result)) return result;
   socket.close(result);

@@ -50,6 +50,13 @@ export interface DrainTime {
 }
 
 let worker: Worker | undefined;
+/** Resolves when the latest worker has ended, with the error that has ended it. */
+let workerEnd: Promise<unknown> | undefined;
+
+/** The error of the worker that has closed a port without a reason. */
+export async function workerError(): Promise<unknown> {
+  return (await workerEnd) ?? new Error('the thread that reads the stream has ended');
+}
 
 /** Hands a job to the one worker of this process, which starts on first use and never keeps the process alive. */
 export const drainInWorker: StartDrain = (job) => {
@@ -71,7 +78,7 @@ function startWorker(): Worker {
     require('node:worker_threads').parentPort.on('message', (job) => drain(job, globalThis, require('node:net'), () => require('node:tls'), ${verifying}));`;
   const started = new Worker(source, { eval: true, execArgv: [] });
   // The ports of a worker that fails are closed, which ends its monitors.
-  started.on('error', () => {});
+  workerEnd = new Promise((resolve) => started.on('error', resolve).on('exit', () => resolve(undefined)));
   started.on('exit', () => {
     worker = undefined;
   });

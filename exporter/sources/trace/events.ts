@@ -306,7 +306,9 @@ export type TraceStop =
   | 'low_memory'
   // The traffic is above the budget, Redis is short of CPU, or the reader cannot keep up.
   | 'over_budget'
-  | 'connection';
+  | 'connection'
+  // A bug of the exporter.
+  | 'internal_error';
 
 /**
  * Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master.

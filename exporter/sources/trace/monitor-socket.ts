@@ -6,9 +6,18 @@ import {
   type Port,
   type StartDrain,
   type ToWorker,
+  workerError,
 } from './drain-worker.js';
 import type { Words } from './lease.js';
-import { connectionFailed, MB, overBudget, type Stopped, sizeText, tooMuchTraffic } from './stopped.js';
+import {
+  connectionFailed,
+  internalError,
+  MB,
+  overBudget,
+  type Stopped,
+  sizeText,
+  tooMuchTraffic,
+} from './stopped.js';
 
 /** Most bytes that may wait for a busy event loop. */
 export const MAX_BACKLOG_BYTES = 32 * MB;
@@ -42,7 +51,9 @@ export class MonitorSocket {
       port.on('close', () => {
         this.#isEnded = true;
         this.#wake();
-        resolve(this.#stop ?? stopOf(end, target.budgetBytesPerS));
+        resolve(
+          this.#stop ?? (end ? stopOf(end, target.budgetBytesPerS) : workerError().then(internalError)),
+        );
       });
     });
   }
@@ -120,8 +131,7 @@ function encode(commands: readonly Words[]): string {
   return commands.map((words) => `*${words.length}\r\n${words.map(bulk).join('')}`).join('');
 }
 
-function stopOf(end: DrainEnd | undefined, budgetBytesPerS: number): Stopped | undefined {
-  if (end === undefined) return connectionFailed('the thread that reads the stream has failed');
+function stopOf(end: DrainEnd, budgetBytesPerS: number): Stopped | undefined {
   switch (end.cause) {
     case 'asked':
       return undefined;

@@ -9,7 +9,7 @@ import { type Lease, openingOf, QUEUED_STEPS, Seams, stepOf, TRACE_NAME } from '
 import type { LeaseProbe } from './lease-probe.js';
 import type { MonitorSocket } from './monitor-socket.js';
 import { CommandReader, type CommandReaderOptions } from './parser.js';
-import { connectionFailed, failureOf, kindOf, type Stopped } from './stopped.js';
+import { connectionFailed, failureOf, internalError, type Stopped } from './stopped.js';
 
 export interface ServerOptions extends ConnectOptions, Pick<GuardOptions, 'largeValues' | 'isLastWindow'> {
   /** The one of this node. */
@@ -212,8 +212,7 @@ class OpenMonitor implements Monitor {
     } catch (error) {
       // The rest of the chunk is lost, which is a gap.
       this.#hasInternalError = true;
-      const message = `The trace stopped at an internal error (${kindOf(error)}). Please report this.`;
-      this.#socket.close({ reason: 'connection', message });
+      this.#socket.close(internalError(error));
     }
   }
 
@@ -221,7 +220,7 @@ class OpenMonitor implements Monitor {
     const nowMs = this.#options.clock.monoMs();
     const timer = this.#options.clock.setTimer(async () => {
       this.#timers.delete(timer);
-      const stop = await check();
+      const stop = await check().catch(internalError);
       if (stop !== undefined) this.#socket.close(stop);
       else if (!this.#isEnded) this.#repeat(everyMs, check);
     }, nextMultiple(nowMs, everyMs) - nowMs);

@@ -29,7 +29,7 @@ import {
   readHolders,
   SeededStream,
 } from './seeding.js';
-import type { Stopped } from './stopped.js';
+import { internalError, type Stopped } from './stopped.js';
 import { WithheldEnds } from './withheld-ends.js';
 
 export interface NodeTracingOptions
@@ -73,7 +73,13 @@ interface Stream {
   delaysSinceMs?: number | undefined;
 }
 
-const RETRY_MS = { connection: 1000, low_memory: 1000, no_server_limit: 5000, refused: 15_000 };
+const RETRY_MS = {
+  connection: 1000,
+  internal_error: 1000,
+  low_memory: 1000,
+  no_server_limit: 5000,
+  refused: 15_000,
+};
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
 /** Between its windows, `auto` checks this often that one could open, so that its state is true. */
@@ -481,7 +487,8 @@ export class NodeTracing {
       },
       onOverflow: () =>
         this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
-      onInternalError: this.#options.onInternalError,
+      // The commands that waited for the reading are lost, which is a gap.
+      onInternalError: (error) => this.#fail(internalError(error), mode),
     });
   }
 
@@ -514,6 +521,7 @@ export class NodeTracing {
   #fail(stop: Stopped, mode: StreamMode): void {
     if (this.#isClosed) return;
     const { reason } = stop;
+    if (reason === 'internal_error') this.#options.onInternalError(stop.error);
     const nowMs = this.#options.clock.monoMs();
     const wasLasting = this.#stream?.mode === 'always';
     this.#end(reason);

@@ -8,6 +8,8 @@ export interface Stopped {
   readonly message: string;
   /** With `low_memory`: one value is too large for the room. Default false. */
   readonly isLargeValue?: boolean;
+  /** With `internal_error`: what was thrown. */
+  readonly error?: unknown;
 }
 
 export const MB = 1024 * 1024;
@@ -25,6 +27,11 @@ export function coreText(share: number): string {
 
 export function connectionFailed(cause: string): Stopped {
   return { reason: 'connection', message: `The trace has no connection to Redis: ${cause}.` };
+}
+
+export function internalError(error: unknown): Stopped {
+  const message = `The trace stopped at an internal error (${kindOf(error)}). Please report this.`;
+  return { reason: 'internal_error', message, error };
 }
 
 export function overBudget(cause: string): Stopped {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { rethrowBug } from '../../model/internal-errors.js';
 import type { ChangeConnection } from '../../redis/change-listener.js';
 import type { HostPort } from '../../redis/connection-options.js';
 import { type DataSet, isSameData, wasFlushed } from '../../redis/data-set.js';
@@ -113,9 +114,7 @@ export class ChangeStream {
   widen(follower: Follower, prefixes: readonly string[]): Promise<boolean> {
     const { node, areNotificationsOn } = follower;
     return this.#inTurn(async () => {
-      const method = await this.#cover({ node, prefixes, areNotificationsOn }, follower).catch(
-        () => undefined,
-      );
+      const method = await this.#cover({ node, prefixes, areNotificationsOn }, follower).catch(rethrowBug);
       if (method !== undefined) follower.setPrefixes(prefixes);
       return method !== undefined;
     });
@@ -168,7 +167,9 @@ export class ChangeStream {
   }
 
   async #join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed'> {
-    const method = await this.#cover(request).catch(() => 'failed' as const);
+    const method = await this.#cover(request).catch(
+      (error: unknown) => rethrowBug(error) ?? ('failed' as const),
+    );
     if (method === undefined) return 'refused';
     if (method === 'failed' || this.#isEnded) return 'failed';
     const follower = request.follow(method);

@@ -181,7 +181,17 @@ export class Follower {
     return this.prefixes.some((prefix) => name.startsWith(prefix));
   }
 
+  /** After an internal error a change is lost, so the stream has a gap. */
   #onChange(key: string, message: Message): void {
+    try {
+      this.#passChange(key, message);
+    } catch (error) {
+      this.#options.onInternalError(error);
+      this.stop('starting');
+    }
+  }
+
+  #passChange(key: string, message: Message): void {
     const { lockKeys, view, isFound } = this.#options;
     const { reader, account } = this;
     this.#options.onKeyChanged?.();

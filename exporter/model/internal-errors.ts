@@ -1,0 +1,85 @@
+import type { Clock } from '../../contract/clock.js';
+import type { Log } from './log.js';
+
+/** The parts of the exporter for which internal errors are counted apart. `core` is all that is no source. */
+export const PARTS = [
+  'client',
+  'sweep',
+  'watch',
+  'trace',
+  'connections',
+  'blocked',
+  'discovery',
+  'core',
+] as const;
+export type Part = (typeof PARTS)[number];
+
+/** Takes an error that is a bug of the exporter. @param part default `core` */
+export type OnInternalError = (error: unknown, part?: Part) => void;
+
+/** An error that repeats is logged this often, and counted each time. */
+const REPEAT_LOG_MS = 60_000;
+const MAX_STACKS = 100;
+
+/** Counts each internal error, and logs it with its stack. */
+export function internalErrorReporter(
+  { log, clock }: { readonly log: Log; readonly clock: Pick<Clock, 'monoMs'> },
+  count: (part: Part) => void,
+): OnInternalError {
+  const loggedMs = new Map<string, number>();
+  return (error, part = 'core') => {
+    count(part);
+    const name = error instanceof Error ? error.name : typeof error;
+    const stack = error instanceof Error ? framesOf(error) : undefined;
+    const id = `${part} ${name} ${stack}`;
+    if (clock.monoMs() - (loggedMs.get(id) ?? -Infinity) < REPEAT_LOG_MS) return;
+    if (loggedMs.size >= MAX_STACKS) loggedMs.clear();
+    loggedMs.set(id, clock.monoMs());
+    log.error('a fault of this program', { part, name, stack });
+  };
+}
+
+/** Leaves out the message, which may quote a key or a token, also on further lines. */
+function framesOf({ stack = '', message }: Error): string {
+  return stack
+    .split('\n')
+    .slice(message.split('\n').length)
+    .filter((line) => /^\s+at /.test(line))
+    .join('\n');
+}
+
+/** Wraps the context of one part. Its errors are reported under its name, and one in a timer does not end the process. */
+export function asPart<Context extends { readonly clock: Clock; readonly onInternalError: OnInternalError }>(
+  part: Part,
+  context: Context,
+): Context {
+  const { clock } = context;
+  const onInternalError = (error: unknown) => context.onInternalError(error, part);
+  const guarded = (callback: () => unknown) => () => {
+    try {
+      const result = callback();
+      if (result instanceof Promise) result.catch(onInternalError);
+    } catch (error) {
+      onInternalError(error);
+    }
+  };
+  return {
+    ...context,
+    onInternalError,
+    clock: {
+      wallMs: () => clock.wallMs(),
+      monoMs: () => clock.monoMs(),
+      setTimer: (callback, delayMs) => clock.setTimer(guarded(callback), delayMs),
+    } satisfies Clock,
+  };
+}
+
+/** Whether the error comes from a mistake in code. Node's errors of sockets and TLS have a `code`. */
+export function isBug(error: unknown): boolean {
+  return [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind && !('code' in error));
+}
+
+/** For a `catch` that expects a failed connection: swallows that, and rethrows a bug. */
+export function rethrowBug(error: unknown): undefined {
+  if (isBug(error)) throw error;
+}
