@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ConnectionEvidence } from '../../../../exporter/model/events.js';
 import type { SampledNode } from '../../../../exporter/redis/deployment.js';
+import { InfoReader } from '../../../../exporter/redis/info-reader.js';
 import { ConnectionWatch } from '../../../../exporter/sources/connections/connection-watch.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { runs } from '../../../support/properties.js';
@@ -28,6 +29,8 @@ async function bench() {
     role: 'master',
     timeout: '0' as string | Error,
     dropped: 0,
+    commands: 0,
+    needsCloseTiming: true,
   };
   const seconds = (sinceMs: number) => Math.floor(clock.monoMs() / 1000) - Math.floor(sinceMs / 1000);
   const line = ([id, { host, openedMs, activeMs, name = '', flags = 'N', cmd = 'set' }]: [number, Client]) =>
@@ -41,8 +44,22 @@ async function bench() {
     server.lists += 1;
     return server.refusal ?? Buffer.from([...clients].map(line).join(''));
   };
+  const section = (name: unknown): string =>
+    name === 'default'
+      ? ['clients', 'stats'].map(section).join('')
+      : `# ${name}\r\n${name === 'commandstats' ? '' : answer(name)}`;
+  const redis = {
+    connections: () => server.connects,
+    batch: async (commands: readonly (readonly unknown[])[]) => {
+      server.commands += commands.length;
+      return commands.map(([name, ...words]) =>
+        name === 'INFO' ? Buffer.from(words.map(section).join('')) : answer(words[0]),
+      );
+    },
+  };
   const node = {
-    redis: { connections: () => server.connects },
+    redis,
+    info: new InfoReader(redis, clock),
     ask: async (commands: unknown[][]) => ({ replies: commands.map(([, what]) => answer(what)), costUs: 0 }),
   } as unknown as SampledNode;
   const warnings: unknown[] = [];
@@ -57,6 +74,7 @@ async function bench() {
       }),
     },
     log: { info: () => {}, warn: (_: string, fields: unknown) => warnings.push(fields) } as never,
+    needsCloseTiming: () => server.needsCloseTiming,
     onTooMany: () => void server.dropped++,
     onInternalError: (error) => expect.unreachable(String(error)),
   });
@@ -294,4 +312,29 @@ it('counts the expiries for which it has no room', async () => {
   const { ask, lastWrite, server } = await bench();
   const answers = Array.from({ length: 1002 }, () => ask(lastWrite()));
   expect([answers.flat(), server.dropped]).toEqual([['unseen', 'unseen'], 2]);
+});
+
+it('counts seldom while the trace decides, and still judges a holder if the trace stops during its hold', async () => {
+  const { server, clock, overrun, holder } = await bench();
+  Object.assign(server, { needsCloseTiming: false, commands: 0 });
+  await clock.advance(10_000);
+  expect(server.commands).toBeLessThanOrEqual(21);
+  const stopTrace = () => void Object.assign(server, { needsCloseTiming: true });
+  expect(await overrun(stopTrace)).toEqual(['silent', 'open']);
+  server.needsCloseTiming = false;
+  expect(await overrun(() => stopTrace() ?? holder.close(), false)).toEqual(['closed']);
+});
+
+it('misses no connection that opens and closes between two rare counts', async () => {
+  const { server, clock, connect, lastWrite, ask, holder } = await bench();
+  server.needsCloseTiming = false;
+  await clock.advance(1100);
+  const brief = connect('10.0.0.1');
+  const granted = lastWrite();
+  brief.close();
+  await clock.advance(5000);
+  const answers = ask(granted);
+  holder.send();
+  await clock.advance(5000);
+  expect(answers).toEqual(['closed']);
 });
