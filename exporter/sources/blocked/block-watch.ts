@@ -8,6 +8,8 @@ import { type DeadQueue, DeadQueues, type DeadQueuesContext } from './dead-queue
 import { ServerRefusals } from './refusals.js';
 
 const READ_EVERY_MS = 5000;
+/** The watch reads INFO every second, and its latest reading is new enough. */
+const MAX_INFO_AGE_MS = 1200;
 
 export interface BlockWatchOptions extends DeadQueuesContext {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
@@ -70,7 +72,10 @@ export class BlockWatch {
       queues: new DeadQueues(node, options),
     }));
     await Promise.all(
-      [...this.#masters.values()].flatMap(({ server, queues }) => [server.read(), queues.read()]),
+      [...this.#masters.values()].flatMap(({ server, queues }) => [
+        server.read(MAX_INFO_AGE_MS),
+        queues.read(),
+      ]),
     );
   }
 }

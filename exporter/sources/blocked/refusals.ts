@@ -36,9 +36,6 @@ const CAUSES: Readonly<Record<RefusalCause, { readonly error: string; stateOf(in
 };
 const CAUSE_NAMES = Object.keys(CAUSES) as readonly RefusalCause[];
 
-/** The watch reads INFO every second, and its latest reading is new enough. */
-const MAX_AGE_MS = 1200;
-
 interface ErrorCount {
   readonly count: number;
   /** Monotonic times of the first rise since the last grant, and of the last rise. */
@@ -54,7 +51,6 @@ export class ServerRefusals {
   #causes: readonly RefusalCause[] = [];
   /** A refused INFO is not sent again on this connection, because it would fill the server's ACL LOG. */
   #refusedOn: number | undefined;
-  #askedMs = Number.NEGATIVE_INFINITY;
 
   constructor(node: Pick<SampledNode, 'redis' | 'info'>, clock: Pick<Clock, 'monoMs'>) {
     this.#node = node;
@@ -74,9 +70,9 @@ export class ServerRefusals {
     for (const errors of this.#errors.values()) errors.firstMs = undefined;
   }
 
-  /** Never rejects. */
-  async read(): Promise<void> {
-    const state = await this.#ask();
+  /** Never rejects. @param maxAgeMs of the reading of INFO */
+  async read(maxAgeMs = 0): Promise<void> {
+    const state = await this.#ask(maxAgeMs);
     const suspects = CAUSE_NAMES.filter((cause) => state && CAUSES[cause].stateOf(state));
     const nowMs = this.#clock.monoMs();
     this.#errors = new Map(
@@ -100,13 +96,10 @@ export class ServerRefusals {
       : { count, firstMs, lastMs: before.lastMs };
   }
 
-  async #ask(): Promise<Info | undefined> {
+  async #ask(maxAgeMs: number): Promise<Info | undefined> {
     const { redis } = this.#node;
     if (this.#refusedOn === redis.connections()) return undefined;
-    const { info, error } = await this.#node.info.read(
-      Math.min(MAX_AGE_MS, this.#clock.monoMs() - this.#askedMs),
-    );
-    this.#askedMs = this.#clock.monoMs();
+    const { info, error } = await this.#node.info.read(maxAgeMs);
     if (error instanceof Error && error.message.startsWith('NOPERM')) this.#refusedOn = redis.connections();
     return info;
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { internalError } from '../../../../../exporter/sources/trace/stopped.js';
 import { LOST_CONNECTION, OTHER, OVERLOAD, start, TOKEN } from './start-tracing.js';
 
 describe('after-expiry', () => {
@@ -104,6 +105,19 @@ describe('after-expiry', () => {
     release('job:1');
     await pass(20_000);
     expect([redis.attempts, kinds(), seen.unfollowed]).toEqual([2, ['ended', 'lost', 'release'], []]);
+  });
+
+  it('reports an internal error of the stream as one, and opens the stream again', async () => {
+    const [bug, reported] = [new TypeError(), [] as unknown[]];
+    const { tracing, seen, redis, pass, expire } = await start({
+      onInternalError: (error) => reported.push(error),
+    });
+    await expire('job:1');
+    redis.breakStream(internalError(bug));
+    await pass(200);
+    expect([tracing.state().reason, reported]).toEqual(['internal_error', [bug]]);
+    await pass(20_000);
+    expect([tracing.state().reason, seen.unfollowed]).toEqual(['ok', ['internal_error']]);
   });
 
   it('does not call a holder unseen that may have come back in a gap', async () => {
