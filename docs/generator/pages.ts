@@ -1,19 +1,17 @@
 import { contractJsonSchemas } from '../../contract/index.js';
 import { clientBehaviourPage } from './client-behaviour-page.js';
 import { clientOptionsPage } from './client-options-page.js';
-import { commandOutputPage } from './command-output-page.js';
 import { errorsPage } from './errors-page.js';
 import { eventsPage } from './events-page.js';
 import { httpPage } from './http-page.js';
 import { librariesPage } from './libraries-page.js';
-import { limitsPage } from './limits-page.js';
 import { metricsPage } from './metrics-page.js';
 import { optionsPage } from './options-page.js';
 import { releasePage } from './release-page.js';
 import { rightsPage } from './rights-page.js';
 import { writtenPages } from './written-pages.js';
 
-/** Every generated file: its path below `docs/reference/`, and its text. */
+/** Every file of the reference: its path below `docs/reference/`, and its text. */
 export function referencePages(): Map<string, string> {
   const schemas = Object.entries(contractJsonSchemas());
   return new Map([
@@ -21,13 +19,11 @@ export function referencePages(): Map<string, string> {
     ['events.md', eventsPage()],
     ['options.md', optionsPage()],
     ['client-options.md', clientOptionsPage()],
-    ['command-output.md', commandOutputPage()],
     ['client-behaviour.md', clientBehaviourPage()],
     ['errors.md', errorsPage()],
     ['http-api.md', httpPage()],
     ['libraries.md', librariesPage()],
     ['release.md', releasePage()],
-    ['limits.md', limitsPage()],
     ['redis-rights.md', rightsPage()],
     ...writtenPages(),
     ...schemas.map(

@@ -1,14 +1,10 @@
 // `npm run docs`: writes docs/reference/.
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { referencePages } from './pages.js';
 
 const target = join(process.cwd(), 'docs', 'reference');
-mkdirSync(target, { recursive: true });
-// The folder also has the public API files, which a test writes.
-for (const name of readdirSync(target).filter((file) => file.endsWith('.md') || file === 'schema')) {
-  rmSync(join(target, name), { recursive: true });
-}
+// Deletes nothing, because the folder also has written pages. A test reports a file that is left over.
 for (const [path, text] of referencePages()) {
   mkdirSync(dirname(join(target, path)), { recursive: true });
   writeFileSync(join(target, path), text);

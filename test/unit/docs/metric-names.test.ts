@@ -9,7 +9,7 @@ const pages = [
   'README.md',
   'README.zh.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !/^(generator|reference)\b/.test(name))
+    .filter((name) => name.endsWith('.md') && !name.startsWith('reference'))
     .map((name) => `docs/${name}`),
 ];
 const families = new Map(CATALOGUE.map((family) => [family.name, family]));

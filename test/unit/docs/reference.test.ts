@@ -11,7 +11,10 @@ function differences(pages: ReadonlyMap<string, string>, files: ReadonlyMap<stri
   const names = new Set([...pages.keys(), ...files.keys()]);
   return [...names]
     .filter((name) => pages.get(name) !== files.get(name))
-    .map((name) => `${name} (run: npm run docs)`);
+    .map(
+      (name) =>
+        `${name} (${pages.has(name) ? 'run: npm run docs' : 'delete it, or add it to WRITTEN_PAGES'})`,
+    );
 }
 
 function readFiles(): Map<string, string> {
