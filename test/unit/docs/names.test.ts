@@ -84,11 +84,14 @@ function strangers(text: string): string[] {
 
 describe('pages name only options that there are', () => {
   it.each(pages)('%s', (page) => {
-    // On any other page, a flag of the simulation is a mistake for one of the exporter's.
+    // Outside its page and its command, a flag of the simulation is a mistake for one of the exporter's.
     const own = page === 'docs/simulation.md' ? strangers(SIMULATION_HELP) : [];
-    expect(strangers(readFileSync(join(ROOT, page), 'utf8')).filter((name) => !own.includes(name))).toEqual(
-      [],
+    const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/^npm run simulate .*/gm, (command) =>
+      strangers(command)
+        .filter((name) => !strangers(SIMULATION_HELP).includes(name))
+        .join(' '),
     );
+    expect(strangers(text).filter((name) => !own.includes(name))).toEqual([]);
   });
 
   it('a flag or variable that is none is found out', () => {

@@ -29,6 +29,10 @@ function figuresIn(markdown: string): string[] {
 const proseOf = (markdown: string) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '');
 const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].map(([, link]) => link);
 
+it('README.md has at most 900 words', () => {
+  expect(english.trim().split(/\s+/).length).toBeLessThanOrEqual(900);
+});
+
 describe('README.zh.md has what README.md has:', () => {
   it('commands and code', () => expect(commandsIn(chinese)).toEqual(commandsIn(english)));
   it('figures', () => expect(figuresIn(chinese)).toEqual(figuresIn(english)));
