@@ -25,7 +25,7 @@ export function librariesPage(): string {
       rows,
     ),
     'Checked: "run" means that the row was compared with the keys that the real library wrote; "read" only with its source.',
-    'Trace checked: "run" means that the [trace](../trace.md) has read the commands of the real library; "read" that its rules were only compared with the commands in the source. Both give grants, renewals and hold times. A loss is "likely" where the holder comes back without a token, and such a loss pages only [on the connection of its grant](../recipes.md#the-connection-of-the-grant). The locks of this package’s client are traced only by the `trace` command.',
+    'Trace checked: "run" means that the [trace](../trace.md) has read the commands of the real library; "read" that its rules were only compared with the commands in the source. Both give grants, renewals and hold times. A loss is "likely" where the holder comes back without a token, and such a loss pages only [on the connection of its grant](../recipes.md#the-connection-of-the-grant).',
     `Keys: these are the defaults; a library is also recognised under a prefix of the application. "yours" means that the application names its locks, so ${code('--key-pattern')} or ${code('--key-prefix')} selects them. Known of the owner: beside a digest of its token, in ${code('/api/v1/locks')}; ${code('process')} is a pid or the random id of a client, ${code('name')} a text that the application chose.`,
   );
 }

@@ -14,6 +14,12 @@ const HEADINGS: Readonly<Record<Need, string>> = {
   client: 'Our client',
 };
 const REACH = { critical: '**yes**', warning: 'ticket', info: 'note' };
+/** These page only by a policy that no discovered lock has. */
+const PAGES_BY_POLICY = ['WithoutExpiry', 'LocksExpired'];
+const reachOf = ({ name, severity }: AlertSpec) =>
+  severity === 'critical' && PAGES_BY_POLICY.includes(name)
+    ? 'ticket, unless the policy asks for a page'
+    : REACH[severity];
 const rank = ({ severity }: AlertSpec) => Object.keys(REACH).indexOf(severity);
 /** The worst variant of each alert, the worst alerts first. */
 const specs = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
@@ -35,7 +41,7 @@ it.each(Object.entries(HEADINGS))(
     expect(rowsOf(section).map(({ alert, meaning, pages }) => [alert, meaning, pages])).toEqual(
       specs
         .filter(({ needs }) => needs === need)
-        .map(({ name, summary, severity }) => [`RedisLock${name}`, summary, REACH[severity]]),
+        .map((spec) => [`RedisLock${spec.name}`, spec.summary, reachOf(spec)]),
     );
   },
 );
@@ -46,9 +52,8 @@ it('alerts/README.md has the rows of the starter alerts', () => {
       .filter(isStarter)
       .map(({ name }) => `RedisLock${name}`),
   );
-  const texts = (page: string) => rowsOf(page).map(({ alert, meaning, step }) => ({ alert, meaning, step }));
-  expect(new Set(texts(readAlertsFile('README.md')))).toEqual(
-    new Set(texts(reference).filter(({ alert }) => starters.has(alert))),
+  expect(new Set(rowsOf(readAlertsFile('README.md')))).toEqual(
+    new Set(rowsOf(reference).filter(({ alert }) => starters.has(alert))),
   );
 });
 
