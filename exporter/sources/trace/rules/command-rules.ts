@@ -112,7 +112,7 @@ function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' |
     setCount(step, Number(token), leaseMs);
     return;
   }
-  const own = named(lock.live, [token]);
+  const own = named(lock.live, token);
   if (own?.isRandom) {
     renewOrLeave(step, own, leaseMs, isGuarded ? 'token' : 'connection');
     return;
@@ -143,7 +143,7 @@ function rewrite(step: Step, operation: OperationOf<'take' | 'write' | 'rewrite'
   const { lock, holds, client } = step;
   const { token, leaseMs } = operation;
   const [holder] = lock.live;
-  const late = named(lock.lapsed, [token]);
+  const late = named(lock.lapsed, token);
   if (late?.isRandom && holder?.token !== token) comeBackUnseen(step, late, 'renew');
   else if (holder?.token === token || holder?.library?.staysAfterRelease)
     renewOrLeave(step, holder, leaseMs, 'connection');
@@ -157,8 +157,8 @@ function rewrite(step: Step, operation: OperationOf<'take' | 'write' | 'rewrite'
 /** DELEX, DELIFEQ, HDEL, ZREM and SET IFEQ act only for the holder of the token. */
 function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
   const { lock, holds } = step;
-  const hold = named(lock.live, [operation.token]);
-  const late = hold ? undefined : named(lock.lapsed, [operation.token]);
+  const hold = named(lock.live, operation.token);
+  const late = hold ? undefined : named(lock.lapsed, operation.token);
   if (late) comeBackUnseen(step, late, operation.does === 'remove' ? 'release' : 'renew');
   else if (hold && operation.does === 'renewIf') holds.renew(lock, hold, operation.leaseMs, step, 'token');
   else if (hold) holds.release(lock, hold, step, 'token');
@@ -167,7 +167,7 @@ function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
 
 function addMember(step: Step, { token, mustExist }: OperationOf<'member'>): void {
   const { lock, holds } = step;
-  const own = named(lock.live, [token]);
+  const own = named(lock.live, token);
   if (own) holds.renew(lock, own, own.leaseMs, step, 'connection');
   else if (isRandom(token) && !mustExist && !lock.group.withheld)
     grant(step, { token, type: 'zset', isShared: true, isConditional: false });
@@ -384,7 +384,7 @@ function isAfterRefusal({ refusal }: Lock, { client, atUs }: Sighting): boolean 
 function read(step: Step, { name, token }: OperationOf<'read'>): void {
   const { lock, client, atUs } = step;
   if (token !== undefined) {
-    const late = named(lock.live, [token]) ? undefined : named(lock.lapsed, [token]);
+    const late = named(lock.live, token) ? undefined : named(lock.lapsed, token);
     if (late) comeBackUnseen(step, late, 'check');
   } else if (name === 'get') {
     lock.get = undefined;

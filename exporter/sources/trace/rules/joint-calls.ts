@@ -14,16 +14,18 @@ const RELEASE = nameScript(BINDINGS.release.source).sha;
 export function splitJointCalls(command: ClientCommand, script: Script): ClientCommand[] | undefined {
   if (script.id !== JOINT_SCRIPT.sha || command.isPartial || command.inner.length === 0) return undefined;
   const [plan = '', tokens = '', ...settings] = script.args;
-  const unusedKeys = [...script.keys];
   const runs = runsByKey(command);
   const calls: ClientCommand[] = [];
-  let [from, tokenBytes] = [0, 0];
+  let [from, tokenBytes, keyAt, settingAt] = [0, 0, 0, 0];
   let lease: string[] = [];
   for (const letter of plan) {
-    if (letter === 'T') tokenBytes = Number(settings.shift());
-    else if (letter === 'L') lease = settings.splice(0, 2);
-    else {
-      const keys = unusedKeys.splice(0, 'AR'.includes(letter) ? 2 : 1);
+    if (letter === 'T') tokenBytes = Number(settings[settingAt++]);
+    else if (letter === 'L') {
+      lease = settings.slice(settingAt, settingAt + 2);
+      settingAt += 2;
+    } else {
+      const keys = script.keys.slice(keyAt, keyAt + ('AR'.includes(letter) ? 2 : 1));
+      keyAt += keys.length;
       const [sha, rest] = 'Aa'.includes(letter) ? [ACQUIRE, lease] : [RELEASE, []];
       const args = [sha, String(keys.length), ...keys, tokens.slice(from, from + tokenBytes), ...rest];
       calls.push({ ...command, name: 'evalsha', args, inner: runs.get(keys[0])?.shift() ?? [] });

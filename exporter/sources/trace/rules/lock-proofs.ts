@@ -1,13 +1,13 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import { unwrapped } from '../../../model/serialized.js';
 import type { ClientCommand, KeyUses, ProvenHold } from '../events.js';
+import { Arguments } from './arguments.js';
 import {
   type Operation,
   operationsByKey,
   operationsOf,
   roleOfShape,
   type Script,
-  type Scripts,
   setBounded,
 } from './operations.js';
 import { copyOf } from './state.js';
@@ -55,12 +55,10 @@ interface Grant {
  */
 export class LockProofs {
   readonly #uses: KeyUses;
-  readonly #scripts: Scripts;
   readonly #keys = new Map<string, { readonly attempts: Attempt[]; readonly grant: Grant }>();
 
-  constructor(uses: KeyUses, scripts: Scripts) {
+  constructor(uses: KeyUses) {
     this.#uses = uses;
-    this.#scripts = scripts;
   }
 
   /** Returns the holds that this command proves to be locks. @param script undefined for a plain command */
@@ -85,7 +83,7 @@ export class LockProofs {
     const { atUs } = command;
     if (operation.does === 'take') this.#attempt(operation, command);
     else if (operation.does === 'remove' && /^del/.test(name))
-      return this.#prove(key, this.#findOwn(key, [operation.token]), atUs);
+      return this.#prove(key, this.#findOwn(key, new Arguments([operation.token])), atUs);
     else if (operation.does === 'delete') this.#delete(operation, command);
     else this.#use(operation, atUs);
     if (operation.does === 'write' && operation.leaseMs !== undefined && isSmall(operation))
@@ -104,7 +102,7 @@ export class LockProofs {
     const hasAsked = first?.does === 'read';
     const grant = operations.find(({ does }) => does === 'take' || (does === 'write' && hasAsked));
     if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, command);
-    const own = grant ? undefined : this.#findOwn(key, script.args);
+    const own = grant ? undefined : this.#findOwn(key, script.inArgs);
     const attempt = grant ? this.#keys.get(key)?.attempts.at(-1) : own?.attempt;
     for (const operation of operations)
       if (operation.does === 'count') this.#use(operation, atUs);
@@ -121,7 +119,7 @@ export class LockProofs {
 
   /** Whether a script that has only read the key was meant to release or renew it. */
   #isOfHolder(script: Script, operations: Operation[], token: string): boolean {
-    const known = this.#scripts.knownRoleOf(script);
+    const known = script.knownRole;
     return known
       ? known === 'release' || known === 'renew'
       : roleOfShape(script, operations, token) === 'release';
@@ -187,10 +185,10 @@ export class LockProofs {
   }
 
   /** The latest attempt whose token is among these arguments. */
-  #findOwn(key: string, args: readonly string[]): OwnAttempt | undefined {
+  #findOwn(key: string, args: Arguments): OwnAttempt | undefined {
     for (const attempt of this.#keys.get(key)?.attempts.toReversed() ?? []) {
-      const token = args.find((one) => hasToken(attempt, one));
-      if (token) return { attempt, token };
+      const token = args.withDigest(attempt.owner);
+      if (token && args.has(token)) return { attempt, token };
     }
     return undefined;
   }

@@ -3,6 +3,7 @@ import { LIBRARIES } from '../../../libraries/all.js';
 import type { ScriptCall, ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import type { ClientCommand, Command } from '../events.js';
+import { Arguments } from './arguments.js';
 import { copyOf } from './state.js';
 import { isRandom } from './tokens.js';
 
@@ -180,8 +181,9 @@ export function operationsByKey(command: ClientCommand): KeyOperations[] {
       else byKey.set(id, { id, db, key: operation.key, operations: [operation] });
     }
   }
-  const isRead = ({ operations }: KeyOperations) => Number(operations.every(({ does }) => does === 'read'));
-  return [...byKey.values()].sort((a, b) => isRead(a) - isRead(b));
+  const isRead = ({ operations }: KeyOperations) => operations.every(({ does }) => does === 'read');
+  const all = [...byKey.values()];
+  return [...all.filter((one) => !isRead(one)), ...all.filter(isRead)];
 }
 
 const MAX_SCRIPTS = 2000;
@@ -190,13 +192,17 @@ const MAX_ID_LENGTH = 200;
 export const RUNS_SCRIPT = /^(?:eval(?:sha)?|fcall)(?:_ro)?$/;
 /** One script may have several purposes, of which its first argument selects one. */
 const VERB = /^(?:acquire|renew|extend|release|check|lock|unlock)$/;
-const NUMBER = /^\d+(?:\.\d+)?$/;
 export const COUNTS_HOLDERS = /^(?:[zs]card|zcount|hlen)$/;
 const LIBRARY_ROLES = LIBRARIES.flatMap(({ trace }) => trace?.roleOf ?? []);
 
 /** One run of a script or function. */
 export interface Script extends ScriptCall {
   readonly id: string;
+  /** A rule that runs for each key searches these, and never `keys` or `args`. */
+  readonly inKeys: Arguments;
+  readonly inArgs: Arguments;
+  /** Its role by its library or its text, for a script that was never seen to succeed. */
+  readonly knownRole: ScriptRole | undefined;
 }
 
 /** Facts from the runs in which a script wrote to a lock. */
@@ -229,7 +235,9 @@ export class Scripts {
     if (!hasText && inner.length === 0) this.#missed = command;
     const keysEnd = 2 + (Number(keyCount) || 0);
     const id = hasText ? this.#idOfEval(command) : first.slice(0, MAX_ID_LENGTH).toLowerCase();
-    return { id, keys: args.slice(2, keysEnd), args: args.slice(keysEnd) };
+    const [keys, rest] = [args.slice(2, keysEnd), args.slice(keysEnd)];
+    const knownRole = this.#knownRoleOf(id, { keys, args: rest });
+    return { id, keys, args: rest, inKeys: new Arguments(keys), inArgs: new Arguments(rest), knownRole };
   }
 
   /** One script may release one key and grant another, so its first command on the key is part of its identity. */
@@ -243,13 +251,12 @@ export class Scripts {
     return learnt;
   }
 
-  /** The role of a script that was never seen to succeed, by its library or its text. */
-  knownRoleOf(script: Script): ScriptRole | undefined {
+  #knownRoleOf(id: string, call: ScriptCall): ScriptRole | undefined {
     for (const roleOf of LIBRARY_ROLES) {
-      const role = roleOf(script);
+      const role = roleOf(call);
       if (role) return role;
     }
-    return this.#textRoles.get(script.id);
+    return this.#textRoles.get(id);
   }
 
   #idOfEval({ args }: ClientCommand): string {
@@ -296,19 +303,18 @@ function roleOfText(text: string): ScriptRole | undefined {
  * free, the others ask who holds it, and only a release needs no lease.
  */
 export function roleOfShape(
-  { args }: Script,
+  { args, inArgs }: Script,
   reads: readonly Operation[],
   token: string,
 ): ScriptRole | undefined {
   const names = reads.map(({ name }) => name);
-  const hasNumber = args.some((one) => NUMBER.test(one));
+  const hasNumber = inArgs.lastNumberAt >= 0;
   if (hasNumber && (names[0] === 'exists' || names.some((name) => COUNTS_HOLDERS.test(name))))
     return 'acquire';
   // A refused caller asks how long it has to wait.
   if (hasNumber && names.length > 1 && names.at(-1) === 'pttl') return 'acquire';
-  if (names.length > 1 || !args.includes(token)) return undefined;
-  const rest = names[0] === 'hexists' ? args : args.slice(args.indexOf(token) + 1);
-  if (rest.some((one) => NUMBER.test(one))) return 'renew';
+  if (names.length > 1 || !inArgs.has(token)) return undefined;
+  if (names[0] === 'hexists' ? hasNumber : inArgs.lastNumberAt > inArgs.indexOf(token)) return 'renew';
   return args.at(-1) === token ? 'release' : undefined;
 }
 
@@ -321,6 +327,6 @@ export function tokenOf(
   if (tokenAt !== undefined) return script.args[tokenAt];
   for (const operation of operations)
     if ('token' in operation && operation.token && isRandom(operation.token)) return operation.token;
-  const random = new Set(script.args.filter(isRandom));
-  return random.size === 1 ? [...random][0] : undefined;
+  const { random } = script.inArgs;
+  return random.length === 1 ? random[0] : undefined;
 }

@@ -1,6 +1,7 @@
 import type { ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { NO_CLIENT } from '../events.js';
+import { Arguments } from './arguments.js';
 import { deleteKey } from './command-rules.js';
 import { learn } from './habits.js';
 import { isUnproven, type LateCommandKind, SET_UP_US } from './holds.js';
@@ -11,7 +12,6 @@ import {
   type OperationOf,
   roleOfShape,
   type Script,
-  type Scripts,
   tokenOf,
 } from './operations.js';
 import { bareCommandOf, isOnlyFrom, keepsConnections, takeRead } from './release-styles.js';
@@ -39,12 +39,11 @@ const BLIND_READS = /^(?:type|p?ttl|exists|getrange)$/;
 /** One run of a script, with its commands on one lock. */
 export interface ScriptStep extends Step {
   readonly script: Script;
-  readonly scripts: Scripts;
   readonly learnt: Learnt;
   readonly operations: readonly Operation[];
   /** Tokens that this run has granted or refused so far, on any key. */
-  readonly granted: string[];
-  readonly refused: string[];
+  readonly granted: Set<string>;
+  readonly refused: Set<string>;
 }
 
 /** The result of a script that wrote. */
@@ -69,23 +68,22 @@ export function applyScript(step: ScriptStep): void {
   const outcome = applyWrites(step);
   if (outcome === undefined) return;
   const { role, token, isTentative = false } = outcome;
-  if (role === 'acquire' && token !== undefined && named(lock.live, [token])) step.granted.push(token);
+  if (role === 'acquire' && token !== undefined && named(lock.live, token)) step.granted.add(token);
   // A script that acquires or releases may also prolong the lease, as for a reentry.
   const isCorrection = learnt.isTentative && operations.some(({ does }) => does === 'write');
   if (role === 'renew' && learnt.role !== undefined && !isCorrection) return;
   if (isTentative && learnt.role !== undefined) return;
-  const tokenAt = token === undefined ? -1 : script.args.indexOf(token);
+  const tokenAt = token === undefined ? -1 : script.inArgs.indexOf(token);
   Object.assign(learnt, { role, isTentative }, tokenAt >= 0 && { tokenAt });
 }
 
 /** A script whose commands or whose call a saved file lacks. Only a release within the lease has a certain result. */
-export function applyUnseenScript(step: Step, args: readonly string[], role: ScriptRole | undefined): void {
+export function applyUnseenScript(step: Step, args: Arguments, role: ScriptRole | undefined): void {
   const { lock, holds, groups, client } = step;
   const hold = named(lock.live, args) ?? named(lock.lapsed, args);
   if (hold === undefined) return;
   groups.noteUse(lock, hold, 'token', client);
-  const isRelease = role === 'release' || (role === undefined && args.length === 1);
-  if (isRelease && hold.lapse === undefined) holds.release(lock, hold, step, 'token');
+  if (role === 'release' && hold.lapse === undefined) holds.release(lock, hold, step, 'token');
   else loseSight(step, [hold], 'partial_script', 'eval');
 }
 
@@ -137,12 +135,12 @@ function applyTake(step: ScriptStep, take: OperationOf<'take'>): Outcome {
 }
 
 function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rewrite'>): Outcome | undefined {
-  const { lock, learnt, operations, script, scripts } = step;
+  const { lock, learnt, operations, script } = step;
   const { token } = write;
   const leaseMs = write.leaseMs ?? leaseOf(step);
   const first = operations[0]?.name;
-  const own = named(lock.live, [token]);
-  const renews = (learnt.role ?? scripts.knownRoleOf(script)) === 'renew' && first === 'get';
+  const own = named(lock.live, token);
+  const renews = (learnt.role ?? script.knownRole) === 'renew' && first === 'get';
   if (own && first !== 'exists' && (own.isRandom || isGuarded(step)))
     return applyRenewal(step, leaseMs, token);
   if (
@@ -154,7 +152,7 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   if (renews || write.does === 'rewrite') return applyRenewal(step, leaseMs, token);
   // Counters and flags beside a lock are written like this too.
   if (leaseMs === undefined && !isRandom(token)) return undefined;
-  const isTentative = first === 'get' && (!lock.isKnown || named(lock.lapsed, [token]) !== undefined);
+  const isTentative = first === 'get' && (!lock.isKnown || named(lock.lapsed, token) !== undefined);
   const isConditional =
     isGuarded(step) || step.groups.identify(lock.key, 'string', token)?.library !== undefined;
   if (lock.group.withheld && !(isConditional && (isRandom(token) || lock.group.nameSays === 'lock')))
@@ -170,7 +168,7 @@ function applyRetake(
   role: ScriptRole | undefined,
 ): boolean {
   const { lock, holds, atUs } = step;
-  const late = named(lock.lapsed, [token]);
+  const late = named(lock.lapsed, token);
   if (!late?.isRandom || late.lapse?.by === 'vanished' || atUs - (late.lapse?.atUs ?? atUs) < EDGE_US)
     return false;
   // A hold that a plain command granted is not acquired again by a script.
@@ -193,7 +191,7 @@ function applyField(step: ScriptStep, field: OperationOf<'field'>): Outcome | un
   const isReentry =
     !countsHolders(step) &&
     operations.some((one) => one.name === 'hexists' && 'token' in one && one.token === token);
-  const own = named(lock.live, [token]) ?? (isLeaving || isReentry ? findWriter(step, token) : undefined);
+  const own = named(lock.live, token) ?? (isLeaving || isReentry ? findWriter(step, token) : undefined);
   const isShared =
     operations[0]?.name !== 'exists' &&
     !operations.some((one) => one.does === 'field' && one.value === 'write');
@@ -221,8 +219,8 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
   const asksForOwn = operations.some(({ name }) => name === 'zscore' || name === 'sismember');
   const wasKeyGone = atUs > (lock.keyExpiresUs ?? Infinity) + EDGE_US;
   lock.keyExpiresUs = atUs + (leaseOf(step) ?? Infinity) * US_PER_MS;
-  if (member.mustExist && !named(lock.live, [token])) {
-    const late = named(lock.lapsed, [token]);
+  if (member.mustExist && !named(lock.live, token)) {
+    const late = named(lock.lapsed, token);
     // An expired member is renewed as long as nobody has removed it.
     if (late && !late.isPurged && !wasKeyGone) holds.confirm(lock, late, atUs);
     else {
@@ -231,7 +229,7 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
     }
   }
   if (
-    named(lock.live, [token]) ||
+    named(lock.live, token) ||
     (asksForOwn && !counts && leaseMs !== undefined && step.learnt.role !== 'acquire')
   )
     return applyRenewal(step, leaseMs, token);
@@ -257,7 +255,7 @@ function shareLease({ lock, holds, atUs }: ScriptStep, leaseMs: number | undefin
 
 function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | undefined {
   const { lock, holds, script, atUs } = step;
-  const args = removed === undefined ? script.args : [removed];
+  const args = removed ?? script.inArgs;
   const late = named(lock.live, args) ? undefined : named(lock.lapsed, args);
   // An expired member stays in its set until somebody removes it.
   if (late?.library?.endsWithHolders || (late && !isGuarded(step))) {
@@ -267,7 +265,7 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   const hold = findWriter(step, removed);
   if (hold === undefined) {
     // The script has found a token that our copy does not have, so a SET NX since the start of the stream was refused.
-    const hasToken = isGuarded(step) && script.args.some(isRandom);
+    const hasToken = isGuarded(step) && script.inArgs.random.length > 0;
     if (hasToken) for (const guess of lock.live) if (isUnproven(guess)) holds.retract(lock, guess, atUs);
     // Without a live hold, the grant of the deleted lock is missing, and no late holder has come back.
     if (removed === undefined && (lock.live.length > 0 || !(hasToken || step.isPartial)))
@@ -277,7 +275,7 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   if (isGuarded(step)) holds.confirm(lock, hold, atUs);
   if (!hold.isRandom && applyLateConstant(step, hold)) return { role: 'release', token: hold.token };
   holds.release(lock, hold, step, 'token');
-  if (hold.library?.channelsOf?.(lock.key).some((channel) => script.keys.includes(channel)))
+  if (hold.library?.channelsOf?.(lock.key).some((channel) => script.inKeys.has(channel)))
     learn(lock.group, 'announcesReleases', true, atUs);
   if (find(step, 'delete')) for (const other of lock.live) holds.lapse(lock, other, 'vanished', atUs);
   shareLease(step, leaseOf(step));
@@ -287,7 +285,7 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
 /** With a token that all callers share, a late release succeeds, and frees the next holder's lock. */
 function applyLateConstant(step: ScriptStep, holder: InferredHold): boolean {
   const { lock, holds, client, atUs } = step;
-  const late = holder.client === client ? undefined : lapsedOf(step, [holder.token ?? '']);
+  const late = holder.client === client ? undefined : lapsedOf(step, holder.token ?? '');
   if (late?.lapse?.by !== 'expired' || !keepsConnections(lock.group)) return false;
   if (!isOnlyFrom(lock, late, bareCommandOf(step, 'script'))) return false;
   holds.comeBack(lock, late, 'release', { client, atUs, isOnlySender: true }, 'token');
@@ -298,7 +296,7 @@ function applyLateConstant(step: ScriptStep, holder: InferredHold): boolean {
 /** Of several lapsed holds with one token, that of this connection. */
 function lapsedOf(
   { lock: { lapsed }, client }: ScriptStep,
-  args: readonly string[],
+  args: Arguments | string,
 ): InferredHold | undefined {
   return named(lapsed.filter((hold) => hold.client === client).reverse(), args) ?? named(lapsed, args);
 }
@@ -324,7 +322,7 @@ function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: str
 /** The hold for which a script wrote: a live one, or one that our copy has as lapsed, refused or not at all. */
 function findWriter(step: ScriptStep, written: string | undefined): InferredHold | undefined {
   const { lock, holds, script, learnt, operations } = step;
-  const args = written === undefined ? namesOf(step) : [written];
+  const args = written === undefined ? namesOf(step) : new Arguments([written]);
   const live = named(lock.live, args);
   if (live || !isGuarded(step)) return live;
   const late = named(lock.lapsed, args);
@@ -332,7 +330,10 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
   if (late?.isLost) holds.drop(lock, late, step.atUs);
   else if (late) return late;
   const type = typeOf(step);
-  const call = args.map((one) => lock.calls?.get(one)).find((one) => one?.isRandom);
+  const [call] = [...(lock.calls ?? [])]
+    .filter(([caller, { isRandom }]) => isRandom && args.has(caller))
+    .sort(([one], [other]) => args.indexOf(one) - args.indexOf(other))
+    .map(([, open]) => open);
   if (call && type === 'string') {
     const { token, client, leaseMs, lastUs } = call;
     call.refusedAttempts -= 1;
@@ -357,11 +358,11 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
 
 /** A script that wrote nothing has failed at its purpose, or is a check. */
 function applyFailure(step: ScriptStep): void {
-  const { lock, holds, script, scripts, learnt, operations, atUs } = step;
+  const { lock, holds, script, learnt, operations, atUs } = step;
   const args = namesOf(step);
   const live = named(lock.live, args);
   const hold = live ?? lapsedOf(step, args);
-  const knownRole = learnt.role ?? scripts.knownRoleOf(script);
+  const knownRole = learnt.role ?? script.knownRole;
   if (applyIfUnmatched(step, hold, knownRole)) return;
   if (hold === undefined && knownRole !== undefined && knownRole !== 'acquire') return;
   const token =
@@ -370,9 +371,8 @@ function applyFailure(step: ScriptStep): void {
   const role = knownRole ?? roleOfShape(script, operations, token);
   if (role === 'acquire') {
     // A lock of several keys reads one to write another, and a writer that counts the readers is refused only once.
-    if (step.granted.includes(token) || (operations[0]?.name === 'scard' && step.refused.includes(token)))
-      return;
-    step.refused.push(token);
+    if (step.granted.has(token) || (operations[0]?.name === 'scard' && step.refused.has(token))) return;
+    step.refused.add(token);
     if (live?.basis === 'sampled') holds.drop(lock, live, atUs);
     refuse(step, token, undefined, typeOf(step));
     if (lock.refusal)
@@ -471,11 +471,11 @@ function asksForHolder({ name }: Operation): boolean {
 }
 
 /** The tokens that the script used on this key. One that serves many keys has the tokens of all as arguments. */
-function namesOf({ operations, script }: ScriptStep): readonly string[] {
+function namesOf({ operations, script }: ScriptStep): Arguments {
   const asked = operations.flatMap((one) =>
     'token' in one && one.token && isRandom(one.token) ? one.token : [],
   );
-  return asked.length > 0 ? asked.slice(0, 1) : script.args;
+  return asked.length > 0 ? new Arguments(asked.slice(0, 1)) : script.inArgs;
 }
 
 function isEntry(operation: Operation): operation is OperationOf<'field' | 'member'> {

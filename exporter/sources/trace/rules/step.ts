@@ -1,13 +1,14 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import { KEPT_EXPIRY_SHARE } from '../../keys/expired-or-released.js';
 import type { BlindSpot } from '../events.js';
+import { Arguments } from './arguments.js';
 import type { Calls } from './calls.js';
 import { type InferredHolds, isUnproven, type LateCommandKind, type NewHold } from './holds.js';
 import type { KeyGroups } from './key-groups.js';
 import type { Operation, OperationOf } from './operations.js';
 import { keepsConnections } from './release-styles.js';
 import { copyOf, EDGE_US, type InferredHold, type Lock, type Sighting } from './state.js';
-import { findByDigest, isPackedIn, isRandom } from './tokens.js';
+import { isRandom } from './tokens.js';
 
 /** One command of the stream, applied to one lock. */
 export interface Step extends Sighting {
@@ -24,15 +25,16 @@ export interface Step extends Sighting {
 
 type Traits = Partial<NewHold> & Pick<NewHold, 'token'> & { readonly value?: string };
 
-/** The hold whose token is among the arguments. */
-export function named(holds: readonly InferredHold[], args: readonly string[]): InferredHold | undefined {
+/** The hold whose token is in this argument, or among these. */
+export function named(holds: readonly InferredHold[], sent: Arguments | string): InferredHold | undefined {
+  const args = typeof sent === 'string' ? new Arguments([sent]) : sent;
   for (const hold of holds) {
-    const token = hold.token ?? findByDigest(args, hold.owner);
+    const token = hold.token ?? args.withDigest(hold.owner);
     if (token === undefined) continue;
     if (hold.token === undefined) Object.assign(hold, { token: copyOf(token), isRandom: isRandom(token) });
-    if (args.includes(token)) return hold;
+    if (args.has(token)) return hold;
   }
-  return holds.find(({ token = '', isRandom }) => isRandom && args.some((one) => isPackedIn(one, token)));
+  return holds.find(({ token = '', isRandom }) => isRandom && args.hasPacked(token));
 }
 
 /** Undefined if such content is not a lock. */
@@ -62,7 +64,7 @@ export function grant(step: Step, traits: Traits): InferredHold | undefined {
   const { lock, holds, atUs } = step;
   const described = describeGrant(step, traits);
   if (described === undefined) return undefined;
-  named(lock.lapsed, [described.token]);
+  named(lock.lapsed, described.token);
   for (const old of described.isShared ? [] : lock.live) {
     if (old.basis === 'guessed' && old.announceUs !== undefined && described.isConditional)
       holds.retract(lock, old, atUs);
@@ -81,7 +83,7 @@ export function refuse(
   type: InferredHold['type'] = 'string',
 ): void {
   const { lock, holds, calls, groups, client, atUs } = step;
-  named(lock.lapsed, [token]);
+  named(lock.lapsed, token);
   holds.supersede(lock, token, atUs);
   const holder = lock.live.find((hold) => hold.token === token && !hold.isShared);
   if (holder?.client !== undefined && holder.client !== client) lock.group.sharedToken = holder.token ?? '';

@@ -16,7 +16,6 @@ const BEFORE_SUFFIX = /(?<=^|~)[\w-]{24}(?=[.:]|$(?<=~.*))/;
 const PADDED_BASE_64 = /^[\w+/-]{20,}=+$/;
 const PACKED_TOKEN = new RegExp(`(?:${UUID}|[0-9a-f]{32})(?::\\d+)?`, 'g');
 const NOT_ASCII = /[^ -~]/;
-const TOKEN_GOES_ON = /[\w:]/;
 
 /** Whether a value is random enough that nobody but its holder would send it. */
 export function isRandom(stored: string): boolean {
@@ -29,21 +28,12 @@ export function isRandom(stored: string): boolean {
   return PADDED_BASE_64.test(token) || !isReadable(token);
 }
 
-/** Whether an argument has the token inside, as a packed one does. `id:7` is not inside `id:70`. */
-export function isPackedIn(argument: string, token: string): boolean {
-  const at = argument.indexOf(token);
-  return at >= 0 && !TOKEN_GOES_ON.test(argument.charAt(at + token.length));
-}
-
 /** The same digest as a sample gives. */
 export function digestOf(token: string): string {
   return copyOf(ownerDigest(NOT_ASCII.test(token) ? Buffer.from(token, 'latin1') : token));
 }
 
-/** Finds the token with this digest among arguments. */
-export function findByDigest(args: readonly string[], digest: string): string | undefined {
-  return args
-    .filter((argument) => argument.length <= MAX_TOKEN_BYTES)
-    .flatMap((argument) => [argument, ...(argument.match(PACKED_TOKEN) ?? [])])
-    .find((token) => digestOf(token) === digest);
+/** The parts of an argument that look like tokens. */
+export function packedTokensOf(argument: string): readonly string[] {
+  return argument.match(PACKED_TOKEN) ?? [];
 }

@@ -63,7 +63,7 @@ class StreamTracer implements Tracer {
     this.#calls = new Calls(this.#groups, options);
     this.#holds = new InferredHolds(this.#groups, this.#calls, options);
     const uses = options.selection?.uses;
-    this.#proofs = uses && new LockProofs(uses, this.#scripts);
+    this.#proofs = uses && new LockProofs(uses);
   }
 
   apply(command: ClientCommand): void {
@@ -220,9 +220,10 @@ class StreamTracer implements Tracer {
 
   #applyScript(command: ClientCommand, script: Script): void {
     if (command.isPartial && command.inner.length === 0) this.#applyUnseenScript(command, script);
-    const run = { script, scripts: this.#scripts, granted: [], refused: [] };
+    const run = { script, granted: new Set<string>(), refused: new Set<string>() };
+    const aliases = new Set(script.keys.map(nameOf));
     for (const { id, db, key, operations } of operationsByKey(command)) {
-      if (script.keys.some((other) => nameOf(other) === key)) continue;
+      if (aliases.has(key)) continue;
       const mayGrant = operations.some(({ does }) => does !== 'unknown');
       const lock = operations.some(isData)
         ? undefined
@@ -235,8 +236,9 @@ class StreamTracer implements Tracer {
   }
 
   #applyUnseenScript(command: ClientCommand, script: Script): void {
+    const role = script.knownRole ?? (script.args.length === 1 ? 'release' : undefined);
     for (const lock of script.keys.flatMap((key) => this.#table.get(`${command.db} ${key}`) ?? [])) {
-      applyUnseenScript(this.#begin(lock, command), script.args, this.#scripts.knownRoleOf(script));
+      applyUnseenScript(this.#begin(lock, command), script.inArgs, role);
       this.#finish(lock);
     }
   }
