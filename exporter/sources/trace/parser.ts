@@ -1,4 +1,5 @@
 import type { ClientCommand, Command } from './events.js';
+import { OWN_CALLS, OWN_READ } from './own-scripts.js';
 
 /** Characters that are kept of one argument, as it is printed. Enough for the text of a large script. */
 export const MAX_ARGUMENT = 128 * 1024;
@@ -180,6 +181,12 @@ const SCRIPT_OR_KEYLESS = new RegExp(`(?<=lua)|\\] "(?:eval|fcall)|${KEYLESS.sou
 /** The reply to MONITOR itself. */
 const START = /^\+?OK\r?$/;
 
+const PRINTED_OWN_CALLS = OWN_CALLS.map((words) => words.map((word) => `"${escaped(word)}"`).join(' '));
+
+function isOwnCall({ text, commandAt }: MonitorLine): boolean {
+  return PRINTED_OWN_CALLS.some((start) => text.startsWith(start, commandAt));
+}
+
 function needlesOf(parts: readonly string[]): RegExp | undefined {
   const literals = parts.map((part) => escaped(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
   return parts.length === 0 ? undefined : new RegExp(literals.join('|'));
@@ -191,6 +198,8 @@ function needlesOf(parts: readonly string[]): RegExp | undefined {
  * Most servers print a script's call before its commands, and some old ones after them. The reader assumes `before`,
  * and learns the order from commands that have a call on one side only. Commands with no call at all (Redis 7.0.5 hides
  * FCALL) become an `fcall` without arguments, from the client `lua`.
+ *
+ * The sampling scripts of any exporter of this version are dropped unparsed. Their lines still count, and advance the clock.
  */
 export class CommandReader {
   /** `unreadable`: lines that are not MONITOR's, are cut off, or exceed the limits for one script. */
@@ -213,6 +222,8 @@ export class CommandReader {
   #hasBoundary: boolean;
   /** The last line, if it was skipped without reading its time. */
   #skipped: string | undefined;
+  /** Every line since the call of a sampling script was one of its reads. */
+  #isInOwnScript = false;
 
   constructor({ onCommand, mustContain, intercept, isAtStart = false }: CommandReaderOptions) {
     this.#onCommand = onCommand;
@@ -244,7 +255,8 @@ export class CommandReader {
 
   #onLine(text: string): void {
     if (this.#intercept?.take(text)) return;
-    this.#skipped = this.#isOfNoInterest(text) ? text : undefined;
+    this.#isInOwnScript &&= OWN_READ.test(text);
+    this.#skipped = this.#isInOwnScript || this.#isOfNoInterest(text) ? text : undefined;
     if (this.#skipped !== undefined) {
       this.counts.lines += 1;
       this.#hasBoundary = true;
@@ -296,8 +308,10 @@ export class CommandReader {
     else if (this.#inner.length > 0 || this.#call !== undefined)
       this.#endScript(wasAfter ? undefined : this.#call);
     this.#hasBoundary = true;
-    if (isCall) this.#call = line;
-    else this.#deliver(line, []);
+    if (!isCall) this.#deliver(line, []);
+    // With any other order, the next lines may be those of an application's script.
+    else if (this.#order === 'before' && isOwnCall(line)) this.#isInOwnScript = true;
+    else this.#call = line;
   }
 
   /** @param next the call that follows the script's commands, if any */
@@ -313,7 +327,11 @@ export class CommandReader {
     const inner = this.#inner;
     const isWhole = call !== undefined || this.#hasBoundary;
     this.#clearScript();
-    if (isWhole) this.#deliver(call, inner);
+    if (call !== undefined && isOwnCall(call)) {
+      // Other commands are those of a hidden FCALL.
+      const otherAt = inner.findIndex(({ text }) => !OWN_READ.test(text));
+      if (otherAt >= 0) this.#deliver(undefined, inner.slice(otherAt));
+    } else if (isWhole) this.#deliver(call, inner);
   }
 
   #clearScript(): void {

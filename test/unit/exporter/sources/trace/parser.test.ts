@@ -8,6 +8,8 @@ import {
   MAX_INNER_LINES,
   MAX_LINE,
 } from '../../../../../exporter/sources/trace/parser.js';
+import { loadSamplingScripts } from '../../../../../lua/exporter/sampling-scripts.js';
+import { TEXTS } from '../../../../../lua/texts.js';
 
 const AT_US = 1_798_223_133_000_042;
 const CLIENT = '10.0.0.1:5000';
@@ -158,4 +160,73 @@ it('bounds a line with many arguments, a line of garbage and a long script', () 
   const { units, unreadable } = read(`${many}${'x'.repeat(2 * MAX_LINE)}\n${script}`);
   expect(units[0]?.args.length).toBeLessThan(MAX_LINE / 9);
   expect([units.length, units[1]?.inner.length, unreadable]).toEqual([2, MAX_INNER_LINES, 2]);
+});
+
+/** The calls of the sampling scripts as a server prints them that does not know them yet: by name, then by text. */
+async function ownCalls(): Promise<string[]> {
+  const lines: string[] = [];
+  const callBuffer = (...words: unknown[]) => {
+    lines.push(line(CLIENT, ...words.map((word) => Buffer.from(String(word)).toString('latin1'))));
+    return Promise.reject(new Error('NOSCRIPT'));
+  };
+  const { step, query } = loadSamplingScripts();
+  const limits = { without: [], maxValueBytes: 100 };
+  await Promise.allSettled([
+    query({ callBuffer }, { ...limits, keys: [Buffer.from('lock:a')] }),
+    step({ callBuffer }, { ...limits, cursor: '0', pattern: '*', count: 10, names: [] }),
+  ]);
+  return lines;
+}
+
+const OWN_CALLS = await ownCalls();
+const [OWN = ''] = OWN_CALLS;
+const PTTL = line('lua', 'PTTL', 'lock:a');
+const READS = line('lua', 'TIME') + PTTL + line('lua', 'GETRANGE', 'lock:a', '0', '100');
+const CALLS_COME_FIRST = EVAL + SET + PING;
+
+it('drops the sampling scripts and nothing else, in any chunks and on a shared connection', () => {
+  const own = fc.constantFrom(...OWN_CALLS.flatMap((call) => [call, call + READS]));
+  fc.assert(
+    fc.property(fc.array(fc.oneof(anyUnit, own)), anySizes, (pieces, sizes) => {
+      const text = pieces.map((one) => (typeof one === 'string' ? one : print(one))).join('');
+      const units = pieces.filter((one) => typeof one !== 'string');
+      expect(read(`OK\n${text}`, { sizes })).toEqual({
+        units,
+        lines: text.split('\n').length - 1,
+        unreadable: 0,
+      });
+    }),
+  );
+});
+
+it('knows every command of the sampling scripts', () => {
+  const source = TEXTS['exporter/readings'] + TEXTS['exporter/step'] + TEXTS['exporter/query'];
+  const options = ['USAGE', 'SAMPLES', 'WITHSCORES', 'MATCH', 'COUNT', 'FIELDS'];
+  const names = source.match(/(?<=')[A-Z]+(?=')/g)?.filter((word) => !options.includes(word));
+  expect(names?.filter((name) => outline(OWN + line('lua', name)).length > 0)).toEqual([]);
+});
+
+it.each([
+  ['the same reads in its script', [CALLS_COME_FIRST, OWN, READS, EVAL, PTTL], 'eval pttl'],
+  ['the same read outside a script', [CALLS_COME_FIRST, OWN, READS, line(CLIENT, 'PTTL', 'lock:a')], 'pttl'],
+  ['a hidden FCALL', [CALLS_COME_FIRST, OWN, READS, SET, PTTL], 'fcall set pttl'],
+  ['a hidden FCALL, before the order is known', [OWN, READS, SET, PTTL], 'fcall set pttl'],
+  ['a script whose call comes last', [PING, SET, EVAL, READS, OWN, PTTL, DEL, EVAL], 'eval pttl del'],
+  ['a value that quotes the call', [CALLS_COME_FIRST, OWN, line(CLIENT, 'SET', 'a', OWN + PTTL)], 'set'],
+  [
+    'the release command',
+    [OWN, line(CLIENT, 'EVAL', TEXTS['exporter/free'], '1', 'lock:a'), PTTL, DEL],
+    'eval pttl del',
+  ],
+])('keeps what another client sends after a sampling script: %s', (_, lines, expected) => {
+  expect(outline(lines.join('')).at(-1)).toBe(expected);
+});
+
+it('neither parses nor keeps the lines of a sampling script, but reports their time', () => {
+  const reader = new CommandReader({ onCommand: () => {} });
+  const broken = `${PTTL.slice(0, -3).replace('042', '050')}\n`;
+  reader.push(Buffer.from(CALLS_COME_FIRST + OWN + broken.repeat(MAX_INNER_LINES + 1)));
+  expect(reader.deliveredUntilUs).toBe(AT_US + 8);
+  reader.push(Buffer.from(PING));
+  expect(reader.counts).toEqual({ lines: MAX_INNER_LINES + 6, unreadable: 0 });
 });
