@@ -59,7 +59,7 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 100m, memory: 192Mi }
+            requests: { cpu: 250m, memory: 192Mi }
             limits: { memory: 512Mi }
           securityContext:
             allowPrivilegeEscalation: false

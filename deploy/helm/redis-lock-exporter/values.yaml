@@ -125,10 +125,11 @@ detectOtherReleases: true
 shutdownGraceSeconds: 5
 finalScrapeWaitSeconds: 20
 
-# Enough for 100,000 held locks (docs/capacity.md). Node.js uses at most half of the limit for its heap.
+# The requests fit 20,000 held locks with the trace, and the limit fits 100,000 (docs/kubernetes.md).
+# Node.js uses at most half of the limit for its heap.
 resources:
   requests:
-    cpu: 100m
+    cpu: 250m
     memory: 192Mi
   limits:
     memory: 512Mi

@@ -38,6 +38,19 @@ describe.each(Object.entries(CASES))('the chart with values: %s', (_, values) =>
   });
 });
 
+it.each([
+  [undefined, '250m'],
+  ['200m', '200m'],
+  [0.1, 0.1],
+  ['500m', '250m'],
+  ['1', '250m'],
+])('with the CPU limit %s, requests %s', async (limit, request) => {
+  const objects = await render({ resources: { limits: { cpu: limit } } });
+  expect(objects.find(({ kind }) => kind === 'Deployment')?.spec).toMatchObject({
+    template: { spec: { containers: [{ resources: { requests: { cpu: request } } }] } },
+  });
+});
+
 it('every part can be switched on and off', async () => {
   const kinds = (objects: readonly KubernetesObject[]) =>
     [...new Set(objects.map(({ kind }) => kind))].sort();

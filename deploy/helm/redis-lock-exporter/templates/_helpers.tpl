@@ -38,3 +38,18 @@ redis-lock-exporter-namespace: {{ .Release.Namespace | quote }}
 {{- define "rle.text" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
+
+{{- define "rle.millicores" -}}
+{{ if hasSuffix "m" (toString .) }}{{ trimSuffix "m" . }}{{ else }}{{ mulf . 1000 }}{{ end }}
+{{- end }}
+
+{{/* Kubernetes refuses a request above its limit, so a lower CPU limit lowers the request too. */}}
+{{- define "rle.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- $request := ($resources.requests).cpu -}}
+{{- $limit := ($resources.limits).cpu -}}
+{{- if and $request $limit (gt (include "rle.millicores" $request | float64) (include "rle.millicores" $limit | float64)) -}}
+{{- $_ := set $resources.requests "cpu" $limit -}}
+{{- end -}}
+{{ toYaml $resources }}
+{{- end }}

@@ -66,7 +66,7 @@ spec:
       livenessProbe:
         {{- include "rle.liveness" . | nindent 8 }}
       resources:
-        {{- toYaml .Values.resources | nindent 8 }}
+        {{- include "rle.resources" . | nindent 8 }}
       securityContext:
         {{- include "rle.containerSecurity" . | nindent 8 }}
       volumeMounts:
