@@ -2,7 +2,7 @@ import { systemClock } from '../contract/clock.js';
 import type { LockForm } from '../contract/forms.js';
 import { createResourceClassifier } from '../contract/resource.js';
 import { REPORTING_MARK } from '../contract/token-mark.js';
-import { DEFAULT_STORE, storeSchema } from '../contract/wire/batch.js';
+import { DEFAULT_STORE, STORE_PATTERN } from '../contract/wire/constants.js';
 import { loadLockScripts } from '../lua/scripts.js';
 import { AcquireCall } from './acquire/acquire-call.js';
 import { runInside } from './acquire/enclosing-holds.js';
@@ -74,7 +74,7 @@ export class ClientCore {
   constructor(options: LockClientOptions, servers: Servers = { connections: [options.redis] }) {
     const { redis, store = DEFAULT_STORE, resourceRules, keyPrefixes, defaults = {} } = options;
     checkConnection('redis', redis);
-    if (!storeSchema.safeParse(store).success)
+    if (typeof store !== 'string' || !STORE_PATTERN.test(store))
       throw invalidOption('store must be 1 to 64 of A-Z a-z 0-9 _ . -');
     this.tracer = checkTracer(options.tracer);
     checkDefaults(defaults);

@@ -3,7 +3,7 @@ export { ERRORS, type ErrorId, RedisLockError } from '../contract/errors.js';
 export type { LockForm } from '../contract/forms.js';
 export { lockId, ownerDigest } from '../contract/lock-id.js';
 export { parseResourceRule, type ResourceRule } from '../contract/resource.js';
-export { DEFAULT_COMMAND_TIMEOUT_MS } from '../contract/wire/batch.js';
+export { DEFAULT_COMMAND_TIMEOUT_MS } from '../contract/wire/constants.js';
 export type { LockEvent } from '../contract/wire/event.js';
 export type * from '../contract/wire/outcomes.js';
 export { REPLY_GRACE_MS } from './acquire/grant-times.js';

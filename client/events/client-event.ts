@@ -1,6 +1,7 @@
 import type { LockForm } from '../../contract/forms.js';
 import type { BatchKey } from '../../contract/wire/batch.js';
-import { type LockEvent, MAX_DURATION_MS } from '../../contract/wire/event.js';
+import { MAX_DURATION_MS } from '../../contract/wire/constants.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import type { PendingEvent } from '../emitter/emitter.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import type { LockName } from './lock-name.js';

@@ -1,7 +1,7 @@
 import { lockId } from '../../contract/lock-id.js';
 import { cleanResourceName, DEFAULT_RESOURCE, type ResourceClassifier } from '../../contract/resource.js';
 import type { BatchKey } from '../../contract/wire/batch.js';
-import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/event.js';
+import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/constants.js';
 import { fenceKey } from '../../lua/fence-key.js';
 import type { LockLabel } from '../errors.js';
 

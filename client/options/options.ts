@@ -1,8 +1,11 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import type { LockForm } from '../../contract/forms.js';
 import type { ResourceRule } from '../../contract/resource.js';
-import { DEFAULT_COMMAND_TIMEOUT_MS, MAX_COMMAND_TIMEOUT_MS } from '../../contract/wire/batch.js';
-import { MAX_DURATION_MS } from '../../contract/wire/event.js';
+import {
+  DEFAULT_COMMAND_TIMEOUT_MS,
+  MAX_COMMAND_TIMEOUT_MS,
+  MAX_DURATION_MS,
+} from '../../contract/wire/constants.js';
 import { MAX_LEASE_MS } from '../../contract/wire/outcomes.js';
 import type { LockScripts } from '../../lua/scripts.js';
 import type { SheddingOptions } from '../acquire/load-shedding.js';

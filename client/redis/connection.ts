@@ -3,7 +3,7 @@ import { Cluster, type ClusterOptions, Redis, type RedisOptions } from 'ioredis'
 import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
-import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/batch.js';
+import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/constants.js';
 import { ReconnectPace } from './reconnect-pace.js';
 
 /** A host and a port. */

@@ -1,32 +1,20 @@
 import { z } from 'zod';
 import { plainTextPattern } from '../text.js';
+import {
+  CONTRACT_VERSION,
+  DEFAULT_COMMAND_TIMEOUT_MS,
+  MAX_BATCH_EVENTS,
+  MAX_BATCH_HOLDS,
+  MAX_COMMAND_TIMEOUT_MS,
+  MAX_EPOCH_LENGTH,
+  MIN_HEARTBEAT_MS,
+  STORE_PATTERN,
+} from './constants.js';
 import { eventSchema, field } from './event.js';
 import { pairSchema } from './pair.js';
 
-/** Version of the contract. It grows only when an old exporter could misread a new batch. */
-export const CONTRACT_VERSION = 1;
-/** A producer that holds a lock sends a batch at least this often, or `BEATS_PER_LEASE` times in its shortest lease, whichever is longer. */
-export const MIN_HEARTBEAT_MS = 1000;
-/** Several, so that one lost heartbeat does not look like a dead holder. */
-export const BEATS_PER_LEASE = 5;
-/** A producer's time limit for one Redis command, in ms, unless its batches state another. */
-export const DEFAULT_COMMAND_TIMEOUT_MS = 1000;
-/** Largest time limit for one Redis command, in ms. */
-export const MAX_COMMAND_TIMEOUT_MS = 600_000;
-/** Where batches are posted. */
-export const EVENTS_PATH = '/v1/events';
 /** Maximum drops that a producer may report. No run reaches it, and sums over many producers stay exact. */
 const MAX_DROPPED = 1_000_000_000_000;
-/** Maximum entries of `events` in one batch. A pair is one entry. */
-export const MAX_BATCH_EVENTS = 1000;
-/** Maximum holds in one batch. A larger set continues in the next batch (`holdsMore`). */
-export const MAX_BATCH_HOLDS = 2000;
-/** Largest body, after inflation, in bytes. */
-export const MAX_BODY_BYTES = 1_048_576;
-/** Name of the store when none is configured, on both sides. */
-export const DEFAULT_STORE = 'default';
-/** Where the exporter listens for events when nothing else is configured, and where the client posts. */
-export const DEFAULT_INGEST_ADDRESS = '127.0.0.1:9723';
 
 /** One lock that the producer believes it holds at `sentAtMs`. */
 export const holdSchema = z.object({
@@ -63,7 +51,7 @@ export type BatchKey = z.infer<typeof batchKeySchema>;
 const name = z.string().min(1).max(64).regex(plainTextPattern(), 'must hold no control characters');
 
 /** Name of a store. Plain ASCII, because it is part of every lock id. */
-export const storeSchema = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, 'must be 1 to 64 of A-Z a-z 0-9 _ . -');
+export const storeSchema = z.string().regex(STORE_PATTERN, 'must be 1 to 64 of A-Z a-z 0-9 _ . -');
 
 const envelope = {
   v: z.literal(CONTRACT_VERSION).describe('Version of the contract'),
@@ -161,7 +149,7 @@ export const answerSchema = z.object({
   epoch: z
     .string()
     .min(1)
-    .max(64)
+    .max(MAX_EPOCH_LENGTH)
     .describe(
       'Random name of this exporter’s run. When it changes, the exporter has forgotten everything: send holds',
     ),

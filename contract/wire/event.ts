@@ -3,6 +3,7 @@ import { LOCK_FORMS } from '../forms.js';
 import { DIGEST_DIGITS } from '../lock-id.js';
 import { MAX_RESOURCE_LENGTH } from '../resource.js';
 import { plainTextPattern } from '../text.js';
+import { MAX_COUNT, MAX_DURATION_MS, MAX_KEY_BASE64_LENGTH } from './constants.js';
 import {
   ABORT_REASONS,
   ACQUIRE_MODES,
@@ -14,17 +15,11 @@ import {
   TIMEOUT_REASONS,
 } from './outcomes.js';
 
-/** Longest duration that an event may report: about 115 days. */
-export const MAX_DURATION_MS = 10_000_000_000;
-/** Longest `keyBase64`: a key of 768 bytes. Longer keys are not sent; such a lock is seen by sweeps only. */
-export const MAX_KEY_BASE64_LENGTH = 1024;
-
 /** Wall times before 2001 or after 2286 are in another unit than milliseconds. */
 const MIN_WALL_MS = 1_000_000_000_000;
 const MAX_WALL_MS = 9_999_999_999_999;
 
-/** Large enough for any count of one hold or call, and small enough that sums stay exact. */
-const count = z.int().min(0).max(1_000_000_000);
+const count = z.int().min(0).max(MAX_COUNT);
 const durationMs = z.number().min(0).max(MAX_DURATION_MS);
 
 /** The building blocks of fields, for events, holds and the envelope. */

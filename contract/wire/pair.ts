@@ -1,14 +1,8 @@
 import { z } from 'zod';
-import { field, MAX_DURATION_MS } from './event.js';
+import { MAX_DURATION_MS } from './constants.js';
+import { field } from './event.js';
 import { ACQUIRE_MODES } from './outcomes.js';
-
-/** Grants before 2004 or after 2223 by Redis's clock are not sent as pairs, so every time in a pair stays in range. */
-const MIN_GRANT_US = 1_100_000_000_000_000;
-const MAX_GRANT_US = 8_000_000_000_000_000;
-/** Largest offset of a pair's other times, or its fence, from the grant: about 11 days. */
-const MAX_OFFSET_US = 1_000_000_000_000;
-/** Largest offset of the client's clock from Redis's: about 115 days. */
-const MAX_OFFSET_MS = 10_000_000_000;
+import { MAX_GRANT_US, MAX_OFFSET_MS, MAX_OFFSET_US, MIN_GRANT_US } from './pair-bounds.js';
 
 const offsetUs = z.int().min(-MAX_OFFSET_US).max(MAX_OFFSET_US);
 const offsetMs = z.int().min(-MAX_OFFSET_MS).max(MAX_OFFSET_MS);
@@ -76,21 +70,3 @@ export const pairSchema = z.tuple([
   columns.releasedOffsetUs,
 ]);
 export type Pair = z.infer<typeof pairSchema>;
-
-/** Events that a pair stands for. */
-export const EVENTS_PER_PAIR = 2;
-
-/** Whether a time or fence can be written as its offset from the grant: an integer within the contract's bounds. */
-export function fitsPair(offset: unknown, unit: 'us' | 'ms'): boolean {
-  const most = unit === 'us' ? MAX_OFFSET_US : MAX_OFFSET_MS;
-  return isWhole(offset, -most, most);
-}
-
-/** Whether a pair can report a grant at this time of Redis's clock. */
-export function isPairGrantUs(grantUs: unknown): boolean {
-  return isWhole(grantUs, MIN_GRANT_US, MAX_GRANT_US);
-}
-
-function isWhole(value: unknown, least: number, most: number): boolean {
-  return Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
-}

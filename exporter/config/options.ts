@@ -1,7 +1,8 @@
 import { RedisLockError } from '../../contract/errors.js';
 import { type ListenAddress, writeListenAddress } from '../../contract/listen-address.js';
 import { DEFAULT_KEY_PREFIX, parseResourceRule, type ResourceRule } from '../../contract/resource.js';
-import { DEFAULT_INGEST_ADDRESS, DEFAULT_STORE, storeSchema } from '../../contract/wire/batch.js';
+import { storeSchema } from '../../contract/wire/batch.js';
+import { DEFAULT_INGEST_ADDRESS, DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { LIBRARIES } from '../libraries/all.js';
 import { MAX_INNER_STARS } from '../libraries/patterns.js';
 import { TRACE_MODES } from '../model/events.js';

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { DEFAULT_KEY_PREFIX } from '../../contract/resource.js';
-import { DEFAULT_STORE } from '../../contract/wire/batch.js';
+import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { OPTIONS } from '../config/options.js';
 import { writeResources } from '../config/policy.js';
 import { writeRedisAddress, writeRedisTarget } from '../config/redis-url.js';

@@ -1,7 +1,8 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { Express } from 'express';
 import type { Clock } from '../../contract/clock.js';
-import { type Answer, EVENTS_PATH, MAX_BODY_BYTES, type Refusal } from '../../contract/wire/batch.js';
+import type { Answer, Refusal } from '../../contract/wire/batch.js';
+import { EVENTS_PATH, MAX_BODY_BYTES } from '../../contract/wire/constants.js';
 import type { RefusalId } from '../../contract/wire/refusals.js';
 import { type AccessRules, checkAccess, checkOpen } from './access.js';
 import type { AnswersOf } from './answers.js';

@@ -1,4 +1,4 @@
-import { DEFAULT_STORE } from '../../contract/wire/batch.js';
+import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { serverKey } from '../config/redis-url.js';
 import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
 import { DiscoveryManager } from '../discovery/discovery-manager.js';

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { EVENTS_PER_PAIR } from '../../contract/wire/pair.js';
+import { EVENTS_PER_PAIR } from '../../contract/wire/pair-bounds.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type NodeChild, spawnNode } from '../support/holder-process.js';

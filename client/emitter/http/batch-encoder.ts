@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import { CONTRACT_VERSION, MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
+import { CONTRACT_VERSION, MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
 import type { EmitterSource, EventServer } from '../emitter.js';
 import type { EventQueue } from '../event-queue.js';
 import type { EventTally } from '../event-tally.js';

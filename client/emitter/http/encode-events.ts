@@ -1,7 +1,7 @@
 import type { BatchKey } from '../../../contract/wire/batch.js';
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { DropReason } from '../../../contract/wire/outcomes.js';
-import { EVENTS_PER_PAIR } from '../../../contract/wire/pair.js';
+import { EVENTS_PER_PAIR } from '../../../contract/wire/pair-bounds.js';
 import type { PendingEvent } from '../emitter.js';
 import { joinPairs } from './join-pairs.js';
 

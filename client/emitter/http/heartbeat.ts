@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
-import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/wire/batch.js';
+import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/wire/constants.js';
 import type { EmitterSource } from '../emitter.js';
 
 /**

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
-import { type Answer, type Hold, MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
+import type { Answer, Hold } from '../../../contract/wire/batch.js';
+import { MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
 import type { EmitterSource } from '../emitter.js';
 
 /** Maximum bytes of holds in one batch. Half of the body is left for events, even if all keys are long. */

@@ -3,7 +3,7 @@ import https from 'node:https';
 import type { SecureContext } from 'node:tls';
 import type { Clock } from '../../../contract/clock.js';
 import { explainTlsFailure } from '../../../contract/tls-hint.js';
-import { MAX_BODY_BYTES } from '../../../contract/wire/batch.js';
+import { MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
 import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
 import { judgeAnswer, retry, type Verdict } from './verdict.js';

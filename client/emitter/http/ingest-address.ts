@@ -1,5 +1,5 @@
 import { RedisLockError } from '../../../contract/errors.js';
-import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../../contract/wire/batch.js';
+import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../../contract/wire/constants.js';
 
 const UNIX_PREFIX = 'unix:';
 /** An address that has reached its path, where a comma may be an ordinary character. */

@@ -1,5 +1,6 @@
 import type { AcquireEvent, LockEvent } from '../../../contract/wire/event.js';
-import { fitsPair, isPairGrantUs, type Pair } from '../../../contract/wire/pair.js';
+import type { Pair } from '../../../contract/wire/pair.js';
+import { fitsPair, isPairGrantUs } from '../../../contract/wire/pair-bounds.js';
 
 type Grant = Extract<AcquireEvent, { outcome: 'acquired' }>;
 

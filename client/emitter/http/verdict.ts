@@ -1,5 +1,6 @@
 import { CONTROL_CHARACTERS } from '../../../contract/text.js';
-import { type Answer, answerSchema, refusalSchema } from '../../../contract/wire/batch.js';
+import { isAnswer, isRefusal } from '../../../contract/wire/answer-checks.js';
+import type { Answer } from '../../../contract/wire/batch.js';
 
 /** `stale_socket`: a keep-alive connection was already closed, so the batch or its answer was lost. */
 type RetryCause = 'transient' | 'configuration' | 'stale_socket';
@@ -26,8 +27,8 @@ const MAX_QUOTE_LENGTH = 200;
 /** Classifies a server's response. */
 export function judgeAnswer(status: number, body: string, retryAfter?: string): Verdict {
   if (status === 200) {
-    const answer = answerSchema.safeParse(parseJson(body));
-    if (answer.success) return { kind: 'done', answer: answer.data };
+    const answer = parseJson(body);
+    if (isAnswer(answer)) return { kind: 'done', answer };
     return retry('answered 200 with a body that is not an exporter’s', 'transient');
   }
   const text = `answered ${status}${quoteRefusal(body)}`;
@@ -47,8 +48,8 @@ export function quote(text: string): string {
 }
 
 function quoteRefusal(text: string): string {
-  const refusal = refusalSchema.safeParse(parseJson(text));
-  return refusal.success ? ` (${quote(`${refusal.data.error.id}: ${refusal.data.error.message}`)})` : '';
+  const refusal = parseJson(text);
+  return isRefusal(refusal) ? ` (${quote(`${refusal.error.id}: ${refusal.error.message}`)})` : '';
 }
 
 /** Seconds only, because a date would need the two machines' clocks to agree. */

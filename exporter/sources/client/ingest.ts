@@ -1,12 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
-import {
-  type Answer,
-  DEFAULT_COMMAND_TIMEOUT_MS,
-  DEFAULT_STORE,
-  type Envelope,
-  type Refusal,
-  type Wishes,
-} from '../../../contract/wire/batch.js';
+import type { Answer, Envelope, Refusal, Wishes } from '../../../contract/wire/batch.js';
+import { DEFAULT_COMMAND_TIMEOUT_MS, DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import type { EventKind, LockEvent } from '../../../contract/wire/event.js';
 import type { BatchResult, RefusalId } from '../../../contract/wire/refusals.js';
 import { DropCounts, type DropIncrement, SeqWindow } from './batch-counts.js';

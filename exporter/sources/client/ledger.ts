@@ -1,4 +1,5 @@
-import { DEFAULT_STORE, type Wishes } from '../../../contract/wire/batch.js';
+import type { Wishes } from '../../../contract/wire/batch.js';
+import { DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import type { LockEvent, LostEvent } from '../../../contract/wire/event.js';
 import type { Finding, Loss, Party } from '../../findings/finding.js';
 import { AwakeTime, EmittedUntil, ServerClocks, ServerHistory } from './clocks.js';

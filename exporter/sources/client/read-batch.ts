@@ -1,13 +1,11 @@
 import { z } from 'zod';
 import {
-  CONTRACT_VERSION,
   type Envelope,
   envelopeSchema,
   type Hold,
-  MAX_BATCH_EVENTS,
-  MAX_BATCH_HOLDS,
   type RejectedEvent,
 } from '../../../contract/wire/batch.js';
+import { CONTRACT_VERSION, MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../contract/wire/constants.js';
 import {
   type AcquireEvent,
   EVENT_KINDS,
@@ -16,7 +14,8 @@ import {
   type LockEvent,
   type ReleaseEvent,
 } from '../../../contract/wire/event.js';
-import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair, pairSchema } from '../../../contract/wire/pair.js';
+import { PAIR_COLUMNS, type Pair, pairSchema } from '../../../contract/wire/pair.js';
+import { EVENTS_PER_PAIR } from '../../../contract/wire/pair-bounds.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
 
 /** Metadata of a batch, shared by its events, holds and heartbeat. */

@@ -28,6 +28,13 @@ describe('who may import whom', () => {
   it('there are no cycles, types included', () => {
     expect(findCycles(lines)).toEqual([]);
   });
+
+  it('the client loads no package but ioredis, and so no zod', () => {
+    const loaded = new Set(['client/index.ts']);
+    for (const file of loaded)
+      for (const { from, to, typeOnly } of lines) if (from === file && !typeOnly) loaded.add(to);
+    expect([...loaded].filter((name) => !/^node:|\.ts$/.test(name))).toEqual(['ioredis']);
+  });
 });
 
 describe('the gate can fail', () => {

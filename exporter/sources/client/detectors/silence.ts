@@ -1,4 +1,4 @@
-import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../../contract/wire/batch.js';
+import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../../contract/wire/constants.js';
 import type { Abandoned, Finding } from '../../../findings/finding.js';
 import type { KeyStanding, SeenKey } from '../held-keys.js';
 import { type Hold, partyOf } from '../hold.js';

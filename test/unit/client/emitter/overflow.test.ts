@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { HttpChannel } from '../../../../client/emitter/http/http-channel.js';
 import { retry, type Verdict } from '../../../../client/emitter/http/verdict.js';
 import { Warnings } from '../../../../client/warnings.js';
-import { type Batch, MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../contract/wire/batch.js';
+import type { Batch } from '../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../contract/wire/constants.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { expectBalanced, hold, LiveSource, pending, range } from './test-events.js';
 

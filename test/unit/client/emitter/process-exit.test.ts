@@ -4,7 +4,7 @@ import { build } from 'vite';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { DEFAULT_QUEUE_LIMIT } from '../../../../client/emitter/event-queue.js';
 import type { ChannelStats } from '../../../../client/emitter/event-tally.js';
-import { MAX_BATCH_EVENTS } from '../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS } from '../../../../contract/wire/constants.js';
 import { freePort } from '../../../support/free-port.js';
 import { spawnChild } from '../../../support/processes.js';
 import { makeTempDir, type TempDir } from '../../../support/temp-dir.js';

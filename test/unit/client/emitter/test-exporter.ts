@@ -1,9 +1,11 @@
 import { EventEmitter, once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Answer, type Envelope, EVENTS_PATH, envelopeSchema } from '../../../../contract/wire/batch.js';
+import { type Answer, type Envelope, envelopeSchema } from '../../../../contract/wire/batch.js';
+import { EVENTS_PATH } from '../../../../contract/wire/constants.js';
 import { eventSchema, type LockEvent } from '../../../../contract/wire/event.js';
-import { EVENTS_PER_PAIR, pairSchema } from '../../../../contract/wire/pair.js';
+import { pairSchema } from '../../../../contract/wire/pair.js';
+import { EVENTS_PER_PAIR } from '../../../../contract/wire/pair-bounds.js';
 import { eventsOfPair } from '../../../contract/examples.js';
 
 /** Where a test exporter listens. */

@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
-import { EVENTS_PATH } from '../../../../contract/wire/batch.js';
+import { EVENTS_PATH } from '../../../../contract/wire/constants.js';
 import { exampleBatch } from '../../../contract/examples.js';
 import { httpSend } from '../../../support/http.js';
 import { makeIngest } from '../sources/client/ingest-bench.js';

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { EVENTS_PATH, MAX_BODY_BYTES, refusalSchema } from '../../../../contract/wire/batch.js';
+import { refusalSchema } from '../../../../contract/wire/batch.js';
+import { EVENTS_PATH, MAX_BODY_BYTES } from '../../../../contract/wire/constants.js';
 import { type HttpAnswer, type HttpOptions, httpGet, httpPost, httpSend } from '../../../support/http.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
 import { waitFor } from '../../../support/wait-for.js';

@@ -5,12 +5,8 @@ import { EventTally } from '../../../../../client/emitter/event-tally.js';
 import { type BatchContent, BatchEncoder } from '../../../../../client/emitter/http/batch-encoder.js';
 import { MAX_EVENT_LENGTH } from '../../../../../client/emitter/http/encode-events.js';
 import { HoldsReport } from '../../../../../client/emitter/http/holds-report.js';
-import {
-  type Batch,
-  batchSchema,
-  MAX_BATCH_EVENTS,
-  MAX_BODY_BYTES,
-} from '../../../../../contract/wire/batch.js';
+import { type Batch, batchSchema } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS, MAX_BODY_BYTES } from '../../../../../contract/wire/constants.js';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { hold, numberedEvent, numbersOf, pending, range, TestSource } from '../test-events.js';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HoldsReport } from '../../../../../client/emitter/http/holds-report.js';
-import { type Hold, MAX_BATCH_HOLDS } from '../../../../../contract/wire/batch.js';
+import type { Hold } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_HOLDS } from '../../../../../contract/wire/constants.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { hold, LiveSource, range } from '../test-events.js';
 

@@ -5,7 +5,7 @@ import {
   type HttpEmitterOptions,
 } from '../../../../../client/emitter/http/http-emitter.js';
 import { systemClock } from '../../../../../contract/clock.js';
-import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/constants.js';
 import { FakeClock, seededRandom } from '../../../../support/clocks.js';
 import { freePort } from '../../../../support/free-port.js';
 import { itNeeds } from '../../../../support/platform.js';

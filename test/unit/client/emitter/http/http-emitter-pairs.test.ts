@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { PendingEvent } from '../../../../../client/emitter/emitter.js';
 import { createHttpEmitter } from '../../../../../client/emitter/http/http-emitter.js';
-import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS } from '../../../../../contract/wire/constants.js';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
 import { eventsOfPair, examplePair } from '../../../../contract/examples.js';
 import { FakeClock } from '../../../../support/clocks.js';

@@ -6,7 +6,7 @@ import {
   createHttpEmitter,
   type HttpEmitterOptions,
 } from '../../../../../client/emitter/http/http-emitter.js';
-import { MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_EVENTS, MAX_BATCH_HOLDS } from '../../../../../contract/wire/constants.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { makeTempDir } from '../../../../support/temp-dir.js';
 import { waitFor } from '../../../../support/wait-for.js';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createHttpEmitter } from '../../../../../client/emitter/http/http-emitter.js';
 import { shardOf } from '../../../../../contract/shard.js';
-import { MAX_BATCH_HOLDS, MIN_HEARTBEAT_MS } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_HOLDS, MIN_HEARTBEAT_MS } from '../../../../../contract/wire/constants.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { waitFor } from '../../../../support/wait-for.js';
 import { expectBalanced, hold, invalidEvent, numbersOf, pending, range, TestSource } from '../test-events.js';

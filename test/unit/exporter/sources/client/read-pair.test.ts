@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { eventSchema, type LockEvent, MAX_DURATION_MS } from '../../../../../contract/wire/event.js';
+import { MAX_DURATION_MS } from '../../../../../contract/wire/constants.js';
+import { eventSchema, type LockEvent } from '../../../../../contract/wire/event.js';
 import { MAX_LEASE_MS } from '../../../../../contract/wire/outcomes.js';
-import { EVENTS_PER_PAIR, PAIR_COLUMNS, type Pair } from '../../../../../contract/wire/pair.js';
+import { PAIR_COLUMNS, type Pair } from '../../../../../contract/wire/pair.js';
+import { EVENTS_PER_PAIR } from '../../../../../contract/wire/pair-bounds.js';
 import { readEvents } from '../../../../../exporter/sources/client/read-batch.js';
 import { EXAMPLE_EVENTS, eventsOfPair, examplePair } from '../../../../contract/examples.js';
 import { readPage } from '../../metrics/page-reader.js';

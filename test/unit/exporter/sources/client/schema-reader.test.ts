@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { z } from 'zod';
-import { envelopeSchema, holdSchema, MAX_BATCH_HOLDS } from '../../../../../contract/wire/batch.js';
+import { envelopeSchema, holdSchema } from '../../../../../contract/wire/batch.js';
+import { MAX_BATCH_HOLDS } from '../../../../../contract/wire/constants.js';
 import { eventSchema, type LockEvent } from '../../../../../contract/wire/event.js';
 import { PAIR_COLUMNS, pairSchema } from '../../../../../contract/wire/pair.js';
 import { createReader, readEnvelope } from '../../../../../exporter/sources/client/read-batch.js';
