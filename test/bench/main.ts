@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { runClientBench } from './client.js';
 import { runClientLayersBench } from './client-layers.js';
 import { runDiscoverBench } from './discover.js';
+import { runFootprintBench } from './footprint.js';
 import { runIngestBench } from './ingest.js';
 import { runMemoryBench } from './memory.js';
 import type { BenchResult } from './result.js';
@@ -25,6 +26,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   watch: runWatchBench,
   trace: runTraceBench,
   discover: runDiscoverBench,
+  footprint: runFootprintBench,
 };
 
 /** Bars held, a bar missed, or no measurement. */

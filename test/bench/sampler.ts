@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { systemClock } from '../../contract/clock.js';
@@ -11,10 +10,8 @@ import type { Queries } from '../../exporter/redis/queries.js';
 import { KeyspaceView } from '../../exporter/sources/keys/keyspace.js';
 import { KeyspaceSource } from '../../exporter/sources/sweep/keyspace-source.js';
 import { loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
-import { freePort } from '../support/free-port.js';
-import { httpGet } from '../support/http.js';
-import { spawnChild } from '../support/processes.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { startRedisExporter } from './redis-exporter.js';
 import { type BenchResult, judge } from './result.js';
 import { type Candidate, measureInRounds, type RoundPlan } from './rounds.js';
 import { median, quantile, ratios } from './statistics.js';
@@ -27,7 +24,6 @@ const BARS = { sweep: 1.6, stallUs: 1000, redisExporter: 15 } as const;
 const CALLERS = 1;
 /** Default of --sample-schedule: how often a sweep costs what it costs. */
 const INTERVAL_MS = 15_000;
-const PEER = 'prometheus-redis-exporter';
 const LEASE_MS = 3_600_000;
 
 /** Sweeps beside the bare SCAN of the same keyspace, stalls of the server, and redis_exporter's key check where it is installed. */
@@ -239,22 +235,18 @@ async function cpuMs(redis: Redis): Promise<number> {
 
 /** One scrape with redis_exporter's key check for the same prefix; undefined where it is not installed. */
 async function timePeer(server: RedisServer): Promise<number | undefined> {
-  if (spawnSync('which', [PEER]).status !== 0) return undefined;
-  const port = await freePort();
-  const args = ['-redis.addr', server.url, '-web.listen-address', `127.0.0.1:${port}`];
-  const child = await spawnChild(PEER, {
-    args: [...args, '-check-keys', 'db0=lock:*', '-check-keys-batch-size', '1000'],
-  });
+  const peer = await startRedisExporter(server, [
+    '-check-keys',
+    'db0=lock:*',
+    '-check-keys-batch-size',
+    '1000',
+  ]);
+  if (!peer) return undefined;
   try {
-    const url = `http://127.0.0.1:${port}`;
-    for (let tries = 0; tries < 100 && !(await httpGet(`${url}/health`).catch(() => undefined)); tries += 1) {
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
     const startMs = performance.now();
-    // Its page takes longer than the helper waits.
-    await (await fetch(`${url}/metrics`)).text();
+    await peer.metrics();
     return performance.now() - startMs;
   } finally {
-    await child.kill('SIGKILL');
+    await peer.process.kill('SIGKILL');
   }
 }
