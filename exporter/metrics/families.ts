@@ -5,6 +5,7 @@ import {
   Counter,
   Gauge,
   Histogram,
+  layOutBuckets,
   type Series,
   type SeriesOptions,
   TimestampGauge,
@@ -152,8 +153,10 @@ function createFamily(spec: FamilySpec, settings: FamilySettings): FamilyByType[
       return new GaugeFamily(spec, settings, (options) =>
         spec.unit === 'timestamp_seconds' ? new TimestampGauge(options, settings.clock) : new Gauge(options),
       );
-    case 'histogram':
-      return new Family(spec, settings, (options) => new Histogram(options, spec.buckets));
+    case 'histogram': {
+      const layout = layOutBuckets(spec.name, spec.buckets);
+      return new Family(spec, settings, (options) => new Histogram(options, layout));
+    }
     default:
       return spec satisfies never;
   }

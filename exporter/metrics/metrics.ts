@@ -90,6 +90,7 @@ export function createMetrics(options: MetricsOptions) {
 function mergeFamilies(stores: readonly StoreMetrics[]): PageFamily[] {
   return (stores[0]?.families ?? []).map(({ spec }, at) => ({
     spec,
-    all: () => stores.flatMap(({ families }): Series[] => families[at]?.all() ?? []),
+    // `flatMap` is much slower for long lists, and other requests wait meanwhile.
+    all: () => ([] as Series[]).concat(...stores.map(({ families }) => families[at]?.all() ?? [])),
   }));
 }

@@ -13,7 +13,10 @@ export function writeLabels(names: readonly string[], values: readonly string[])
   if (names.length !== values.length) {
     throw new RangeError(`the labels ${names.join(', ')} take as many values, not ${values.length}`);
   }
-  return names.flatMap((name, at) => (values[at] ? `${name}="${escapeValue(values[at])}"` : [])).join(',');
+  return names
+    .map((name, at) => values[at] && `${name}="${escapeValue(values[at])}"`)
+    .filter(Boolean)
+    .join(',');
 }
 
 function writeSample(name: string, labels: string, value: number): string {
@@ -160,20 +163,37 @@ export class TimestampGauge extends Gauge {
   }
 }
 
+/** The buckets of a metric, shared by all its series. */
+interface BucketLayout {
+  /** Upper bounds, rising, without +Inf. */
+  readonly bounds: readonly number[];
+  /** The start of each bucket's line, with +Inf. Written once, because most lines of the page are buckets. */
+  readonly lineStarts: readonly string[];
+}
+
+export function layOutBuckets(name: string, bounds: readonly number[]): BucketLayout {
+  // `join` makes a flat string. A template makes a tree of pieces, which each page would walk again.
+  return {
+    bounds,
+    lineStarts: [...bounds, '+Inf'].map((bound) => [name, '_bucket{le="', bound, '"'].join('')),
+  };
+}
+
 /** Counts observations by size. */
 export class Histogram implements Series {
   readonly hold: FirstHold;
   readonly #options: SeriesOptions;
   readonly #bounds: readonly number[];
+  readonly #lineStarts: readonly string[];
   /** Observations per bucket, not cumulated; the last one is beyond every bound. */
   readonly #buckets: number[];
   #sum = 0;
 
-  /** @param bounds upper bounds of the buckets, rising, without +Inf */
-  constructor(options: SeriesOptions, bounds: readonly number[]) {
+  constructor(options: SeriesOptions, { bounds, lineStarts }: BucketLayout) {
     this.#options = options;
     this.hold = new FirstHold(options);
     this.#bounds = bounds;
+    this.#lineStarts = lineStarts;
     this.#buckets = new Array<number>(bounds.length + 1).fill(0);
   }
 
@@ -204,13 +224,13 @@ export class Histogram implements Series {
     const { name, labels } = this.#options;
     const isShown = !this.hold.lastsAt(nowMs);
     this.hold.written(nowMs);
-    const others = labels === '' ? '' : `,${labels}`;
+    const others = labels === '' ? '} ' : [',', labels, '} '].join('');
     let text = '';
     let count = 0;
-    for (const [index, observations] of this.#buckets.entries()) {
+    this.#buckets.forEach((observations, index) => {
       if (isShown) count += observations;
-      text += writeSample(`${name}_bucket`, `le="${this.#bounds[index] ?? '+Inf'}"${others}`, count);
-    }
+      text += `${this.#lineStarts[index]}${others}${count}\n`;
+    });
     text += writeSample(`${name}_sum`, labels, isShown ? this.#sum : 0);
     return text + writeSample(`${name}_count`, labels, count);
   }

@@ -1,4 +1,12 @@
-import { COUNT_NAMES, COUNTS, type Count, type Counts, isCounted, LEASE_USE } from '../model/counts.js';
+import {
+  COUNT_NAMES,
+  COUNTS,
+  type Count,
+  type CountName,
+  type Counts,
+  isCounted,
+  LEASE_USE,
+} from '../model/counts.js';
 import type { EVENT_FAMILIES } from './catalogue/events.js';
 import type { CounterFamily, FamiliesOf } from './families.js';
 
@@ -25,20 +33,8 @@ export function readTotals(families: Families): Map<string, ResourceTotals> {
     all.set(resource, totals);
     return totals;
   };
-  for (const name of COUNT_NAMES) {
-    for (const { labels, value } of COUNTS[name].metrics.flatMap((metric) =>
-      samplesOf(families[metric], COUNTS[name]),
-    )) {
-      const totals = totalsOf(labels.resource);
-      const parts: Counts[] = [totals];
-      if (labels.mode !== undefined) {
-        const ofMode = { ...totals.byMode?.[labels.mode] };
-        totals.byMode = { ...totals.byMode, [labels.mode]: ofMode };
-        parts.push(ofMode);
-      }
-      for (const counts of parts) counts[name] = (counts[name] ?? 0) + value;
-    }
-  }
+  for (const name of COUNT_NAMES)
+    for (const metric of COUNTS[name].metrics) addCount(name, families[metric], totalsOf);
   for (const [[resource], holds] of families.hold_seconds.entries())
     totalsOf(resource).holds = holds.countAt(Number.POSITIVE_INFINITY);
   for (const [[resource], { buckets }] of families[LEASE_USE.metric].entries())
@@ -46,11 +42,27 @@ export function readTotals(families: Families): Map<string, ResourceTotals> {
   return all;
 }
 
-/** A series that does not belong to the count still shows that the count is measured, so it gives 0. */
-function samplesOf(family: CounterFamily, count: Count) {
+/** Adds the series of one metric to a count of their resources. */
+function addCount(
+  name: CountName,
+  family: CounterFamily,
+  totalsOf: (resource?: string) => ResourceTotals,
+): void {
+  const count: Count = COUNTS[name];
   const names = family.spec.labels.filter((label) => label !== 'store');
-  return Array.from(family.entries(), ([values, { value }]) => {
-    const labels = Object.fromEntries(names.map((label, at) => [label, values[at]]));
-    return { labels, value: isCounted(count, labels) ? value : 0 };
-  });
+  const labels: Partial<Record<(typeof names)[number], string | undefined>> = {};
+  for (const [values, series] of family.entries()) {
+    names.forEach((label, at) => {
+      labels[label] = values[at];
+    });
+    // A series that does not belong to the count still shows that the count is measured, so it adds 0.
+    const value = isCounted(count, labels) ? series.value : 0;
+    const totals = totalsOf(labels.resource);
+    totals[name] = (totals[name] ?? 0) + value;
+    if (labels.mode === undefined) continue;
+    totals.byMode ??= {};
+    const ofMode = totals.byMode[labels.mode] ?? {};
+    ofMode[name] = (ofMode[name] ?? 0) + value;
+    totals.byMode[labels.mode] = ofMode;
+  }
 }

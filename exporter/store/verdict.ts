@@ -52,7 +52,7 @@ export type Warning = Pick<Reason, 'store' | 'resource' | 'statement' | 'advice'
 
 export interface VerdictInput {
   readonly status: StoreStatus;
-  readonly resources: readonly CountedFigures[];
+  readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
   readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
   /** Sorted with the latest first. */

@@ -61,7 +61,9 @@ async function measureCase(one: Case): Promise<ValueResult[]> {
   const [plain, ours, peer] = await Promise.all([
     measureSide(one, async () => undefined),
     // The last flag only lets the page show the holds of the first minute.
-    measureSide(one, ({ url }) => startExporterProcess([url, '--trace', 'auto', '--first-increment-hold=0s'])),
+    measureSide(one, ({ url }) =>
+      startExporterProcess([url, '--trace', 'auto', '--first-increment-hold=0s']),
+    ),
     measureSide(one, startRedisExporter),
   ]);
   const own = footprintOf(ours, plain);

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Registry } from 'prom-client';
 import { EXAMPLE_EVENTS } from '../contract/examples.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
@@ -14,7 +15,10 @@ const RESOURCES = 200;
 const KEYS_PER_RESOURCE = 5;
 /** CPU time against prom-client; the longest wait as a share of the page's time. */
 const BARS = { page: 0.6, stall: 0.25 };
+const WARM_UP_ROUNDS = 3;
 const PROBE_PAUSE_MS = 1;
+/** Scrapes in quick succession share one verdict. After this pause each computes its own, as those of Prometheus do. */
+const SPACED = { pauseMs: 4100, rounds: 9 };
 
 /**
  * A page of 200 resources with every metric, and how long other requests wait while it is written. The exporter's whole
@@ -30,12 +34,21 @@ export async function runScrapeBench(plan: Omit<RoundPlan, 'callers'>): Promise<
   try {
     await fill(exporter);
     const peer = copyToPromClient(await exporter.metrics());
-    const rounds = [];
-    for (let round = -3; round < plan.rounds; round += 1) {
-      const measured = { ...(await takeScrape(exporter)), peerCpuMs: await cpuMsToWrite(peer) };
-      if (round >= 0) rounds.push(measured);
-    }
-    return judgeRounds(rounds);
+    const takeRounds = async (count: number, pauseMs: number) => {
+      const rounds: Round[] = [];
+      while (rounds.length < count) {
+        if (pauseMs > 0) await sleep(pauseMs);
+        rounds.push({ ...(await takeScrape(exporter)), peerCpuMs: await cpuMsToWrite(peer) });
+      }
+      return rounds;
+    };
+    await takeRounds(WARM_UP_ROUNDS, 0);
+    return [
+      ...judgeRounds(await takeRounds(plan.rounds, 0)),
+      ...judgeRounds(await takeRounds(Math.min(plan.rounds, SPACED.rounds), SPACED.pauseMs)).map(
+        (result) => ({ ...result, case: `after a pause: ${result.case}` }),
+      ),
+    ];
   } finally {
     await exporter.process.kill('SIGKILL');
     await redis.stop();
