@@ -4,7 +4,9 @@ import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
 
 describe('the page of limits', () => {
   it('has the figures of the code, and the defaults of options', () => {
-    expect(fillIn('{contract/wire/batch.ts MAX_BATCH_EVENTS}, {--sample-max-keys}')).toBe('1,000, 250,000');
+    expect(fillIn('{contract/wire/constants.ts MAX_BATCH_EVENTS}, {--sample-max-keys}')).toBe(
+      '1,000, 250,000',
+    );
   });
 
   it('names no figure or option that is not there', () => {
