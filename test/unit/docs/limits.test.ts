@@ -7,7 +7,7 @@ const figure = (part: string) => fillIn(marked(part)).replaceAll(/<!--.*?-->/g, 
 
 describe('the page of limits', () => {
   it('has the figures of the code, and the defaults of options', () => {
-    expect(figure('contract/wire/batch.ts:MAX_BATCH_EVENTS')).toBe('1,000');
+    expect(figure('contract/wire/constants.ts:MAX_BATCH_EVENTS')).toBe('1,000');
     expect(figure('option:sample-max-keys')).toBe('250,000');
   });
 
