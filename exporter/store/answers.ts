@@ -122,7 +122,7 @@ export function createAnswers(
       const policyOf = (name: string) => of.policyOf(name);
       const sampled = of.sampled();
       const troubles = findTroubles({ store, recent, policyOf, sampled });
-      const resources = of.history.figures(monoMs, recent);
+      const resources = of.history.followed(monoMs);
       const kindOf = (name: string) => policyOf(name).kind;
       const verdict = judgeStore({
         status,

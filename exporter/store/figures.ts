@@ -106,6 +106,17 @@ export class CountHistory {
     };
   }
 
+  /** The part of {@link figures} that the verdict needs. It is much cheaper, which matters in each scrape. */
+  followed(nowMs: number): Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[] {
+    const { store, coverage } = this.#context;
+    return coverage.shown().map(([resource, { sources = [], watchedSinceMs = nowMs }]) => ({
+      store,
+      resource,
+      sources,
+      followedMs: Math.min(this.periodMs(nowMs), nowMs - watchedSinceMs),
+    }));
+  }
+
   figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
     const { store, coverage } = this.#context;
     return coverage.shown().map(([resource, record]) => {
