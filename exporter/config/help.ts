@@ -23,30 +23,30 @@ const USAGE = `Usage: redis-lock-exporter [ADDRESS] [options]
        redis-lock-exporter COMMAND [options]
 `;
 
-const INTRODUCTION = `Shows what happens to Redis locks as Prometheus metrics: from Redis itself, and from events of lock clients.
-An ADDRESS, such as redis://host:6379, stands for --redis-url, --discover and --watch-connections, and for
+const SETTINGS_NOTE = `An ADDRESS, such as redis://host:6379, stands for --redis-url, --discover and --watch-connections, and for
 --reveal-keys while the web UI listens only on this machine. Each of the three switches can be set to false.
 A setting is taken from its flag, else from its variable, the YAML file (keys are the flags without dashes)
 or its default. If a flag is given twice, the last one applies.
 `;
 
-const EXAMPLES = `Examples:
-  redis-lock-exporter redis://HOST --trace auto  sees which locks are lost
-  redis-lock-exporter rules > lock-rules.yml     writes the Prometheus alerts
-  redis-lock-exporter --config locks.yml         runs with a settings file
+const EXAMPLES = `Finds the locks in a Redis, and reports lost ones to Prometheus and a web UI:
+  redis-lock-exporter redis://127.0.0.1:6379 --trace auto
+  redis-lock-exporter rules > lock-rules.yml
 `;
 
-const COMMON: readonly OptionSpec[] = [
-  OPTIONS.redisUrl,
-  ACTIONS.config,
-  OPTIONS.discover,
-  OPTIONS.keyPatterns,
-  OPTIONS.locksOf,
-  OPTIONS.metricsListen,
-  OPTIONS.revealKeys,
+/** The options that most people need, each with a summary of one line. Their full entries are in the sections. */
+const COMMON: readonly (readonly [option: OptionSpec, value: string, summary: string])[] = [
+  [OPTIONS.trace, 'auto', 'proves losses with MONITOR, within a CPU budget'],
+  [OPTIONS.stateDir, 'FOLDER', 'keeps findings and found locks across restarts'],
+  [ACTIONS.config, 'FILE', 'reads settings from a YAML file'],
+  [OPTIONS.redisPasswordFile, 'FILE', 'reads the password of Redis from a file'],
+  [OPTIONS.keyPatterns, 'TEXT', "adds locks that are not found, such as 'job:*'"],
+  [OPTIONS.ignore, 'TEXT', 'leaves out keys that are not locks'],
+  [OPTIONS.metricsListen, 'ADDRESS', `serves /metrics; default ${OPTIONS.metricsListen.default}`],
+  [OPTIONS.localListen, 'ADDRESS', `serves the web UI; default ${OPTIONS.localListen.default}`],
 ];
 
-/** The headings after the common options. */
+/** All options, by heading. */
 const SECTIONS: Readonly<Record<string, Readonly<Record<string, OptionSpec>>>> = {
   'Connection to Redis': REDIS_OPTIONS,
   'Finding and watching locks': SAMPLING_OPTIONS,
@@ -54,33 +54,36 @@ const SECTIONS: Readonly<Record<string, Readonly<Record<string, OptionSpec>>>> =
   'Listeners and access': LISTENER_OPTIONS,
   'Process and saved findings': PROCESS_OPTIONS,
   'Commands that ask an exporter with TLS or users': COMMAND_OPTIONS,
-  Actions: ACTIONS,
+  'Settings file and actions': ACTIONS,
 };
 
 /** The text of `-h`, which fits a terminal of 24 lines. */
 export function shortHelpText(commands: readonly CommandHelp[]): string {
-  return [USAGE, EXAMPLES, commandsSection(commands), '--help shows every option.\n'].join('\n');
+  return [EXAMPLES, USAGE, commandsSection(commands), '--help shows every option.\n'].join('\n');
 }
 
 export function helpText(commands: readonly CommandHelp[]): string {
-  const others = Object.entries(SECTIONS).map(([heading, table]) => {
-    const rows = Object.values(table).filter((row) => !COMMON.includes(row));
-    return section(heading, rows.flatMap(entry));
-  });
+  const common = COMMON.map(([{ flag }, value, purpose]) => ({ name: `${flag} ${value}`, purpose }));
   return [
+    EXAMPLES,
     USAGE,
-    INTRODUCTION,
+    section('Common options', summaryLines(common)),
     commandsSection(commands),
-    section('Common options', COMMON.flatMap(entry)),
-    ...others,
+    SETTINGS_NOTE,
+    ...Object.entries(SECTIONS).map(([heading, table]) =>
+      section(heading, Object.values(table).flatMap(entry)),
+    ),
     section('Libraries for --locks-of', wrap(OPTIONS.locksOf.type.range, '  ')),
   ].join('\n');
 }
 
 function commandsSection(commands: readonly CommandHelp[]): string {
-  const width = Math.max(...commands.map(({ name }) => name.length));
-  const purposes = commands.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`);
-  return section('Commands, each with a --help of its own', purposes);
+  return section('Commands, each with a --help of its own', summaryLines(commands));
+}
+
+function summaryLines(rows: readonly { name: string; purpose: string }[]): string[] {
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  return rows.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`);
 }
 
 function section(heading: string, lines: readonly string[]): string {

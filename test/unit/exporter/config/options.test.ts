@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { helpText } from '../../../../exporter/config/help.js';
@@ -34,12 +35,19 @@ it('--help names every flag, variable and default', () => {
   expect(Math.max(...help.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
 });
 
-it('--help has each option once: the common ones first, and the list of libraries last', () => {
-  const [, , , common = '', ...others] = helpText([{ name: 'locks', purpose: 'lists locks' }]).split('\n\n');
-  const headsOf = (text: string) => text.match(/(?<=^ {2})(--[\w.-]+|\(variable only\))/gm) ?? [];
-  expect(common).toMatch(/^Common options:\n {2}--redis-url /);
-  expect(headsOf(common)).toHaveLength(7);
-  expect(headsOf([common, ...others].join('\n'))).toHaveLength(rows.length + Object.keys(ACTIONS).length);
+it('--help begins with the command of the README and the common options, within a small terminal', () => {
+  const screen = helpText([]).split('\nCommands, ')[0]?.split('\n') ?? [];
+  const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
+  expect(screen[1]).toBe(`  ${readme.match(/^redis-lock-exporter redis:\S+( [\w-]+)*/m)?.[0]}`);
+  expect(screen.join('\n')).toContain('Common options:\n  --trace auto ');
+  expect(screen.length).toBeLessThan(24);
+  expect(screen.filter((line) => line.length > 80)).toEqual([]);
+});
+
+it('--help has one full entry for each option, and the list of libraries last', () => {
+  const others = helpText([]).split('\nCommands, ')[1]?.split('\n\n') ?? [];
+  const heads = others.join('\n').match(/^ {2}(--[\w.-]+|\(variable only\))/gm);
+  expect(heads).toHaveLength(rows.length + Object.keys(ACTIONS).length);
   expect(others.at(-1)?.replace(/\s+/g, ' ')).toContain(OPTIONS.locksOf.type.range);
 });
 
