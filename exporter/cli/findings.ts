@@ -33,7 +33,7 @@ export const FINDINGS: Command = {
   usage: '[ID [--timeline]] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists expired and lost locks, and holders that overlapped',
   help: `Lists the findings that a running exporter remembers, newest first. With an ID from that list or
-from the log, it shows who it was, what to change, and the holds around it. The list ends with trouble
+from the log, it shows who it was, what to change, and the holds around it. It also shows trouble
 that is no loss, such as a deadlock, a stuck holder or a Redis that refuses locks.
 
 ${flagsHelp(FLAGS)}
@@ -69,13 +69,25 @@ ${GROUP_HELP}`,
         verdict?.troubles.some(({ held, free }) => held ?? free) ? exporters : undefined,
         tools,
       );
+      const trouble = [
+        ...troubleLines(verdict?.troubles ?? [], commands),
+        ...warningLines(verdict?.warnings ?? []),
+      ];
+      const nothing = trouble.length > 0 ? 'No expired or lost lock' : 'Nothing';
       const lines =
         findings.length > 0
-          ? listLines(answer, { resource, nowMs, width: tools.width, commands })
-          : nothingLines(all, resource, verdict, nowMs);
-      tools.writeOut(
-        `${[...lines, ...savingLines(all), ...troubleLines(verdict?.troubles ?? [], commands), ...warningLines(verdict?.warnings ?? [])].join('\n')}\n`,
-      );
+          ? [
+              ...listLines(answer, { resource, nowMs, width: tools.width, commands }),
+              ...savingLines(all),
+              ...trouble,
+            ]
+          : [
+              ...trouble,
+              '',
+              ...nothingLines(all, { nothing, resource, verdict, nowMs }),
+              ...savingLines(all),
+            ];
+      tools.writeOut(`${lines.join('\n').trimStart()}\n`);
     }
     exporters.requireAll();
   },
@@ -123,12 +135,18 @@ async function askVerdict(
   }
 }
 
+interface NothingForm {
+  /** The subject of "… was found". */
+  readonly nothing: string;
+  readonly resource: string | undefined;
+  readonly verdict: Verdict | undefined;
+  readonly nowMs: number;
+}
+
 /** Says since when nothing was found, and what may have been missed. */
 function nothingLines(
   { sinceAtMs, findings }: FindingsAnswer,
-  resource: string | undefined,
-  verdict: Verdict | undefined,
-  nowMs: number,
+  { nothing, resource, verdict, nowMs }: NothingForm,
 ): string[] {
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
   const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
@@ -139,7 +157,7 @@ function nothingLines(
   return [
     resource !== undefined && others.length > 0
       ? `No finding of resource "${plainText(resource)}" is listed${hint} since ${start}. Resources with findings: ${others.join(', ')}`
-      : `Nothing was found since ${start}.`,
+      : `${nothing} was found since ${start}.`,
     ...(doubts.length > 0
       ? [`That does not mean that locks are safe: ${[...new Set(doubts)].join('; ')}.`]
       : []),

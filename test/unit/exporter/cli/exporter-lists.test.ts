@@ -41,7 +41,7 @@ it('findings are a table, newest first', async () => {
   expect((await runWith(['findings'], { ...FINDINGS, findings: [] })).out).toMatch(/^Nothing was found/);
 });
 
-it('without findings it says what may have been missed, and names a stuck holder', async () => {
+it('without findings it begins with a stuck holder, and says what may have been missed', async () => {
   const held = { lock: LOCK, key: 'ledger:1', ownerInfo: { host: 'pod-1' }, heldMs: 1_200_000, locks: 1 };
   const { out } = await runWith(
     ['findings', '--resource', 'ledger'],
@@ -54,7 +54,8 @@ it('without findings it says what may have been missed, and names a stuck holder
       ],
     },
   );
-  expect(out).toContain("Nothing was found since the exporter's start 1h ago.");
+  expect(out).toMatch(/^A holder may be stuck\. Resource: ledger\n/);
+  expect(out).toContain("\n\nNo expired or lost lock was found since the exporter's start 1h ago.");
   expect(out).toContain('does not mean that locks are safe: locks were not monitored for a while.');
   expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });
