@@ -19,7 +19,7 @@ import { RELEASE } from './locks/release.js';
 import { WHO } from './locks/who.js';
 import { REPORT } from './report/command.js';
 import { RULES } from './rules.js';
-import { createTerminalLog, impliedFlags } from './terminal-log.js';
+import { createTerminalLog, impliedFlags, STOPPED } from './terminal-log.js';
 import { TIMELINE } from './timeline.js';
 
 /** All commands, in the order in which `--help` shows them. */
@@ -115,7 +115,7 @@ async function serve(tools: CliTools, config: Config, warnings: readonly string[
     // SIGTERM comes from a service manager, which allows time to shut down.
     const atInterrupt = tools.isTerminal ? 'at-once' : 'after-grace';
     await exporter.stop(signal === 'SIGTERM' ? 'after-scrape' : atInterrupt);
-    log.info('stopped');
+    log.info(STOPPED);
     return EXIT.ok;
   } catch (error) {
     if (!(error instanceof RedisLockError)) throw error;

@@ -6,16 +6,25 @@ import { libraryById } from '../libraries/all.js';
 import { type Log, type LogFields, MESSAGES } from '../model/log.js';
 import { capital, plainText } from '../text/plain.js';
 import type { CommandTools } from './command.js';
+import { FindingLines } from './finding-lines.js';
+
+/** The last message of the log. */
+export const STOPPED = 'stopped';
+
+/** Messages of findings that may still turn out to be losses. */
+const POSSIBLE_LOSS = /^(expired|likely lost):|, probably$/;
+const MAX_ANNOUNCED = 10_000;
 
 /** The switches that are on because an address stood alone on the command line. */
 export function impliedFlags({ origins }: Config): string[] {
   return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
 }
 
-/** Explains a policy that does not page. */
-function policyText({ kind, page }: LogFields): string {
-  if (kind === 'cron') return ' It is meant to expire, so it never pages.';
-  return page ? '' : ' A loss opens a ticket.';
+/** Leaves out the kind and the policy, because both change while the exporter learns how a resource is used. */
+function foundText({ resource, library, guessed, store }: LogFields, mainStore: string): string {
+  const title = libraryById(String(library))?.title ?? 'no known library';
+  const where = store === undefined || store === mainStore ? '' : ` in the store ${store}`;
+  return `Found ${plainText(String(resource))} (${guessed ? 'perhaps ' : ''}${title})${where}.`;
 }
 
 /** A log for a person at a terminal: a few sentences about the start, the finds, the findings and every warning. */
@@ -29,7 +38,7 @@ export function createTerminalLog(
     [MESSAGES.listening]: ({ local, metrics }) => {
       web = String(local);
       return [
-        `Open ${web}/ to see your locks. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
+        `Open ${web}/ to see your locks, and whether a loss would page. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
         `An address alone means ${impliedFlags(config).join(' ')}.`,
         ...(config.settings.revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
       ].join('\n');
@@ -43,26 +52,32 @@ export function createTerminalLog(
         : `${config.settings.trace === 'auto' ? 'Redis is busy, so the' : 'The'} trace opens only when a lock expires.`,
     [MESSAGES.notTracing]: ({ hint }) => String(hint),
     [MESSAGES.awaitingScrape]: () => 'Ending after a last scrape by Prometheus.',
-    [MESSAGES.found]: (fields) => {
-      const library = libraryById(String(fields.library))?.title ?? 'no known library';
-      return `Found ${plainText(String(fields.resource))} (${fields.guessed ? 'perhaps ' : ''}${library}).${policyText(fields)}`;
-    },
     [MESSAGES.foundDatabase]: ({ database, store }) =>
       `Database ${database} has locks too, and is monitored as the store ${store}.`,
-    [MESSAGES.wouldPage]: ({ resource, condition }) =>
-      `A loss of ${plainText(String(resource))} would page${/^(when|if) /.test(String(condition)) ? '' : ':'} ${condition}.`,
+  };
+  const announced = new Set<string>();
+  const announce = (fields: LogFields) => {
+    const name = `${fields.store} ${fields.resource}`;
+    if (announced.has(name)) return;
+    if (announced.size >= MAX_ANNOUNCED) announced.clear();
+    announced.add(name);
+    writeOut(`${foundText(fields, config.settings.store)}\n`);
+  };
+  const findings = new FindingLines(clock, writeOut);
+  const addFinding = (msg: string, { id, resource }: LogFields) => {
+    const time = new Date(clock.wallMs()).toISOString().slice(11, 19);
+    const line = `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}. ${web}/finding/${id}\n`;
+    if (POSSIBLE_LOSS.test(msg)) findings.addPossible(String(id), line);
+    else findings.addConfirmed(String(id), line);
   };
   const writer =
     (level: keyof Log) =>
     (msg: string, fields: LogFields = {}) => {
-      const { id, resource } = fields;
-      const time = new Date(clock.wallMs()).toISOString().slice(11, 19);
       const sentence = sentences[msg];
       if (sentence) writeOut(`${sentence(fields)}\n`);
-      else if (id !== undefined)
-        writeOut(
-          `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}. ${web}/finding/${id}\n`,
-        );
+      else if (msg === MESSAGES.found) announce(fields);
+      else if (msg === STOPPED) findings.flush();
+      else if (fields.id !== undefined) addFinding(msg, fields);
       else if (level !== 'info') writeOut(`${warningText(msg, fields)}\n`);
     };
   return { debug: () => {}, info: writer('info'), warn: writer('warn'), error: writer('error') };

@@ -74,12 +74,11 @@ describe('the output of the start', () => {
   it('is a few sentences on a terminal', async () => {
     const { out } = await runCli(['cache:6379'], { start, width: 80 });
     expect(out.split('\n')).toEqual([
-      'Open http://127.0.0.1:9723/ to see your locks. Prometheus scrapes port 9722.',
+      'Open http://127.0.0.1:9723/ to see your locks, and whether a loss would page. Prometheus scrapes port 9722.',
       'An address alone means --redis-url --discover --watch-connections --reveal-keys.',
       'Cannot read cache:6379: connect ECONNREFUSED; check the address, and that Redis runs. Trying again.',
       'Found order (Redisson).',
-      'A loss of order would page when its process uses a lock again.',
-      'Found upload (no known library). A loss opens a ticket.',
+      'Found upload (no known library).',
       '',
     ]);
   });

@@ -1,0 +1,49 @@
+import type { Clock } from '../../contract/clock.js';
+
+/** How long the line of a possible loss waits to be replaced by that of the loss. */
+const WAIT_MS = 30_000;
+const MAX_REMEMBERED = 1000;
+
+/**
+ * Prints one line for a finding, although the log has an entry for each new piece of evidence. Only a loss that is
+ * confirmed after {@link WAIT_MS} gets a second line.
+ */
+export class FindingLines {
+  readonly #clock: Pick<Clock, 'setTimer'>;
+  readonly #write: (line: string) => void;
+  /** Lines by the id of their finding. Bounded by the rate limit of the findings' log. */
+  readonly #pending = new Map<string, string>();
+  readonly #printed = new Map<string, 'possible' | 'confirmed'>();
+
+  constructor(clock: Pick<Clock, 'setTimer'>, write: (line: string) => void) {
+    this.#clock = clock;
+    this.#write = write;
+  }
+
+  addPossible(id: string, line: string): void {
+    if (this.#printed.has(id)) return;
+    if (!this.#pending.has(id)) this.#clock.setTimer(() => this.#printPending(id), WAIT_MS);
+    this.#pending.set(id, line);
+  }
+
+  addConfirmed(id: string, line: string): void {
+    if (this.#printed.get(id) !== 'confirmed') this.#print(id, line, 'confirmed');
+  }
+
+  flush(): void {
+    for (const id of this.#pending.keys()) this.#printPending(id);
+  }
+
+  #printPending(id: string): void {
+    const line = this.#pending.get(id);
+    if (line !== undefined) this.#print(id, line, 'possible');
+  }
+
+  #print(id: string, line: string, state: 'possible' | 'confirmed'): void {
+    this.#pending.delete(id);
+    this.#printed.set(id, state);
+    const [oldest = id] = this.#printed.keys();
+    if (this.#printed.size > MAX_REMEMBERED) this.#printed.delete(oldest);
+    this.#write(line);
+  }
+}

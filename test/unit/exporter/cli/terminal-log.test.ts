@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { createTerminalLog } from '../../../../exporter/cli/terminal-log.js';
+import { loadConfig } from '../../../../exporter/config/load.js';
+import { MESSAGES } from '../../../../exporter/model/log.js';
+import { FakeClock } from '../../../support/clocks.js';
+
+const EXPIRED = 'expired: a lock ended without a release';
+const OVERRUN = 'overrun: a lock expired while its holder was alive';
+const LOST = 'lost: a lease was over or gone while the work went on';
+const ORDER = { id: 'a1', resource: 'order' };
+
+function terminal() {
+  const reading = loadConfig({ argv: ['127.0.0.1:6379'], env: {}, readFile: () => '' });
+  if (!reading.ok) throw new Error(reading.problems.join());
+  const lines: string[] = [];
+  const clock = new FakeClock();
+  const log = createTerminalLog(reading.config, { clock, writeOut: (text) => void lines.push(text.trim()) });
+  return { log, clock, lines };
+}
+
+it('announces a resource once for each store, whatever is learned about it later', () => {
+  const { log, lines } = terminal();
+  const found = { store: 'default', resource: 'order', library: 'redisson', kind: 'mutex' };
+  log.info(MESSAGES.found, { ...found, page: false });
+  log.info(MESSAGES.wouldPage, { ...found, condition: 'when its process uses a lock again' });
+  log.info(MESSAGES.found, { ...found, page: true });
+  log.info(MESSAGES.found, { ...found, store: 'db2' });
+  expect(lines).toEqual(['Found order (Redisson).', 'Found order (Redisson) in the store db2.']);
+});
+
+it('prints one line for a loss, as soon as it is known', async () => {
+  const { log, clock, lines } = terminal();
+  log.info(EXPIRED, ORDER);
+  await clock.advance(12_000);
+  log.warn(OVERRUN, ORDER);
+  expect(lines).toEqual(['00:00:12 UTC order: lost: a lock expired while its holder was alive. /finding/a1']);
+  log.info(LOST, ORDER);
+  await clock.advance(60_000);
+  log.info('stopped');
+  expect(lines).toHaveLength(1);
+});
+
+it('prints an expiry whose holder stays away, and a loss that is proven after that', async () => {
+  const { log, clock, lines } = terminal();
+  log.info(`${EXPIRED}, probably`, { ...ORDER, certain: false });
+  log.info(EXPIRED, ORDER);
+  await clock.advance(30_000);
+  log.info(LOST, ORDER);
+  expect(lines).toEqual([
+    `00:00:00 UTC order: ${EXPIRED}. /finding/a1`,
+    `00:00:30 UTC order: ${LOST}. /finding/a1`,
+  ]);
+});
+
+it('prints the pending expiries when the exporter stops', () => {
+  const { log, lines } = terminal();
+  log.info(EXPIRED, ORDER);
+  log.info(EXPIRED, { ...ORDER, id: 'b2' });
+  log.info('stopped');
+  expect(lines).toHaveLength(2);
+});
