@@ -14,10 +14,28 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The stages of scripts/testing/stages.mjs. .ci/run runs the same ones on one machine.
+        stage:
+          - checks
+          - short
+          - long
+          - alone
+          - simulation
+          - package
+          - deployment
+          - lab
+          - node-24
+          - redis-8
+          - valkey
+          - promtool-3
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     container:
-      # .ci/run demands the Redis, Prometheus and Alertmanager of Debian 12, and installs them as root.
+      # The tests demand the Redis, Prometheus and Alertmanager of Debian 12, and install them as root.
       image: node:20-bookworm
       # The tests need an init process that reaps killed servers, shared memory for Chromium, and the address ::1.
       options: --init --shm-size 1g --sysctl net.ipv6.conf.all.disable_ipv6=0
@@ -38,5 +56,6 @@ jobs:
         uses: actions/cache@v5
         with:
           path: ~/.cache/redis-lock-exporter
-          key: tools-bookworm-${{ runner.arch }}-${{ hashFiles('scripts/tools.mjs') }}
-      - run: .ci/run
+          # Each stage installs only its own tools, and a saved cache cannot be extended.
+          key: tools-bookworm-${{ matrix.stage }}-${{ runner.arch }}-${{ hashFiles('scripts/tools.mjs') }}
+      - run: CI=true npm --silent test -- --stage ${{ matrix.stage }}

@@ -51,7 +51,11 @@ export const ALL_STAGES = [
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone']),
   { name: 'simulation', needs: ['promtool'], run: runSimulation },
   vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
-  vitest('deployment', ['helm', 'kube-apiserver', 'actionlint'], ['--project=deployment']),
+  vitest(
+    'deployment',
+    ['helm', 'kube-apiserver', 'actionlint', 'redis-server', 'promtool'],
+    ['--project=deployment'],
+  ),
   {
     name: 'lab',
     needs: [...REDIS, 'prometheus', 'g++', 'make', 'python3', 'lab/sqlite'],
@@ -62,8 +66,8 @@ export const ALL_STAGES = [
     needs: ['node-24', ...REDIS, 'prometheus', 'browser'],
     run: (env) => build().then(() => runVitest('node-24', NODE_TESTS, { env, node: env.NODE_24_BIN })),
   },
-  vitest('redis-8', ['redis-8', 'test/peers', 'openssl'], REDIS_TESTS),
-  vitest('valkey', ['valkey', 'test/peers', 'openssl'], REDIS_TESTS),
+  vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
+  vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
   vitest('promtool-3', ['promtool-3'], ['test/unit/alerts/promtool.test.ts']),
 ];
 

@@ -1,7 +1,8 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { spawnChild } from '../support/processes.js';
 import { requireBinary } from '../support/require-binary.js';
 
@@ -17,6 +18,15 @@ async function actionlint(file: string, input = '') {
 
 it.each(readdirSync(FOLDER))('actionlint accepts %s', async (name) => {
   expect(await actionlint(join(FOLDER, name))).toEqual({ code: 0, output: '' });
+});
+
+it('CI has one job for each stage', async () => {
+  const { ALL_STAGES }: { ALL_STAGES: { name: string }[] } = await import(
+    new URL('../../scripts/testing/stages.mjs', import.meta.url).href
+  );
+  const { strategy, steps } = parse(readFileSync(join(FOLDER, 'ci.yml'), 'utf8')).jobs.test;
+  expect(strategy.matrix).toEqual({ stage: ALL_STAGES.map(({ name }) => name) });
+  expect(steps.at(-1).run).toMatch(/ test -- --stage \$\{\{ matrix\.stage \}\}$/);
 });
 
 it('actionlint finds a job without steps', async () => {
