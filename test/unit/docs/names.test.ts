@@ -85,7 +85,7 @@ function strangers(text: string): string[] {
 describe('pages name only options that there are', () => {
   it.each(pages)('%s', (page) => {
     // On any other page, a flag of the simulation is a mistake for one of the exporter's.
-    const own = page === 'docs/simulation.md' ? strangers(SIMULATION_HELP) : [];
+    const own = /^docs\/(simulation|contributing)\.md$/.test(page) ? strangers(SIMULATION_HELP) : [];
     expect(strangers(readFileSync(join(ROOT, page), 'utf8')).filter((name) => !own.includes(name))).toEqual(
       [],
     );
