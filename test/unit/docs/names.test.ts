@@ -85,7 +85,7 @@ function strangers(text: string): string[] {
 describe('pages name only options that there are', () => {
   it.each(pages)('%s', (page) => {
     // Outside its page and its command, a flag of the simulation is a mistake for one of the exporter's.
-    const own = page === 'docs/simulation.md' ? strangers(SIMULATION_HELP) : [];
+    const own = /^docs\/(simulation|contributing)\.md$/.test(page) ? strangers(SIMULATION_HELP) : [];
     const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/^npm run simulate .*/gm, (command) =>
       strangers(command)
         .filter((name) => !strangers(SIMULATION_HELP).includes(name))

@@ -30,6 +30,7 @@ async function loop(prepare: (redis: Redis) => Promise<unknown> = async () => {}
   };
   const running = new DiscoveryLoop(settingsOf('', `--redis-url=${server.url}`), context, {
     traceBudget: () => undefined,
+    traceOf: () => undefined,
     onReport: (report) => {
       last = report;
       for (const pattern of planSettings(families()).selection.keyPatterns) selected.add(pattern);
