@@ -69,6 +69,12 @@ const RULES: readonly Rule[] = [
     packages: ['ioredis', 'redis-semaphore'],
   },
   { path: 'lab/processes/', ours: ['contract/', 'exporter/'], packages: ['ioredis'] },
+  // The fleet judges the exporter from outside, so it imports none of its code.
+  {
+    path: 'lab/fleet/',
+    ours: ['docs/generator/markdown.ts', 'test/peers/', 'test/support/'],
+    packages: ['esbuild', 'ioredis', 'redis-semaphore'],
+  },
   // The rest of the lab runs from its sources and is not built, so it may use the servers of the tests.
   {
     path: 'lab/',
