@@ -8,6 +8,7 @@ import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
 import { HolderNames } from './connections/holder-names.js';
+import type { TimingNeed } from './connections/node-connections.js';
 import { nameWithWork } from './connections/other-exporters.js';
 import { DeposedMaster } from './failover/deposed-master.js';
 import type { EmitEvent } from './keys/hold-follower.js';
@@ -41,11 +42,8 @@ export interface SourcePorts {
   readonly shortestLeaseMs: (resource: string) => number | undefined;
   /** Whether a lock of this library was seen. */
   readonly usesLibrary: (id: string) => boolean;
-  /**
-   * Whether a page may depend on the exact time of a grant, and of the connections around it. That is so for each lock
-   * whose late holder the open trace would not recognise. Default: always.
-   */
-  readonly needsCloseTiming?: () => boolean;
+  /** Default `decisive`. */
+  readonly timingNeed?: () => TimingNeed;
   /** Counts an entry for which a table had no room. */
   readonly countDropped: (table: 'interrupted' | 'connections') => void;
 }
@@ -100,7 +98,7 @@ export interface RedisSources {
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
   const connectionName = context.connectionName && nameWithWork(context.connectionName, settings);
   const { deployment, lastError } = connectRedis(settings, { ...context, connectionName });
-  const { clock, log, onInternalError, heldKeys, needsCloseTiming = () => true } = context;
+  const { clock, log, onInternalError, heldKeys, timingNeed = (): TimingNeed => 'decisive' } = context;
   const selection = new LiveSelection(selectionOf(settings));
   const { recognizer, patterns, lockKeys } = selection;
   const unused = new UnusedKeys(settings.sampleMode === 'held' ? NO_KEYS : settings, {
@@ -117,7 +115,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   });
   const server = context.servers.join(settings, clock);
   const keys = context.servers.keys.join(() => view.size, settings.sampleMaxKeys);
-  const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError, needsCloseTiming };
+  const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError };
 
   const sweep: Sweeping = makeSweep(settings, {
     ...context,
@@ -132,6 +130,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   const watch = makeWatch(settings, {
     ...asPart('watch', shared),
     port: context.port,
+    needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
     streamOf: server.streamOf,
     sweepSoon: () => sweep.sampler.sampleSoon(),
     onDeposed: ({ address, ...old }, options) => {
@@ -157,6 +156,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       ? new ConnectionWatch({
           ...asPart('connections', shared),
           connectionName,
+          timingNeed,
           onTooMany: () => context.countDropped('connections'),
         })
       : undefined;

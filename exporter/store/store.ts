@@ -54,7 +54,7 @@ import type { MemoryLimits, MemoryShare } from './limits.js';
 import { MarkedHolds } from './marked-holds.js';
 import { ObservedHolds } from './observed-holds.js';
 import { Coverage } from './records/coverage.js';
-import { needsCloseTiming } from './records/evidence.js';
+import { timingNeedOf } from './records/evidence.js';
 import type { PolicyFacts } from './records/paging.js';
 import { PagingReport } from './records/paging-report.js';
 import { TraceReach } from './records/trace-reach.js';
@@ -579,7 +579,7 @@ export class Store implements ReportPort {
       uses: this.discovery.uses,
       shortestLeaseMs: (resource) => this.coverage.all.get(resource)?.shortestLeaseMs,
       usesLibrary: (id) => [...this.coverage.all.values()].some(({ library }) => library === id),
-      needsCloseTiming: () => [...this.coverage.all.values()].some(needsCloseTiming),
+      timingNeed: () => timingNeedOf(this.coverage.all.values()),
       countDropped: (table) => metrics.count('exporter_ledger_evicted_total', 1, table),
       trace: {
         largeValues: this.largeValues,

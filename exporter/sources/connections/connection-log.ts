@@ -69,6 +69,14 @@ export class ConnectionLog {
     );
   }
 
+  /** For how long connections had closed without a break, as of the last CLIENT LIST. */
+  get churnMs(): number {
+    const last = this.#gaps.at(-1);
+    return last?.why === 'closed' && last.untilMs >= (this.listedMs ?? Infinity)
+      ? last.untilMs - last.goneMs
+      : 0;
+  }
+
   get open(): Iterable<Connection> {
     return this.#open.values();
   }

@@ -7,7 +7,7 @@ import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { COMMANDS } from '../../redis/rights.js';
 import type { Connection, ConnectionLog } from './connection-log.js';
-import { type ConnectionsState, MAX_CLIENTS, NodeConnections } from './node-connections.js';
+import { type ConnectionsState, MAX_CLIENTS, NodeConnections, type TimingNeed } from './node-connections.js';
 import { OTHER_EXPORTERS, type OtherExporters, TWIN } from './other-exporters.js';
 
 export interface ConnectionWatchOptions {
@@ -16,8 +16,8 @@ export interface ConnectionWatchOptions {
   readonly connectionName?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** See `SourcePorts.needsCloseTiming`. Default: always. */
-  readonly needsCloseTiming?: () => boolean;
+  /** Default `decisive`. */
+  readonly timingNeed?: () => TimingNeed;
   /** Called for each expired lock whose holder is not checked, because `MAX_PENDING` checks are already waiting. */
   readonly onTooMany: () => void;
   readonly onInternalError: (error: unknown) => void;
@@ -84,6 +84,10 @@ export class ConnectionWatch {
   get state(): ConnectionsState {
     const states = [...this.#nodes.values()].map(({ state }) => state);
     return states.length === 0 ? 'starting' : (states.find((state) => state !== 'ok') ?? 'ok');
+  }
+
+  get countsClosely(): boolean {
+    return [...this.#nodes.values()].some(({ pace }) => pace !== 'coarse');
   }
 
   /** Undefined until CLIENT LIST was read. */
@@ -169,7 +173,7 @@ export class ConnectionWatch {
   }
 
   async #refresh(): Promise<void> {
-    const { clock, deployment, onInternalError, connectionName, needsCloseTiming } = this.#options;
+    const { clock, deployment, onInternalError, connectionName, timingNeed } = this.#options;
     this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
     this.#logState();
     this.#warnOfAddress();
@@ -181,7 +185,7 @@ export class ConnectionWatch {
     this.#nodes.update(set, (node) => node.close());
     this.#nodes.fill(
       (master) =>
-        new NodeConnections(master, { clock, onInternalError, connectionName, needsCloseTiming, ...hooks }),
+        new NodeConnections(master, { clock, onInternalError, connectionName, timingNeed, ...hooks }),
     );
   }
 

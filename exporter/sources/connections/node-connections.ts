@@ -24,6 +24,14 @@ export type ConnectionsState =
   | 'replica'
   | 'incomplete_list';
 
+/**
+ * What the exact times of grants and connections can decide:
+ * - `none`: no lock is known.
+ * - `fallback`: the open trace would prove each loss by its token, so they count only if it stops during a hold.
+ * - `decisive`: a page may depend on them alone.
+ */
+export type TimingNeed = 'none' | 'fallback' | 'decisive';
+
 export interface NodeConnectionsOptions {
   readonly connectionName?: string | undefined;
   readonly clock: Clock;
@@ -31,8 +39,8 @@ export interface NodeConnectionsOptions {
    * Whether a check of an expired lock's holder needs a fresh CLIENT LIST, even if no connection has opened or closed.
    */
   readonly needsList: () => boolean;
-  /** See `SourcePorts.needsCloseTiming`. Default: always. */
-  readonly needsCloseTiming?: (() => boolean) | undefined;
+  /** Default `decisive`. */
+  readonly timingNeed?: (() => TimingNeed) | undefined;
   readonly onListed: () => void;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -42,10 +50,12 @@ export const MAX_CLIENTS = 2000;
 /**
  * Interval for polling the connection counters in INFO. If a connection opens and closes between two polls, it may have
  * been the holder of any lock taken between them. So polling is faster after such a connection was seen. `coarse` applies
- * while no page depends on it, and costs nothing beside the trace, which reads INFO as often.
+ * where closer counts would decide nothing, and costs nothing beside the trace, which reads INFO as often.
  */
 const COUNT_MS = { coarse: 500, stable: 200, afterShortLived: 40 };
 const AFTER_SHORT_LIVED_MS = 60_000;
+/** If close counts find no calm moment for `forMs`, they can prove no holder alive, and are only tried again. */
+const TRIAL = { forMs: 10_000, everyMs: 60_000 };
 const LIST_MS = 1000;
 /**
  * Interval for rereading Redis's `timeout` setting, and CLIENT LIST while no connection opens or closes. Both are
@@ -94,6 +104,14 @@ export class NodeConnections {
     this.#readLater();
   }
 
+  get pace(): keyof typeof COUNT_MS {
+    const need = this.#options.timingNeed?.() ?? 'decisive';
+    if (this.state === 'starting') return 'stable';
+    if (need === 'none' || this.log.churnMs % TRIAL.everyMs >= TRIAL.forMs) return 'coarse';
+    if (this.#options.clock.monoMs() - this.#shortLivedMs < AFTER_SHORT_LIVED_MS) return 'afterShortLived';
+    return need === 'fallback' ? 'coarse' : 'stable';
+  }
+
   close(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -106,14 +124,7 @@ export class NodeConnections {
       await this.#read().catch(onInternalError);
       if (this.#timer !== undefined) this.#readLater();
     };
-    const closeMs =
-      nowMs - this.#shortLivedMs < AFTER_SHORT_LIVED_MS ? COUNT_MS.afterShortLived : COUNT_MS.stable;
-    const everyMs = this.#isCoarse() ? COUNT_MS.coarse : closeMs;
-    this.#timer = clock.setTimer(() => void read(), msToMultiple(nowMs, everyMs));
-  }
-
-  #isCoarse(): boolean {
-    return this.state !== 'starting' && this.#options.needsCloseTiming?.() === false;
+    this.#timer = clock.setTimer(() => void read(), msToMultiple(nowMs, COUNT_MS[this.pace]));
   }
 
   async #read(): Promise<void> {
@@ -163,7 +174,8 @@ export class NodeConnections {
     const fromMs = clock.monoMs();
     // A shared reading must be newer than the last own one, because a count that falls means a reset.
     const maxAgeMs = Math.min(SAME_TICK_MS, fromMs - this.#readMs);
-    if (!isListing) return this.#isCoarse() ? info.read(maxAgeMs) : info.readSections('clients', 'stats');
+    if (!isListing)
+      return this.pace === 'coarse' ? info.read(maxAgeMs) : info.readSections('clients', 'stats');
     const replies = await redis.batch(LIST);
     const [clients, stats, list, replication] = replies;
     const text = [clients, stats, replication].filter(Buffer.isBuffer).join('\n');

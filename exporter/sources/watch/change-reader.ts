@@ -275,21 +275,24 @@ export class ChangeReader {
 
   #pingLater(): void {
     const { clock, disturbances = {}, needsCloseTiming, onInternalError } = this.#options;
-    const waitMs = msToMultiple(clock.monoMs(), this.#isNearExpiry() ? PING_MS.nearExpiry : PING_MS.calm);
+    const waitMs = msToMultiple(
+      clock.monoMs(),
+      this.#expiresWithin(PING_MS.calm * 2) ? PING_MS.nearExpiry : PING_MS.calm,
+    );
     this.#pingTimer = clock.setTimer(() => {
       this.#silentMs += waitMs;
       if (this.#silentMs >= STALL_MS) disturbances.stall = clock.monoMs();
       // The pings of all stores fall on the same multiples, so that those of one server are sent as one.
       const isDue = Math.floor(clock.monoMs() / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
-      if (isDue || this.#isNearExpiry() || needsCloseTiming?.() !== false)
+      if (isDue || this.#expiresWithin(LAG_MS) || needsCloseTiming?.() !== false)
         void this.#ping().catch(onInternalError);
       else this.#unaskedMs += waitMs;
       this.#pingLater();
     }, waitMs);
   }
 
-  #isNearExpiry(): boolean {
-    return this.#expiries.hasAnyBy(this.#options.clock.monoMs() + PING_MS.calm * 2);
+  #expiresWithin(ms: number): boolean {
+    return this.#expiries.hasAnyBy(this.#options.clock.monoMs() + ms);
   }
 
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */

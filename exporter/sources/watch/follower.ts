@@ -24,7 +24,7 @@ export interface FollowerOptions {
   /** Maximum changes of lock keys per second; undefined: only their cost counts. */
   readonly limit: number | undefined;
   readonly clock: Clock;
-  /** See `SourcePorts.needsCloseTiming`. Default: always. */
+  /** Whether a page may depend on the exact time of a grant. Default: always. */
   readonly needsCloseTiming?: () => boolean;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;

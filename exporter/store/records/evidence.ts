@@ -8,6 +8,7 @@ import {
   CONNECTION_HINTS,
   type ConnectionWatch,
 } from '../../sources/connections/connection-watch.js';
+import type { TimingNeed } from '../../sources/connections/node-connections.js';
 import type { WindowReach } from '../../sources/trace/events.js';
 import type { ResourceRecord } from './record.js';
 
@@ -91,11 +92,16 @@ export function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evi
     : no('no_evidence', 'its library shows no late holder; count losses in the application');
 }
 
-/** Whether the resource has had a lock whose late holder the open trace would not recognise by its token. */
-export function needsCloseTiming({ sources = [], library, key, trace }: ResourceRecord): boolean {
-  if (key === undefined || !sources.includes('watch')) return false;
+/** What the exact times of grants and connections can decide for these resources. */
+export function timingNeedOf(records: Iterable<ResourceRecord>): TimingNeed {
+  const watched = [...records].filter(({ key, sources }) => key !== undefined && sources?.includes('watch'));
+  if (watched.length === 0) return 'none';
+  return watched.every(isProvenByToken) ? 'fallback' : 'decisive';
+}
+
+function isProvenByToken({ sources = [], library, trace }: ResourceRecord): boolean {
   const isTraced = sources.includes('trace_always') && sources.includes('trace');
-  return !isTraced || trace?.isKnownByConnection === true || !lateHolderSigns(libraryById(library)).token;
+  return isTraced && !trace?.isKnownByConnection && lateHolderSigns(libraryById(library)).token;
 }
 
 function connectionEvidence(

@@ -4,6 +4,7 @@ import type { ConnectionEvidence } from '../../../../exporter/model/events.js';
 import type { SampledNode } from '../../../../exporter/redis/deployment.js';
 import { InfoReader } from '../../../../exporter/redis/info-reader.js';
 import { ConnectionWatch } from '../../../../exporter/sources/connections/connection-watch.js';
+import type { TimingNeed } from '../../../../exporter/sources/connections/node-connections.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { runs } from '../../../support/properties.js';
 
@@ -30,7 +31,7 @@ async function bench() {
     timeout: '0' as string | Error,
     dropped: 0,
     commands: 0,
-    needsCloseTiming: true,
+    need: 'decisive' as TimingNeed,
   };
   const seconds = (sinceMs: number) => Math.floor(clock.monoMs() / 1000) - Math.floor(sinceMs / 1000);
   const line = ([id, { host, openedMs, activeMs, name = '', flags = 'N', cmd = 'set' }]: [number, Client]) =>
@@ -74,7 +75,7 @@ async function bench() {
       }),
     },
     log: { info: () => {}, warn: (_: string, fields: unknown) => warnings.push(fields) } as never,
-    needsCloseTiming: () => server.needsCloseTiming,
+    timingNeed: () => server.need,
     onTooMany: () => void server.dropped++,
     onInternalError: (error) => expect.unreachable(String(error)),
   });
@@ -316,18 +317,18 @@ it('counts the expiries for which it has no room', async () => {
 
 it('counts seldom while the trace decides, and still judges a holder if the trace stops during its hold', async () => {
   const { server, clock, overrun, holder } = await bench();
-  Object.assign(server, { needsCloseTiming: false, commands: 0 });
+  Object.assign(server, { need: 'fallback', commands: 0 });
   await clock.advance(10_000);
   expect(server.commands).toBeLessThanOrEqual(21);
-  const stopTrace = () => void Object.assign(server, { needsCloseTiming: true });
+  const stopTrace = () => void Object.assign(server, { need: 'decisive' });
   expect(await overrun(stopTrace)).toEqual(['silent', 'open']);
-  server.needsCloseTiming = false;
+  server.need = 'fallback';
   expect(await overrun(() => stopTrace() ?? holder.close(), false)).toEqual(['closed']);
 });
 
 it('misses no connection that opens and closes between two rare counts', async () => {
   const { server, clock, connect, lastWrite, ask, holder } = await bench();
-  server.needsCloseTiming = false;
+  server.need = 'fallback';
   await clock.advance(1100);
   const brief = connect('10.0.0.1');
   const granted = lastWrite();
@@ -337,4 +338,21 @@ it('misses no connection that opens and closes between two rare counts', async (
   holder.send();
   await clock.advance(5000);
   expect(answers).toEqual(['closed']);
+});
+
+it('counts closely beside the trace while connections come and go, but not while no moment is calm', async () => {
+  const { server, clock, connect, watch } = await bench();
+  server.need = 'fallback';
+  const churn = async (everyMs: number, forMs: number) => {
+    for (let ms = 0; ms < forMs; ms += everyMs) {
+      connect('10.0.0.2').close();
+      await clock.advance(everyMs);
+    }
+    return watch.countsClosely;
+  };
+  expect([await churn(300, 20_000), await churn(20, 20_000), await churn(300, 60_000)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
 });
