@@ -76,7 +76,8 @@ describe.each([
 
   it('a late release of redlock does not delete the lock that the client took after it', async () => {
     const { client } = realClient(redis);
-    const old = await redlock.acquire([KEY], 30);
+    const old = await redlock.acquire([KEY], LEASE_MS);
+    await redis.client().pexpire(KEY, 1);
     await expired();
     const lease = await client.acquire(KEY, { leaseMs: LEASE_MS });
 

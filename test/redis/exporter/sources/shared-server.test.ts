@@ -81,12 +81,20 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
   await waitFor(() => seen.reason === until && samples.up !== 'starting', { what: `database ${db}` });
   const redis = server.client();
   if (samples.up === 'ok') await redis.select(db);
+  // A sweep that reads a key before the watch does reports the grant too.
+  const watched = () => seen.grants.filter(({ source }) => source === 'watch');
   const grant = async (key: string, token = `owner-${db}`) => {
-    const before = seen.grants.length;
+    const before = watched().length;
     await redis.set(key, token, 'PX', LONG_MS);
-    await waitFor(() => seen.grants.slice(before).some((one) => one.key === key), {
-      what: `the grant of ${key}`,
-    });
+    await waitFor(
+      () =>
+        watched()
+          .slice(before)
+          .some((one) => one.key === key),
+      {
+        what: `the grant of ${key}`,
+      },
+    );
   };
   const release = async (key: string) => {
     const before = seen.ends.length;
@@ -95,7 +103,7 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
       what: `the release of ${key}`,
     });
   };
-  return { seen, samples, redis, grant, release, stop };
+  return { seen, watched, samples, redis, grant, release, stop };
 }
 
 /** The flags of the exporter's connections. */
@@ -127,7 +135,9 @@ describe.each(['redirect', 'push', 'notifications'] as const)('by %s', (way) => 
     }
     await stores[0].redis.pexpire('lock:a', 2 * LONG_MS);
     for (const { grant } of stores) await grant('lock:last');
-    expect(stores.map(({ seen }) => [seen.grants.length, seen.renewals.length, seen.ends.length])).toEqual([
+    expect(
+      stores.map(({ seen, watched }) => [watched().length, seen.renewals.length, seen.ends.length]),
+    ).toEqual([
       [2, 1, 0],
       [3, 0, 1],
       [4, 0, 2],
@@ -147,7 +157,7 @@ describe.each(['redirect', 'push', 'notifications'] as const)('by %s', (way) => 
     await last.grant('lock:mail:1');
     await staying.release('lock:order:1');
     expect(staying.seen.reasons).toEqual(['starting', 'ok']);
-    expect([staying.seen.events.of('unwatched'), staying.seen.grants.length]).toEqual([[], 2]);
+    expect([staying.seen.events.of('unwatched'), staying.watched().length]).toEqual([[], 2]);
     await Promise.all([staying.stop(), last.stop()]);
     await waitFor(async () => (await connections()).length === 0, { what: 'all connections to close' });
   });
