@@ -45,7 +45,9 @@ describe('a stage that cannot run is a failure', () => {
     lastLines: [expect.stringMatching(`^FAILED: ${reason}$`), '0 passed, 1 failed'],
     errors: [],
   });
-  beforeEach(() => program('openssl', ''));
+  beforeEach(() => {
+    for (const name of ['openssl', 'redis-cli']) program(name, '');
+  });
 
   it('where nothing can install its server', async () => {
     expect(await npmTest(['--stage', 'valkey'])).toEqual(
