@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { AlertDesk, alertLabels } from '../support/alert-desk.js';
 import { ZERO_SCRAPES } from '../support/alert-script.js';
+import { sumOf } from '../support/exporter-process.js';
 import { httpGet } from '../support/http.js';
 import { startLockSite } from '../support/lock-site.js';
 import { startMonitoring } from '../support/monitoring.js';
@@ -32,6 +33,10 @@ it('an overlap of two real holders is one page with its numbers and links; the l
 
   const key = 'lock:stock:1';
   const { hold, fence } = await late.ask({ op: 'acquire', key, leaseMs: 5000 });
+  // Without its report, the expiry would count like that of any library, which changes the other alerts.
+  const calls = async () =>
+    sumOf((await httpGet(`http://${site.target}/metrics`)).body, 'redis_lock_acquire_total');
+  await waitFor(async () => (await calls()) === 2, { what: 'the report of the grant', everyMs: 50 });
   await late.process.pause();
   const granted = await next.ask({ op: 'acquire', key, leaseMs: LONG_MS, waitMs: 60_000 });
   expect(granted).toMatchObject({ ok: true });
@@ -41,7 +46,7 @@ it('an overlap of two real holders is one page with its numbers and links; the l
     const release = late.ask({ op: 'release', hold });
     await late.process.resume();
     expect(await release).toMatchObject({ result: { outcome: 'stolen' } });
-    for (const name of ['Lost', 'ReleaseNotOwned', 'LastHoldNearLease'])
+    for (const name of ['Lost', 'ReleaseNotOwned', 'LastHoldNearLease', 'AbandonedTakenOver'])
       await desk.muted(/Overlap$/, `RedisLock${name}`, 'stock');
   });
 
