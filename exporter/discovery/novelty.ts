@@ -1,7 +1,7 @@
 import { shapeOf } from '../libraries/key-shape.js';
 import type { SeenKeys } from './seen-keys.js';
 
-/** What an open trace has shown of one database. */
+/** Evidence from an open trace about the keys of one database. */
 export interface TraceKnowledge {
   /** Monotonic time at which a key of a new or rare shape was last written as locks are. */
   readonly noveltyMs: number;

@@ -25,7 +25,7 @@ export type ConnectionsState =
   | 'incomplete_list';
 
 /**
- * What the exact times of grants and connections can decide:
+ * The need for exact times of grants and connections:
  * - `none`: no lock is known.
  * - `fallback`: the open trace would prove each loss by its token, so they count only if it stops during a hold.
  * - `decisive`: a page may depend on them alone.

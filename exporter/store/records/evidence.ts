@@ -92,7 +92,7 @@ export function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evi
     : no('no_evidence', 'its library shows no late holder; count losses in the application');
 }
 
-/** What the exact times of grants and connections can decide for these resources. */
+/** Judges how much the pages of these resources depend on the exact times of grants and connections. */
 export function timingNeedOf(records: Iterable<ResourceRecord>): TimingNeed {
   const watched = [...records].filter(({ key, sources }) => key !== undefined && sources?.includes('watch'));
   if (watched.length === 0) return 'none';
