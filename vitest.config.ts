@@ -2,12 +2,10 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 
 type Project = NonNullable<TestProjectInlineConfiguration['test']> & { include: string[] };
 
-/** Tests in the folders of short ones that need another program, run the whole compiler, or search for rare cases. */
+/** Tests in the folders of short ones that need another program, or start vitest itself. */
 const LONG = [
   'test/unit/support/**/*.test.ts',
-  'test/simulation/breaks.test.ts',
-  'test/unit/**/{alertmanager,compose,hosted,mutation,one-verdict,promtool,verdict-queries}.test.ts',
-  'test/unit/**/{accounts.property,examples,grafana-types,histories,public-api,world.property}.test.ts',
+  'test/unit/**/{alertmanager,compose}.test.ts',
   'test/redis/**/{client-certificate,tls}.test.ts',
 ];
 
@@ -25,6 +23,18 @@ const PROJECTS: readonly Project[] = [
     maxWorkers: 2,
   },
   { name: 'package', include: ['test/package/*.test.ts'], maxWorkers: 2 },
+  // These only compute: they evaluate rules, run the whole compiler, or search for rare cases.
+  {
+    name: 'proofs',
+    include: [
+      'test/simulation/breaks.test.ts',
+      'test/unit/**/{hosted,mutation,one-verdict,promtool,verdict-queries}.test.ts',
+      'test/unit/**/{accounts.property,examples,grafana-types,histories,public-api,world.property}.test.ts',
+    ],
+    maxWorkers: 2,
+    // In the background they may get no CPU for minutes.
+    testTimeout: 1_800_000,
+  },
   // Chromium takes every core to draw dashboards, and the live chain of alerts needs its scrapes in time.
   // The others let real leases run out, and an exporter that is held up for half a second cannot tell how they ended.
   {

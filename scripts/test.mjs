@@ -6,7 +6,7 @@ import { provide } from './testing/needs.mjs';
 import { ALL_STAGES, SHORT_STAGES, stagesFor } from './testing/stages.mjs';
 
 /** @typedef {import('./testing/stages.mjs').Stage} Stage */
-/** @typedef {import('./testing/runners.mjs').Result & { name: string, ms: number, versions: string[] }} StageResult */
+/** @typedef {import('./testing/runners.mjs').Result & { name: string, ms: number, versions: string[], inBackground: boolean }} StageResult */
 
 const MAX_REPEATED = 20;
 const WHAT_ALL_ADDS =
@@ -24,7 +24,13 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
 const provided = provide(['.', ...stages.flatMap(({ needs }) => needs)]);
 await provided.get('.');
 const setUpMs = performance.now();
-for (const stage of stages) results.push(await runStage(stage));
+// Tests with real servers mostly wait, so the stages that only compute use the time between.
+const background = stages.length > 1 ? stages.filter(({ onlyComputes }) => onlyComputes) : [];
+const foreground = stages.filter((stage) => !background.includes(stage));
+await Promise.all([
+  runInTurn(foreground, { inBackground: false }),
+  runInTurn(background, { inBackground: true }),
+]);
 process.off('exit', endedEarly);
 printSummary();
 process.exit(results.some(({ failures }) => failures.length > 0) ? 1 : 0);
@@ -40,11 +46,16 @@ function chooseStages(args) {
   return stage ? [stage] : fail(`Give --all, or test files, or --stage with one of: ${names}.`);
 }
 
+/** @type {(queue: Stage[], options: { inBackground: boolean }) => Promise<void>} */
+async function runInTurn(queue, options) {
+  for (const stage of queue) results.push(await runStage(stage, options));
+}
+
 /**
  * Waits for the stage's needs and runs it. A stage that cannot run is a failure.
- * @type {(stage: Stage) => Promise<StageResult>}
+ * @type {(stage: Stage, options: { inBackground: boolean }) => Promise<StageResult>}
  */
-async function runStage({ name, needs, run }) {
+async function runStage({ name, needs, run }, { inBackground }) {
   const startMs = performance.now();
   let versions = [];
   let result;
@@ -52,11 +63,11 @@ async function runStage({ name, needs, run }) {
     const given = await Promise.all(needs.map((need) => provided.get(need)));
     versions = given.flatMap(({ version }) => version ?? []);
     console.log(`Stage ${name}${versions.length > 0 ? `, with ${versions.join(', ')}` : ''} …`);
-    result = await run(Object.assign({}, ...given.map(({ env }) => env)));
+    result = await run({ env: Object.assign({}, ...given.map(({ env }) => env)), inBackground });
   } catch (error) {
     result = { passed: 0, failures: [error.message] };
   }
-  return { ...result, name, versions, ms: performance.now() - startMs };
+  return { ...result, name, versions, inBackground, ms: performance.now() - startMs };
 }
 
 /** Failures are repeated here, because a long log is often shown only by its last lines. */
@@ -67,9 +78,10 @@ function printSummary() {
   const failures = results.flatMap(({ name, failures }) => failures.map((text) => `${name}: ${text}`));
   console.log();
   row('set-up', setUpMs, `Node.js ${process.versions.node}`);
-  for (const { name, ms, passed, failures, versions } of results) {
+  for (const { name, ms, passed, failures, versions, inBackground } of results) {
     const outcome = failures.length > 0 ? `${failures.length} FAILED` : `${passed} ok`;
-    row(name, ms, `${outcome.padEnd(10)}${versions.join(', ')}`);
+    const notes = inBackground ? ['in the background', ...versions] : versions;
+    row(name, ms, `${outcome.padEnd(10)}${notes.join(', ')}`);
   }
   row('total', performance.now());
   if (stages === SHORT_STAGES) console.log(WHAT_ALL_ADDS);

@@ -1,9 +1,9 @@
 // The programs for the long tests that neither npm nor Debian has. They are installed into the user's cache, with
 // micromamba or go.
-import { execFile, spawn } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
-import { homedir, setPriority } from 'node:os';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { endWithThisProcess, findProgram } from './setup.mjs';
@@ -23,7 +23,11 @@ import { endWithThisProcess, findProgram } from './setup.mjs';
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'redis-lock-exporter');
 /** Only ends an installation that hangs. */
 const COMMAND_LIMIT_MS = 45 * 60_000;
-const LOWEST_PRIORITY = 19;
+/** The best first. Linux interrupts an idle process at once, whereas a nice one may finish its time slice. */
+const LOWEST_PRIORITIES = [
+  ['chrt', '--idle', '0'],
+  ['nice', '-n', '19'],
+];
 const PROMTOOL = 'github.com/prometheus/prometheus/cmd/promtool';
 
 /** @type {Readonly<Record<string, Tool>>} */
@@ -119,15 +123,29 @@ async function install({ commands }, cwd) {
  * @type {(command: string[], cwd: string) => Promise<void>}
  * @throws Error with its last line
  */
-export async function runInBackground([program, ...args], cwd) {
+export async function runInBackground(command, cwd) {
+  const [program, ...args] = atLowestPriority(command);
   const child = spawn(program, args, { cwd, timeout: COMMAND_LIMIT_MS, stdio: ['ignore', 'ignore', 'pipe'] });
-  if (child.pid !== undefined) setPriority(child.pid, LOWEST_PRIORITY);
   endWithThisProcess(child);
   let errors = '';
   child.stderr.on('data', (text) => (errors += text));
   const [code, signal] = await once(child, 'close');
   if (code === 0) return;
-  throw new Error(`"${program} ${args[0]}" failed: ${errors.trim().split('\n').at(-1) || (signal ?? code)}`);
+  throw new Error(
+    `"${command[0]} ${command[1]}" failed: ${errors.trim().split('\n').at(-1) || (signal ?? code)}`,
+  );
+}
+
+/**
+ * Prefixes a command so that it, and all that it starts, yields the CPU to other processes.
+ *
+ * @type {(command: string[]) => string[]}
+ */
+export function atLowestPriority(command) {
+  const prefix = LOWEST_PRIORITIES.find(
+    ([program, ...args]) => spawnSync(program, [...args, 'true']).status === 0,
+  );
+  return [...(prefix ?? []), ...command];
 }
 
 /**

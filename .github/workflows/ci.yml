@@ -25,6 +25,7 @@ jobs:
           - long
           - alone
           - simulation
+          - proofs
           - package
           - deployment
           - lab

@@ -4,9 +4,12 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { endWithThisProcess, ROOT } from '../setup.mjs';
+import { atLowestPriority } from '../tools.mjs';
 
 /**
- * @typedef {Record<string, string | undefined>} Variables
+ * @typedef {object} RunOptions
+ * @property {Record<string, string | undefined>} env
+ * @property {boolean} inBackground takes only the CPU time that other processes leave
  *
  * @typedef {object} Result
  * @property {number} passed
@@ -22,12 +25,16 @@ const MAX_FAILURE_LENGTH = 500;
  * Runs commands of our packages side by side. Each counts as one test.
  *
  * @param {Record<string, string[]>} checks the script in node_modules/ with its arguments, by name
+ * @param {RunOptions} options
  * @returns {Promise<Result>}
  */
-export async function runChecks(checks) {
+export async function runChecks(checks, options) {
   const results = await Promise.all(
     Object.entries(checks).map(async ([name, [script, ...args]]) => {
-      const { code, output } = await runNode([join('node_modules', script), ...args], { stdout: 'pipe' });
+      const { code, output } = await runNode([join('node_modules', script), ...args], {
+        ...options,
+        stdout: 'pipe',
+      });
       if (code !== 0) process.stdout.write(output);
       return code === 0 ? [] : [name];
     }),
@@ -41,7 +48,7 @@ export async function runChecks(checks) {
  *
  * @param {string} name
  * @param {string[]} args
- * @param {{ env: Variables, node?: string }} options
+ * @param {RunOptions & { node?: string }} options
  * @returns {Promise<Result>}
  */
 export async function runVitest(name, args, options) {
@@ -82,11 +89,11 @@ export function countTests(files, { isFiltered }) {
 /**
  * Runs all scenarios of the lab. Each counts as one test.
  *
- * @param {Variables} env
+ * @param {RunOptions} options
  * @returns {Promise<Result>}
  */
-export async function runLab(env) {
-  const { code, output } = await runNode(['scripts/lab.mjs', '--json'], { env, stdout: 'pipe' });
+export async function runLab(options) {
+  const { code, output } = await runNode(['scripts/lab.mjs', '--json'], { ...options, stdout: 'pipe' });
   const { scenarios = [] } = parse(() => output) ?? {};
   const failures = scenarios
     .filter(({ passed }) => !passed)
@@ -97,11 +104,11 @@ export async function runLab(env) {
 /**
  * A scenario passes if it fails exactly the checks that it is known to fail.
  *
- * @param {Variables} env
+ * @param {RunOptions} options
  * @returns {Promise<Result>}
  */
-export async function runSimulation(env) {
-  const { code, output } = await runNode(['scripts/simulate.mjs', '--json'], { env, stdout: 'pipe' });
+export async function runSimulation(options) {
+  const { code, output } = await runNode(['scripts/simulate.mjs', '--json'], { ...options, stdout: 'pipe' });
   const { tally = {}, differences = [] } = parse(() => output) ?? {};
   const differing = new Set(differences.map((line) => line.split(' | ', 2).join()));
   const passed = Math.max(0, (tally.scenarios ?? 0) - differing.size);
@@ -121,11 +128,12 @@ function withExitCode(result, program, code) {
 
 /**
  * @param {string[]} args
- * @param {{ env?: Variables, node?: string, stdout?: 'pipe' | 'inherit' }} options
+ * @param {RunOptions & { node?: string, stdout?: 'pipe' | 'inherit' }} options
  * @returns {Promise<{ code: number | string, output: string }>}
  */
-async function runNode(args, { env = {}, node = process.execPath, stdout = 'inherit' }) {
-  const child = spawn(node, args, {
+async function runNode(args, { env, inBackground, node = process.execPath, stdout = 'inherit' }) {
+  const [program, ...rest] = inBackground ? atLowestPriority([node, ...args]) : [node, ...args];
+  const child = spawn(program, rest, {
     cwd: ROOT,
     env: { ...process.env, ...env },
     stdio: ['ignore', stdout, 'inherit'],

@@ -7,7 +7,8 @@ import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
  * @typedef {object} Stage
  * @property {string} name for `--stage`
  * @property {string[]} needs see needs.mjs
- * @property {(env: import('./runners.mjs').Variables) => Promise<import('./runners.mjs').Result>} run
+ * @property {boolean} [onlyComputes] nothing in it depends on real time, so it can run behind the other stages
+ * @property {(options: import('./runners.mjs').RunOptions) => Promise<import('./runners.mjs').Result>} run
  */
 
 const TSC = 'typescript/bin/tsc';
@@ -37,19 +38,22 @@ const NODE_TESTS = [
  * Leaves out the dashboard preview, whose packages are large.
  * @type {Stage}
  */
-const QUICK_CHECKS = { name: 'checks', needs: ['test/peers'], run: () => runChecks(CHECKS) };
+const QUICK_CHECKS = { name: 'checks', needs: ['test/peers'], run: (options) => runChecks(CHECKS, options) };
 
 /** @type {readonly Stage[]} */
 export const ALL_STAGES = [
   {
     name: 'checks',
     needs: ['test/peers', 'dashboards/preview'],
-    run: () => runChecks({ ...CHECKS, 'types of the dashboard preview': [TSC, '-p', 'dashboards/preview'] }),
+    onlyComputes: true,
+    run: (options) =>
+      runChecks({ ...CHECKS, 'types of the dashboard preview': [TSC, '-p', 'dashboards/preview'] }, options),
   },
   vitest('short', REDIS, ['--project=short:*']),
   vitest('long', [...REDIS, ...PROMETHEUS, 'openssl', 'browser'], ['--project=long']),
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone']),
-  { name: 'simulation', needs: ['promtool'], run: runSimulation },
+  { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
+  { ...vitest('proofs', ['promtool', 'test/peers'], ['--project=proofs']), onlyComputes: true },
   vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
   vitest(
     'deployment',
@@ -59,16 +63,17 @@ export const ALL_STAGES = [
   {
     name: 'lab',
     needs: [...REDIS, 'prometheus', 'g++', 'make', 'python3', 'lab/sqlite'],
-    run: (env) => build().then(() => runLab(env)),
+    run: (options) => build().then(() => runLab(options)),
   },
   {
     name: 'node-24',
     needs: ['node-24', ...REDIS, 'prometheus', 'browser'],
-    run: (env) => build().then(() => runVitest('node-24', NODE_TESTS, { env, node: env.NODE_24_BIN })),
+    run: (options) =>
+      build().then(() => runVitest('node-24', NODE_TESTS, { ...options, node: options.env.NODE_24_BIN })),
   },
   vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
   vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
-  vitest('promtool-3', ['promtool-3'], ['test/unit/alerts/promtool.test.ts']),
+  { ...vitest('promtool-3', ['promtool-3'], ['test/unit/alerts/promtool.test.ts']), onlyComputes: true },
 ];
 
 /** @type {readonly Stage[]} */
@@ -92,13 +97,18 @@ function vitest(name, needs, args, variables = {}) {
   return {
     name,
     needs,
-    run: (env) => build().then(() => runVitest(name, args, { env: { ...env, ...variables } })),
+    run: (options) =>
+      build().then(() => runVitest(name, args, { ...options, env: { ...options.env, ...variables } })),
   };
 }
 
+/** @type {Promise<void> | undefined} */
+let built;
+
 /** Tests run the built program. The stage `checks` has the types. */
 function build() {
-  return ensureBuilt(['--noCheck']);
+  built ??= ensureBuilt(['--noCheck']);
+  return built;
 }
 
 /** @type {(...names: string[]) => string[]} */

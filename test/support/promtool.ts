@@ -16,7 +16,8 @@ export function promtoolCheckMetrics(text: string): Promise<PromtoolResult> {
 
 /** Runs promtool with any arguments, `input` on its standard input. Rejects only when it can't be started. */
 export async function promtool(args: readonly string[], input = ''): Promise<PromtoolResult> {
-  const child = await spawnChild(requireBinary('promtool', 'prometheus'), { args });
+  // Its heap is small, so by default Go collects garbage almost all the time.
+  const child = await spawnChild(requireBinary('promtool', 'prometheus'), { args, env: { GOGC: '400' } });
   child.write(input);
   child.endInput();
   const { code } = await child.exited;
