@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
@@ -30,15 +31,13 @@ interface Case {
   readonly bar: number;
 }
 
-const CASES: readonly Case[] = [
-  { name: 'idle', resources: [], requests: 0, bar: 15 },
-  {
-    name: 'ten locks a second',
-    resources: ['order', 'stock', 'report', 'cart', 'seat'],
-    requests: 2,
-    bar: 140,
-  },
-];
+const IDLE: Case = { name: 'idle', resources: [], requests: 0, bar: 15 };
+export const IN_USE: Case = {
+  name: 'ten locks a second',
+  resources: ['order', 'stock', 'report', 'cart', 'seat'],
+  requests: 2,
+  bar: 140,
+};
 
 interface Side {
   readonly server: RedisServer;
@@ -54,7 +53,7 @@ type Usage = Awaited<ReturnType<typeof measureSide>>;
  * at the same time: one has our exporter, one has redis_exporter with its defaults, and one has none.
  */
 export async function runFootprintBench(): Promise<ValueResult[]> {
-  return (await Promise.all(CASES.map(measureCase))).flat();
+  return (await Promise.all([IDLE, IN_USE].map(measureCase))).flat();
 }
 
 async function measureCase(one: Case): Promise<ValueResult[]> {
@@ -103,7 +102,11 @@ function footprintOf(usage: Usage, plain: Usage) {
   };
 }
 
-async function measureSide(one: Case, start: (server: RedisServer) => Promise<AnyExporter | undefined>) {
+/** Plays a case on a new server for two minutes, and measures the second. */
+export async function measureSide(
+  one: Case,
+  start: (server: RedisServer) => Promise<AnyExporter | undefined>,
+) {
   const server = await startRedis();
   let exporter: AnyExporter | undefined;
   try {
@@ -115,6 +118,8 @@ async function measureSide(one: Case, start: (server: RedisServer) => Promise<An
       hasExporter: exporter !== undefined,
       increase: (name: keyof Totals) => to[name] - from[name],
       rssBytes: to.rssBytes,
+      peakRssBytes: exporter ? peakRssBytesOf(exporter.process.pid) : 0,
+      sampledLocks: to.sampledLocks,
     };
   } finally {
     await exporter?.process.kill('SIGKILL');
@@ -169,6 +174,11 @@ async function readTotals({ server, client, exporter }: Side, page = '') {
     redisCpuMs: cpuMsOf(server.pid),
     cpuMs: exporter ? cpuMsOf(exporter.process.pid) : 0,
     rssBytes: sumOf(page, 'process_resident_memory_bytes') ?? 0,
+    sampledLocks: sumOf(page, 'redis_lock_keys') ?? 0,
     holds: sumOf(page, 'redis_lock_hold_seconds_count') ?? 0,
   };
+}
+
+function peakRssBytesOf(pid: number): number {
+  return Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024;
 }

@@ -10,6 +10,7 @@ import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
 import { runSamplerBench } from './sampler.js';
 import { runScrapeBench } from './scrape.js';
+import { runSizingBench } from './sizing.js';
 import { runTraceBench } from './trace.js';
 import type { ValueResult } from './value-result.js';
 import { runWatchBench } from './watch.js';
@@ -27,6 +28,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   trace: runTraceBench,
   discover: runDiscoverBench,
   footprint: runFootprintBench,
+  sizing: runSizingBench,
 };
 
 /** Bars held, a bar missed, or no measurement. */

@@ -59,7 +59,7 @@ export async function runMemoryBench(plan: Omit<RoundPlan, 'callers'>): Promise<
 }
 
 /** As the image and the systemd unit start the exporter. */
-const AS_SHIPPED = {
+export const AS_SHIPPED = {
   program: process.execPath,
   args: [EXPORTER_BIN],
   env: { NODE_OPTIONS: '--max-semi-space-size=4' },
@@ -147,7 +147,7 @@ async function rssMb(exporter: ExporterProcess): Promise<number> {
   return Math.round(((await exporter.value('process_resident_memory_bytes')) ?? Number.NaN) / MB);
 }
 
-async function fillRedis(redis: RedisServer, locks = LOCKS): Promise<void> {
+export async function fillRedis(redis: RedisServer, locks = LOCKS): Promise<void> {
   const client = redis.client();
   for (let from = 0; from < locks; from += 1000) {
     const pipeline = client.pipeline();
