@@ -155,7 +155,8 @@ export class LiveSelection {
     };
     const locksOf = [...given.locksOf, ...found.locksOf];
     const classify = given.discover ? this.#classifierWith(locksOf) : createLockClassifier(given);
-    return { patterns, keys, recognizer: withoutNames(new LockRecognizer(locksOf), found.secret), classify };
+    const recognizer = withoutNames(new LockRecognizer(given.locksOf, found.locksOf), found.secret);
+    return { patterns, keys, recognizer, classify };
   }
 
   /** Nobody has checked the names that come from a library's keys or from the default prefix, so their ids are removed. */

@@ -59,8 +59,12 @@ export class LockRecognizer {
   readonly #selectedNamed: readonly Library[];
   readonly #isOneSelected: boolean;
 
-  /** @param selected ids of the libraries that the user expects */
-  constructor(selected: readonly string[] = []) {
+  /**
+   * @param given ids of the libraries that the user expects
+   * @param found ids of those that were discovered
+   */
+  constructor(given: readonly string[] = [], found: readonly string[] = []) {
+    const selected = [...given, ...found];
     const isSelected = ({ id }: Library) => selected.includes(id);
     this.#named = NAMES.filter(({ library }) => !library.hasCommonNames || isSelected(library));
     this.#anyName = anyOf(this.#named.flatMap(({ expressions }) => expressions));
@@ -68,7 +72,10 @@ export class LockRecognizer {
     this.#distinct = LIBRARIES.filter(({ isDistinct }) => isDistinct);
     this.#unnamed = LIBRARIES.filter((library) => library.keys.length === 0 && isSelected(library));
     this.#bare = this.#unnamed.filter(({ shows, isDistinct }) => shows === undefined && !isDistinct);
-    this.#selectedNamed = LIBRARIES.filter((library) => library.keys.length > 0 && isSelected(library));
+    // Finding a library's only lock, such as that of Celery's transport, says nothing about other keys.
+    this.#selectedNamed = LIBRARIES.filter(
+      (library) => library.keys.length > 0 && isSelected(library),
+    ).filter(({ id, keys }) => given.includes(id) || keys.some((key) => key.includes('*')));
     this.#isOneSelected = new Set(selected).size === 1;
   }
 

@@ -83,7 +83,7 @@ export function openInspection(
       : [ANY_KEY],
     settings.ignore,
   );
-  const recognizer = new LockRecognizer([...settings.locksOf, ...found.locksOf]);
+  const recognizer = new LockRecognizer(settings.locksOf, found.locksOf);
   const classify = createLockClassifier({ ...settings, resources: [...settings.policies.keys()] });
   return {
     inspector: new Inspector({

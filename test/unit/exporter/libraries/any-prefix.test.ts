@@ -72,6 +72,16 @@ it.each([
   expect(recognise(name, value, selected)).toMatchObject({ library: library && { id: library } });
 });
 
+it.each([
+  ['kombu', 'unacked_mutex'],
+  ['celery-redbeat', 'redbeat::lock'],
+])('discovering the only lock of %s does not give it the locks of the application', (id, ownKey) => {
+  const key = { type: 'string', reply: Buffer.from(HEX) };
+  const libraryOf = (name: string) => new LockRecognizer([], [id]).recognise(name, key)?.library?.id;
+  expect([ownKey, `shop:${ownKey}`, 'lock:report:1'].map(libraryOf)).toEqual([id, id, undefined]);
+  expect(recognise('renamed', HEX, [id])?.library?.id).toBe(id);
+});
+
 it('the keys of one rueidislock in a namespace are one lock', () => {
   expect(new LockRecognizer().mainKeyOf('shop:1:rueidislock:2:stock')).toBe('shop:1:rueidislock:0:stock');
 });
