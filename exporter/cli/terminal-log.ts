@@ -39,7 +39,7 @@ export function createTerminalLog(
       web = String(local);
       return [
         `Open ${web}/ to see your locks, and whether a loss would page. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
-        `An address alone means ${impliedFlags(config).join(' ')}.`,
+        `The address on the command line stands for ${impliedFlags(config).join(' ')}.`,
         ...(config.settings.revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
       ].join('\n');
     },
