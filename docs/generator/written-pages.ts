@@ -6,6 +6,7 @@ import { table } from './markdown.js';
 
 const WRITTEN_PAGES = [
   'alerts.md',
+  'application-counters.md',
   'chart.md',
   'command-output.md',
   'limits.md',
