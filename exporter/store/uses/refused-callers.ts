@@ -91,10 +91,11 @@ export class RefusedCallers {
   }
 }
 
-function hurts({ progressMs, busy }: Queue, { use, habit }: KeyUse, nowMs: number): boolean {
+function hurts({ progressMs, busy }: Queue, { use, habit, holdLimitMs = 0 }: KeyUse, nowMs: number): boolean {
   if (use !== 'mutex' || habit.counts.released === 0) return false;
   const spanMs = progressMs - busy.sinceMs;
   const isSaturated =
     busy.holds >= MIN_ENDS && spanMs >= TROUBLE_LIMITS.longHoldMs && busy.heldMs >= SATURATED_BUSY * spanMs;
-  return isSaturated || nowMs - progressMs > habit.longMs;
+  // A tight `hold-limit` asks for an earlier ticket, and not for an earlier page.
+  return isSaturated || nowMs - progressMs > Math.max(habit.longMs, holdLimitMs);
 }

@@ -18,6 +18,8 @@ export interface KeyUse {
   /** The settings or the library say so. Otherwise it follows from the habit. */
   readonly isKnown: boolean;
   readonly habit: Habit;
+  /** The `hold-limit` that has made it a mutex. */
+  readonly holdLimitMs?: number | undefined;
 }
 
 /** A hold, as far as it decides the use of its key. */
@@ -155,7 +157,7 @@ export class Uses {
     const learned = (use: Use) => ({ use, isKnown: false, habit });
     if (kind === 'leader') return known('leader');
     if (kind === 'cron' || group.use === 'expiring') return known('expiring');
-    if (holdLimitMs !== undefined) return known('mutex');
+    if (holdLimitMs !== undefined) return { ...known('mutex'), holdLimitMs };
     if (libraryById(library)?.discover?.isLeader) return known('leader');
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
