@@ -122,12 +122,18 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
 ${rows.some(({ uses }) => uses?.length) && OVERRULE}
-${traceNotes(scene.stores)}
+${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 ${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.join('; '))}.</p>`}
 </section>`;
 }
 
 const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
+
+const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
+
+function needsReports({ paging, sources }: ResourceFigures): boolean {
+  return paging.pages !== 'yes' && sources.every((source) => source === 'watch' || source === 'sweep');
+}
 
 function usesText({ uses = [] }: ResourceFigures): string {
   return uses.length > 0 ? `; taken for ${uses.map((use) => USE_WORDS[use]).join(' and ')}` : '';
