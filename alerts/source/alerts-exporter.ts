@@ -44,7 +44,7 @@ function eventsMissing({ durations }: Thresholds): AlertSpec {
     ].join('\n'),
     pending: durations.eventsMissingFor,
     summary: 'Redis locks change hands, but no client reports',
-    says: `locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green.`,
+    says: `locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them.`,
   };
 }
 
@@ -149,7 +149,7 @@ function targets({ durations }: Thresholds, job: string): AlertSpec[] {
       expr: `max by (${INSTANCE}) (max_over_time(up{job="${job}",${EXPORTERS_ONLY}}[${duration(durations.bridge)}])) == 0`,
       pending: durations.exporterDownFor,
       summary: 'A redis-lock-exporter cannot be scraped',
-      says: `Prometheus has not reached it for ${duration(durations.bridge + durations.exporterDownFor)} or longer. The locks of its clients are not monitored; the clients themselves are not affected.`,
+      says: `Prometheus has not reached it for ${duration(durations.bridge + durations.exporterDownFor)} or longer. Its locks are not monitored; the applications are not affected.`,
     },
     {
       ...common,

@@ -30,7 +30,7 @@ tests:
               subject: events
             exp_annotations:
               summary: Redis locks change hands, but no client reports
-              description: "Store main (job redis-lock): locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green."
+              description: "Store main (job redis-lock): locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md

@@ -30,7 +30,7 @@ tests:
               subject: exporter
             exp_annotations:
               summary: A redis-lock-exporter cannot be scraped
-              description: "Exporter 10.0.0.1:9722 (job redis-lock): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
+              description: "Exporter 10.0.0.1:9722 (job redis-lock): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-instance=10.0.0.1%3A9722
   - name: fires without a label cluster

@@ -204,7 +204,7 @@ it.concurrent('an exporter that does not answer is one ticket, over when it is b
     ...{ ...TICKET, signal: 'state', subject: 'exporter' },
   });
   expect(ticket.annotations.description).toBe(
-    `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. The locks of its clients are not monitored; the clients themselves are not affected.`,
+    `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected.`,
   );
   isUp = true;
   await desk.notified('/ticket resolved RedisLockExporterDown');

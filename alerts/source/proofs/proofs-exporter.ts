@@ -98,7 +98,7 @@ function eventsMissing(): Proof {
     firesAt: 81,
     labels: { ...WARNING, subject: 'events' },
     scope: 'store',
-    says: 'locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green.',
+    says: 'locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them.',
     silent: {
       'one client reports': [handovers, acquires((now) => (now % 10 === 0 ? 1 : 0))],
       'locks of another library': [handovers, policyLine({ events: 'none' })],
@@ -203,7 +203,7 @@ function exporterDown(): Proof {
     firesAt: 78,
     labels: { ...WARNING, subject: 'exporter' },
     scope: 'instance',
-    says: 'Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected.',
+    says: 'Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected.',
     silent: {
       'an application of the same job': [up(APPLICATION)],
       'a target of another job': [up({ job: 'node' })],

@@ -2445,7 +2445,7 @@ groups:
           signal: state
         annotations:
           summary: Redis locks change hands, but no client reports
-          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks went from holder to holder, and not one acquire was reported. Lost locks and overlaps would not be seen: everything looks green."
+          description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
@@ -2595,7 +2595,7 @@ groups:
           signal: state
         annotations:
           summary: A redis-lock-exporter cannot be scraped
-          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
+          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent

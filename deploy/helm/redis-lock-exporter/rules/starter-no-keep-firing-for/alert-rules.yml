@@ -1965,7 +1965,7 @@ groups:
           signal: state
         annotations:
           summary: A redis-lock-exporter cannot be scraped
-          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. The locks of its clients are not monitored; the clients themselves are not affected."
+          description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected."
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ $labels.job | urlquery }}&var-instance={{ $labels.instance | urlquery }}
       - alert: RedisLockExporterAbsent
