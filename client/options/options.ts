@@ -81,8 +81,9 @@ export interface LockClientOptions {
   /** ioredis `Redis` or `Cluster`: from `createLockConnection`, or your own, with one warning for each unsafe setting. The client never closes it. */
   redis: LockConnection;
   /**
-   * Name of the Redis in metrics and lock ids: 1 to 64 of A-Z a-z 0-9 _ . -. Default `default`. The exporter must have
-   * the same `--store`. A process that locks on two stores needs a client, an emitter and an exporter for each.
+   * Name of the Redis in metrics and lock ids: 1 to 64 of A-Z a-z 0-9 _ . -. Default `default`. Set it if you have
+   * named the exporter's store. Without it, locks in a database above 0 go to that database's store. A process that locks
+   * on two stores needs a client and an emitter for each.
    */
   store?: string;
   /** Destination of the events: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */

@@ -50,7 +50,7 @@ The attributes of \`redis_lock.wait\` and \`redis_lock.hold\` are \`redis_lock.r
 
 While somebody subscribes, \`node:diagnostics_channel\` (\`DIAGNOSTICS_CHANNEL\`) publishes [the client's events](events.md#events-of-one-lock), without the key.
 
-\`lockId(store, key)\` gives the id that names a lock in events, errors, logs and the web UI. Pass the key as Redis stores it, with \`keyPrefix\`. \`redis-lock-exporter/contract\` also exports it, and needs no ioredis.`;
+\`lockId(store, key)\` gives the id that names a lock in events, errors, logs and the web UI. Pass the key as Redis stores it, with \`keyPrefix\`. For the web UI, pass the exporter's name of the store, such as \`db1\`. \`redis-lock-exporter/contract\` also exports it, and needs no ioredis.`;
 
 const SHARDS = `## Shards
 

@@ -240,7 +240,7 @@ export const ENTRY_FIELDS: Fields<TimelineEntry> = {
   ],
   serverUs: [
     'Redis time',
-    'When Redis answered; for a finding, the begin of its window. The only time to order by, and only within one `serverId`. A `lost`, `commit`, `fence` or `duplicate` has none.',
+    'When Redis answered; for a finding, the start of its window. The only time to order by, and only within one `serverId`. A `lost`, `commit`, `fence` or `duplicate` has none.',
   ],
   serverId: ['text', 'The Redis server of `serverUs`.'],
   address: ADDRESS,

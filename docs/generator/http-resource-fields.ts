@@ -105,7 +105,7 @@ export const REASON_FIELDS: Fields<Reason> = {
 export const TROUBLE_FIELDS: Fields<Trouble> = {
   kind: [
     'word',
-    '`refusing`, `deadlock`, `stuck`, `overdue`, `dead_waiters`, `failing_calls`, `no_expiry` or `near_lease`.',
+    '`refusing`, `deadlock`, `stuck`, `left_over`, `overdue`, `dead_waiters`, `wrong_token`, `failing_calls`, `blocking`, `no_expiry` or `near_lease`.',
   ],
   store: STORE,
   resource: ['text', 'Its resource; empty for `refusing`, which concerns the whole store.'],

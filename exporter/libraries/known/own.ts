@@ -69,7 +69,7 @@ export const OWN: readonly Library[] = [
       roleOf: ({ keys, args: [verb] }) =>
         keys.some((key) => key.includes(FENCE_MARKER)) ? VERBS.find((one) => one === verb) : undefined,
     },
-    note: 'Recognised when the client reports events.',
+    note: 'Recognised when the client has an emitter, even if its events do not arrive.',
     unlock: { ...PLAIN, ...THIS_VERSION },
   },
 ];
