@@ -32,6 +32,8 @@ const PROJECTS: readonly Project[] = [
       'test/unit/**/{accounts.property,examples,grafana-types,histories,public-api,world.property}.test.ts',
     ],
     maxWorkers: 2,
+    // With a large young generation, less time goes into collecting garbage.
+    execArgv: ['--max-semi-space-size=64'],
     // In the background they may get no CPU for minutes.
     testTimeout: 1_800_000,
   },
@@ -51,7 +53,7 @@ const PROJECTS: readonly Project[] = [
       'test/e2e/{saved-findings,watched-libraries}.test.ts',
       'test/redis/exporter/sources/watch/watch.test.ts',
       // Beside other tests, Redis answers so slowly that `auto` closes its stream.
-      'test/redis/exporter/sources/trace/modes.test.ts',
+      'test/redis/exporter/sources/trace/busy-cache.test.ts',
     ],
     maxWorkers: 1,
     isolate: false,

@@ -1,103 +1,18 @@
-import type { Cluster, Redis } from 'ioredis';
-import { Mutex } from 'redis-semaphore';
+import type { Redis } from 'ioredis';
+import type { Mutex } from 'redis-semaphore';
 import { afterEach, describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../../contract/clock.js';
-import { loadConfig } from '../../../../../exporter/config/load.js';
-import type { ObservedEvent } from '../../../../../exporter/model/events.js';
-import { createLog } from '../../../../../exporter/model/log.js';
-import type { TraceAnswer } from '../../../../../exporter/model/traced-events.js';
-import { Ledger } from '../../../../../exporter/sources/client/ledger.js';
-import { connectSources, type RedisSources } from '../../../../../exporter/sources/redis-sources.js';
-import { SharedServers } from '../../../../../exporter/sources/shared-servers.js';
-import { Quota } from '../../../../../exporter/store/limits.js';
-import { seededRandom } from '../../../../support/ids.js';
 import { type RedisCluster, startCluster } from '../../../../support/redis-cluster.js';
 import { startSentinel } from '../../../../support/redis-sentinel.js';
-import { type RedisServer, startRedis } from '../../../../support/redis-server.js';
-import { recordTrace } from '../../../../support/trace-port.js';
+import type { RedisServer } from '../../../../support/redis-server.js';
 import { waitFor } from '../../../../support/wait-for.js';
 import { callsOf, NO_LEASE } from './start-monitor.js';
+import { LONG_MS, lock, monitors, overrun, standalone, stopAll, stopLater, trace } from './traced-store.js';
 
 const LIMIT = ['client-output-buffer-limit', 'normal 32mb 0 0'] as const;
-const LONG_MS = 600_000;
 const RELEASE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
-const stops: (() => Promise<void>)[] = [];
-const faults: unknown[] = [];
-afterEach(async () => {
-  for (const stop of stops.splice(0).reverse()) await stop();
-  expect(faults.splice(0)).toEqual([]);
-});
-
-function stopLater<T extends { stop(): Promise<void> }>(part: T): T {
-  stops.push(() => part.stop());
-  return part;
-}
-
-/** Starts the samplers of one store, and returns when the watch works. */
-async function trace(url: string, ...flags: string[]) {
-  const argv = [`--redis-url=${url}`, '--key-prefix=mutex:', '--sample-schedule=* * * * * *', ...flags];
-  const reading = loadConfig({ argv, env: {}, readFile: () => '' });
-  if (!reading.ok) throw new Error(reading.problems.join());
-  const clock = systemClock();
-  const { port, seen } = recordTrace();
-  const watched: ObservedEvent[] = [];
-  const answers = new Map<ObservedEvent, TraceAnswer>();
-  const warnings: string[] = [];
-  const sampling: RedisSources = connectSources(reading.config.settings, {
-    clock,
-    servers: new SharedServers({ keys: new Quota(), unread: new Quota() }),
-    ...{ shortestLeaseMs: () => undefined, countDropped: () => {}, usesLibrary: () => false },
-    random: seededRandom,
-    readFile: () => '',
-    log: createLog('warn', (line) => void (line.includes('trac') && warnings.push(line)), clock),
-    onInternalError: (fault) => void faults.push(fault),
-    emit: (event) => {
-      const answer = sampling.tracing.observed(event);
-      answers.set(event, answer);
-      seen.events.push(...answer.confirmed);
-      watched.push(event);
-    },
-    trace: port,
-    heldKeys: new Ledger({}, 'test').heldKeys,
-    heldPort: { heldKeysRead() {}, heldSampleEnded() {}, endingLocks: () => [], leaseEndsRead() {} },
-    port: {
-      publishSample() {},
-      withdrawSample() {},
-      sampleError() {},
-      sampleSkipped() {},
-      watchChanged() {},
-      watchWasBlind() {},
-    },
-  });
-  const { stop } = stopLater({ stop: () => sampling.stop().then(sampling.close) });
-  sampling.start();
-  await waitFor(() => sampling.watch.isComplete, { what: 'the watch' });
-  const until = (mode: string, reason = 'ok') =>
-    waitFor(() => seen.states.at(-1)?.mode === mode && seen.states.at(-1)?.reason === reason, {
-      what: `the state ${mode} ${reason}`,
-    });
-  const eventOf = (kind: string, key: string) =>
-    seen.events.find((event) => event.kind === kind && event.key === key);
-  const untilEvent = (kind: string, key: string) =>
-    waitFor(() => eventOf(kind, key), { what: `${kind} of ${key}` });
-  return { seen, watched, warnings, answers, stop, until, eventOf, untilEvent };
-}
-
-async function standalone(args: readonly string[] = []) {
-  const server = stopLater(await startRedis({ args }));
-  const redis = server.client();
-  return { server, redis, url: `redis://127.0.0.1:${server.port}` };
-}
-
-async function lock(redis: Redis | Cluster, name: string, lockTimeout: number): Promise<Mutex> {
-  const mutex = new Mutex(redis as Redis, name, { lockTimeout, refreshInterval: 0, acquireTimeout: LONG_MS });
-  await mutex.acquire();
-  return mutex;
-}
-
-const monitors = async (redis: Redis) => String(await redis.client('LIST')).match(/flags=O/g)?.length ?? 0;
+afterEach(stopAll);
 
 /** Moves the slot of a key, with all its keys, from the first master to the second. Returns a connection to the second. */
 async function moveSlot({ masters }: RedisCluster, key: string): Promise<Redis> {
@@ -111,22 +26,6 @@ async function moveSlot({ masters }: RedisCluster, key: string): Promise<Redis> 
     await source.call('MIGRATE', '127.0.0.1', `${masters[1]?.port}`, '', 0, LONG_MS, 'KEYS', ...keys);
   for (const node of [target, source, third]) await node.cluster('SETSLOT', slot, 'NODE', targetId);
   return target;
-}
-
-/** Lets locks expire until one is followed, because a stalled machine can hide an expiry from the watch. */
-async function overrun(store: Awaited<ReturnType<typeof trace>>, redis: Redis | Cluster) {
-  let round = 0;
-  return waitFor(
-    async () => {
-      const name = `{b}:${round++}`;
-      const key = `mutex:${name}`;
-      const late = await lock(redis, name, 600);
-      const isEnd = (event: ObservedEvent) => event.key === key && event.kind !== 'acquire';
-      const end = await waitFor(() => store.watched.find(isEnd), { what: 'the end of the lease' });
-      return end.kind === 'expired' && store.answers.get(end)?.isFollowed ? { late, name, key } : undefined;
-    },
-    { what: 'an expiry' },
-  );
 }
 
 describe('after-expiry', () => {
@@ -222,46 +121,6 @@ describe.each(['after-expiry', 'always', 'auto'])('with --trace %s, a late holde
     await waitFor(async () => (await target.exists('mutex:{b}:late')) === 0, { what: 'the expiry' });
     await untilLost(store, 'mutex:{b}:late', target, late);
     expect(store.eventOf('ended', 'mutex:{b}:timely')).toBeUndefined();
-  });
-});
-
-describe('auto', () => {
-  /** Writes 2 MB a second of binary values, which every server is slow to print. */
-  function useAsCache(redis: Redis): void {
-    const timer = setInterval(() => void redis.set('picture', Buffer.alloc(40_000)).catch(() => {}), 20);
-    stopLater({ stop: async () => clearInterval(timer) });
-  }
-
-  it('falls back to windows, which may exceed the default budget', async () => {
-    const { redis, url } = await standalone();
-    const store = await trace(url, '--trace=auto');
-    await store.until('always');
-    useAsCache(redis);
-    await store.until('after-expiry');
-    await waitFor(async () => (await monitors(redis)) === 0, { what: 'the end of the stream' });
-    const { late, key } = await overrun(store, redis);
-    const { bytes } = store.seen;
-    await waitFor(() => store.seen.bytes > bytes + 5e6, { what: 'a window above the budget' });
-    await late.release();
-    expect(await store.untilEvent('lost', key)).toMatchObject({ streamMode: 'after-expiry', proof: 'token' });
-    expect(store.warnings).toEqual([]);
-  });
-
-  it('keeps to a budget that the user has set, and says which losses do not page', async () => {
-    const { redis, url } = await standalone();
-    useAsCache(redis);
-    const store = await trace(url, '--trace=auto', '--trace-budget=100kB');
-    await store.until('off', 'over_budget');
-    expect(store.warnings).toEqual([
-      expect.stringMatching(/--trace-budget.*does not page, unless.*redisson/),
-    ]);
-  });
-
-  it('says at the start that MONITOR is refused, also on a busy server', async () => {
-    const { redis, url } = await standalone();
-    await redis.call('ACL', 'SETUSER', 'default', '-monitor');
-    useAsCache(redis);
-    await (await trace(url, '--trace=auto')).until('off', 'refused');
   });
 });
 
