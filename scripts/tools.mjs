@@ -28,6 +28,8 @@ const LOWEST_PRIORITIES = [
   ['chrt', '--idle', '0'],
   ['nice', '-n', '19'],
 ];
+/** Lets Go's compiler use more memory and less time. */
+const FAST_GO = { GOGC: '400' };
 const PROMTOOL = 'github.com/prometheus/prometheus/cmd/promtool';
 
 /** @type {Readonly<Record<string, Tool>>} */
@@ -65,7 +67,11 @@ export const TOOLS = {
       ['go', 'mod', 'init', 'promtool'],
       ['go', 'get', '-tool', `${PROMTOOL}@v0.314.0`],
       [
-        ...['go', 'build', '-tags=remove_all_sd', '-gcflags=all=-dwarf=false'],
+        ...['go', 'build', '-tags=remove_all_sd', '-gcflags=all=-dwarf=false -N -l'],
+        // Only the code that evaluates rules is worth optimizing.
+        ...['std', 'github.com/prometheus/...', 'github.com/cespare/...'].map(
+          (name) => `-gcflags=${name}=-dwarf=false`,
+        ),
         ...['-ldflags=-s -w -X github.com/prometheus/common/version.Version=3.14.0', PROMTOOL],
       ],
     ],
@@ -125,7 +131,12 @@ async function install({ commands }, cwd) {
  */
 export async function runInBackground(command, cwd) {
   const [program, ...args] = atLowestPriority(command);
-  const child = spawn(program, args, { cwd, timeout: COMMAND_LIMIT_MS, stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(program, args, {
+    cwd,
+    env: { ...process.env, ...FAST_GO },
+    timeout: COMMAND_LIMIT_MS,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   endWithThisProcess(child);
   let errors = '';
   child.stderr.on('data', (text) => (errors += text));
