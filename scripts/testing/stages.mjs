@@ -1,6 +1,8 @@
 // The stages of `npm test`, in their order. vitest.config.ts says which files each project has.
-import { ensureBuilt } from '../setup.mjs';
+import { join } from 'node:path';
+import { ROOT } from '../setup.mjs';
 import { needsOfTests } from './needs.mjs';
+import { build, bundle } from './program.mjs';
 import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
 
 /**
@@ -68,8 +70,11 @@ export const ALL_STAGES = [
   {
     name: 'node-24',
     needs: ['node-24', ...REDIS, 'prometheus', 'browser'],
-    run: (options) =>
-      build().then(() => runVitest('node-24', NODE_TESTS, { ...options, node: options.env.NODE_24_BIN })),
+    run: async (options) => {
+      await build();
+      const env = { ...options.env, NODE_COMPILE_CACHE: join(ROOT, '.cache', 'tests', 'compiled') };
+      return runVitest('node-24', NODE_TESTS, { ...options, env, node: options.env.NODE_24_BIN });
+    },
   },
   vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
   vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
@@ -97,18 +102,11 @@ function vitest(name, needs, args, variables = {}) {
   return {
     name,
     needs,
-    run: (options) =>
-      build().then(() => runVitest(name, args, { ...options, env: { ...options.env, ...variables } })),
+    run: async (options) => {
+      const env = { ...options.env, ...variables, RLX_TEST_PROGRAM: await bundle() };
+      return runVitest(name, args, { ...options, env });
+    },
   };
-}
-
-/** @type {Promise<void> | undefined} */
-let built;
-
-/** Tests run the built program. The stage `checks` has the types. */
-function build() {
-  built ??= ensureBuilt(['--noCheck']);
-  return built;
 }
 
 /** @type {(...names: string[]) => string[]} */

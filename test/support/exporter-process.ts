@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { type ChildHandle, spawnChild } from './processes.js';
 
-export const EXPORTER_BIN = fileURLToPath(new URL('../../dist/exporter/cli/bin.js', import.meta.url));
+/** The built program. Most stages of `npm test` give its bundle instead, which starts faster. */
+export const EXPORTER_BIN =
+  process.env.RLX_TEST_PROGRAM ?? fileURLToPath(new URL('../../dist/exporter/cli/bin.js', import.meta.url));
 
 /** A running exporter of one test: the built binary, as a process of its own, on free ports. */
 export interface ExporterProcess {
