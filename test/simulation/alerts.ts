@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { groupsText } from '../../alerts/source/groups.js';
 import { promtool } from '../support/promtool.js';
@@ -25,6 +26,7 @@ export interface Firing {
 const TARGET = 'job="redis-lock",instance="exporter:9905"';
 /** promtool keeps its input in memory, so it gets a long run in pieces. Each begins early, to cover the longest rule. */
 const PIECE = { scrapes: (12 * HOUR) / SCRAPE_MS, earlier: (2 * HOUR) / SCRAPE_MS };
+const MAX_PIECES_AT_ONCE = 4;
 
 export function metricsIn(rules: string): string[] {
   return [...new Set(rules.match(/\bredis_lock_\w+/g))];
@@ -34,8 +36,12 @@ export function metricsIn(rules: string): string[] {
 export async function alertsOf(scrapes: Scrapes, rules: string): Promise<Firing[]> {
   const firings: Firing[] = [];
   const latest = new Map<string, Firing>();
-  for (let first = 0; first < scrapes.up.length; first += PIECE.scrapes) {
-    for (const { scrape, labels } of await evaluate(scrapes, rules, first)) {
+  const pieces = Math.ceil(scrapes.up.length / PIECE.scrapes);
+  const starts = Array.from({ length: pieces }, (_, piece) => piece * PIECE.scrapes);
+  while (starts.length > 0) {
+    const batch = starts.splice(0, Math.min(MAX_PIECES_AT_ONCE, availableParallelism()));
+    const results = await Promise.all(batch.map((first) => evaluate(scrapes, rules, first)));
+    for (const { scrape, labels } of results.flat()) {
       const atMs = scrape * SCRAPE_MS;
       const running = latest.get(labels);
       if (running?.untilMs === atMs - SCRAPE_MS) running.untilMs = atMs;
