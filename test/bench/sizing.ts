@@ -1,10 +1,16 @@
 import { startExporterProcess } from '../support/exporter-process.js';
 import { makeTempDir } from '../support/temp-dir.js';
+import { waitFor } from '../support/wait-for.js';
 import { IN_USE, measureSide } from './footprint.js';
 import { AS_SHIPPED, fillRedis } from './memory.js';
 import { judgeValue, type ValueResult } from './value-result.js';
 
+const MIB = 2 ** 20;
 const HELD_LOCKS = [0, 20_000, 100_000];
+/** Scans get 1 % of Redis's time, so the first whole one can take minutes. */
+const FIRST_SCAN = { what: 'a scan of all locks', timeoutMs: 900_000, everyMs: 15_000 };
+/** With the heap that Node.js chooses under the chart's memory limit. A larger heap is collected later. */
+const IN_CONTAINER = { ...AS_SHIPPED, args: ['--max-old-space-size=256', ...AS_SHIPPED.args] };
 
 /** Measures the CPU and memory to request for a container, by the number of locks that are held at a time. */
 export async function runSizingBench(): Promise<ValueResult[]> {
@@ -16,15 +22,18 @@ export async function runSizingBench(): Promise<ValueResult[]> {
 async function measure(locks: number): Promise<ValueResult> {
   const state = makeTempDir('sizing');
   try {
-    const { increase, peakRssBytes, sampledLocks } = await measureSide(IN_USE, async (server) => {
+    const { increase, rssBytes, peakRssBytes, sampledLocks } = await measureSide(IN_USE, async (server) => {
       await fillRedis(server, locks);
-      return startExporterProcess([server.url, '--trace', 'auto', '--state-dir', state.path], AS_SHIPPED);
+      const flags = [server.url, '--trace', 'auto', '--state-dir', state.path];
+      const exporter = await startExporterProcess(flags, IN_CONTAINER);
+      await waitFor(async () => ((await exporter.value('redis_lock_keys')) ?? 0) >= locks, FIRST_SCAN);
+      return exporter;
     });
     const name = `${locks} held locks, and ${IN_USE.name}`;
     const result = judgeValue(
       { bench: 'sizing', case: name, unit: 'millicores', bar: null, direction: 'at_most' },
       [increase('cpuMs') / increase('seconds')],
-      { peakMib: Math.round(peakRssBytes / 2 ** 20), sampledLocks },
+      { lastMib: Math.round(rssBytes / MIB), peakMib: Math.round(peakRssBytes / MIB), sampledLocks },
     );
     // An exporter that has not read all locks yet needs less.
     return { ...result, pass: result.pass && sampledLocks >= locks };
