@@ -125,7 +125,7 @@ detectOtherReleases: true
 shutdownGraceSeconds: 5
 finalScrapeWaitSeconds: 20
 
-# The requests fit 20,000 held locks with the trace, and the limit fits 100,000 (docs/kubernetes.md).
+# The memory request fits 20,000 held locks with the trace, and the limit fits 100,000 (docs/kubernetes.md).
 # Node.js uses at most half of the limit for its heap.
 resources:
   requests:
