@@ -24,7 +24,7 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
 const provided = provide(['.', ...stages.flatMap(({ needs }) => needs)]);
 await provided.get('.');
 const setUpMs = performance.now();
-// Tests with real servers mostly wait, so the stages that only compute use the time between.
+// Tests with real servers often wait, so the stages that only compute use the time between.
 const background = stages.length > 1 ? stages.filter(({ onlyComputes }) => onlyComputes) : [];
 const foreground = stages.filter((stage) => !background.includes(stage));
 await Promise.all([
