@@ -1,13 +1,14 @@
 // Lets Node run the TypeScript of test/bench/ and lab/ in place: types are stripped file by file, as `isolatedModules`
-// allows, and `./x.js` finds `./x.ts`. Needs typescript installed.
+// allows, and `./x.js` finds `./x.ts`. Needs esbuild installed.
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import { transform } from 'esbuild';
 
-const compilerOptions = {
-  target: ts.ScriptTarget.ES2023,
-  module: ts.ModuleKind.ESNext,
-  verbatimModuleSyntax: true,
+/** @type {import('esbuild').TransformOptions} */
+const OPTIONS = {
+  loader: 'ts',
+  target: 'es2023',
+  tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
 };
 
 export function resolve(specifier, context, next) {
@@ -20,7 +21,7 @@ export function resolve(specifier, context, next) {
 
 export async function load(url, context, next) {
   if (!url.startsWith('file:') || !url.endsWith('.ts')) return next(url, context);
-  const fileName = fileURLToPath(url);
-  const { outputText } = ts.transpileModule(readFileSync(fileName, 'utf8'), { fileName, compilerOptions });
-  return { format: 'module', source: outputText, shortCircuit: true };
+  const sourcefile = fileURLToPath(url);
+  const { code } = await transform(readFileSync(sourcefile, 'utf8'), { ...OPTIONS, sourcefile });
+  return { format: 'module', source: code, shortCircuit: true };
 }
