@@ -1,10 +1,12 @@
 // Builds the program that the tests start, once for all stages.
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleProgram } from '../executable/bundle.mjs';
 import { ensureBuilt, ROOT } from '../setup.mjs';
 
-const BUNDLE = join(ROOT, '.cache', 'tests', 'program.cjs');
+const FOLDER = join(ROOT, '.cache', 'tests', 'program');
+const LAUNCHER = join(ROOT, 'scripts', 'testing', 'launcher.cjs');
 
 /** @type {Promise<void> | undefined} */
 let built;
@@ -18,12 +20,22 @@ export function build() {
 }
 
 /**
- * Bundles the build as for the executable, and returns the file's path. Tests start the program hundreds of times, and
- * most of a start goes into loading its modules one by one.
+ * Bundles the build as for the executable, and returns the path of a script that runs it. Tests start the program
+ * hundreds of times, and most of a start goes into loading and compiling its modules.
+ *
+ * @param {string} node the Node.js that will run it
  */
-export async function bundle() {
-  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-  bundled ??= build().then(() => bundleProgram(BUNDLE, version));
+export async function prepareProgram(node = process.execPath) {
+  bundled ??= build().then(bundle);
   await bundled;
-  return BUNDLE;
+  // Writes the code cache, before tests start the program side by side.
+  execFileSync(node, [LAUNCHER, '--help']);
+  return LAUNCHER;
+}
+
+function bundle() {
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  // V8 would accept the code cache of any older bundle of the same length.
+  rmSync(FOLDER, { recursive: true, force: true });
+  return bundleProgram(join(FOLDER, 'bundle.cjs'), version);
 }

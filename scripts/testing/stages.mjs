@@ -1,8 +1,6 @@
 // The stages of `npm test`, in their order. vitest.config.ts says which files each project has.
-import { join } from 'node:path';
-import { ROOT } from '../setup.mjs';
 import { needsOfTests } from './needs.mjs';
-import { build, bundle } from './program.mjs';
+import { build, prepareProgram } from './program.mjs';
 import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
 
 /**
@@ -71,9 +69,9 @@ export const ALL_STAGES = [
     name: 'node-24',
     needs: ['node-24', ...REDIS, 'prometheus', 'browser'],
     run: async (options) => {
-      await build();
-      const env = { ...options.env, NODE_COMPILE_CACHE: join(ROOT, '.cache', 'tests', 'compiled') };
-      return runVitest('node-24', NODE_TESTS, { ...options, env, node: options.env.NODE_24_BIN });
+      const node = options.env.NODE_24_BIN;
+      const env = { ...options.env, RLX_TEST_PROGRAM: await prepareProgram(node) };
+      return runVitest('node-24', NODE_TESTS, { ...options, env, node });
     },
   },
   vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
@@ -103,7 +101,7 @@ function vitest(name, needs, args, variables = {}) {
     name,
     needs,
     run: async (options) => {
-      const env = { ...options.env, ...variables, RLX_TEST_PROGRAM: await bundle() };
+      const env = { ...options.env, ...variables, RLX_TEST_PROGRAM: await prepareProgram() };
       return runVitest(name, args, { ...options, env });
     },
   };

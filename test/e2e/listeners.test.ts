@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
-import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { spawnNode } from '../support/holder-process.js';
 import { httpGet, httpPost, httpSend } from '../support/http.js';
@@ -13,7 +13,6 @@ import { startRedis } from '../support/redis-server.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { PATIENCE_MS, waitFor, within } from '../support/wait-for.js';
 
-const BIN = fileURLToPath(new URL('../../dist/exporter/cli/bin.js', import.meta.url));
 const HOLDER = fileURLToPath(new URL('../support/holder-main.mjs', import.meta.url));
 const HELD = { lock: '0123456789abcdef', owner: 'fedcba9876543210' };
 
@@ -185,7 +184,12 @@ describe('a unix socket', () => {
     const file = join(dir, 'data');
     writeFileSync(file, 'precious');
     const lineOf = async (path: string) => {
-      const args = [BIN, '--sample-mode=off', '--metrics-listen=127.0.0.1:0', `--local-listen=unix:${path}`];
+      const args = [
+        EXPORTER_BIN,
+        '--sample-mode=off',
+        '--metrics-listen=127.0.0.1:0',
+        `--local-listen=unix:${path}`,
+      ];
       const child = await spawnChild(process.execPath, { args });
       expect((await child.exited).code).toBeGreaterThan(0);
       return child.stderr.text().trim();
@@ -255,7 +259,7 @@ describe('who may come in', () => {
   // juice-shop/juice-shop#1275: open to the network by default, and to pages of others.
   it('by default ingest listens on loopback only', async () => {
     const metrics = await freePort();
-    const args = [BIN, '--sample-mode=off', `--metrics-listen=0.0.0.0:${metrics}`, '--print-config'];
+    const args = [EXPORTER_BIN, '--sample-mode=off', `--metrics-listen=0.0.0.0:${metrics}`, '--print-config'];
     const child = await spawnChild(process.execPath, { args });
     await child.exited;
     expect(child.stdout.text()).toContain('local-listen: "127.0.0.1:9723" # default');

@@ -1,12 +1,14 @@
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type ExporterProcess, startExporterProcess, sumOf } from '../support/exporter-process.js';
+import {
+  EXPORTER_BIN,
+  type ExporterProcess,
+  startExporterProcess,
+  sumOf,
+} from '../support/exporter-process.js';
 import { httpGet, httpPost } from '../support/http.js';
 import { spawnChild } from '../support/processes.js';
 import { startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
-
-const BIN = fileURLToPath(new URL('../../dist/exporter/cli/bin.js', import.meta.url));
 
 const undo: (() => unknown)[] = [];
 afterEach(async () => {
@@ -111,7 +113,7 @@ describe('a Redis that stands still', () => {
 
 describe('what is wrong is said at the start', () => {
   it('every fault in one go, in words, with status 2', async () => {
-    const args = [BIN, 'foo', '--sample-schedule', '61 * * * *', '--stor=x'];
+    const args = [EXPORTER_BIN, 'foo', '--sample-schedule', '61 * * * *', '--stor=x'];
     const child = await spawnChild(process.execPath, { args });
     expect((await child.exited).code).toBe(2);
     const lines = child.stderr.text();

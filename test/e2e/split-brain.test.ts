@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type NodeChild, spawnNode } from '../support/holder-process.js';
 import { httpGet } from '../support/http.js';
 import { spawnChild } from '../support/processes.js';
@@ -8,7 +8,6 @@ import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 
 const HOLDER = fileURLToPath(new URL('../support/holder-main.mjs', import.meta.url));
-const BIN = fileURLToPath(new URL('../../dist/exporter/cli/bin.js', import.meta.url));
 const LEASE_MS = 3000;
 
 let masters: RedisServer[];
@@ -87,7 +86,7 @@ it('two masters that grant one lock are found while both holders work, and shown
   expect(fences.sort()).toEqual([first.fence, second.fence].sort());
   const address = exporter.localUrl.replace('http://', '');
   const timeline = await spawnChild(process.execPath, {
-    args: [BIN, 'timeline', key, '--exporter', address],
+    args: [EXPORTER_BIN, 'timeline', key, '--exporter', address],
   });
   await timeline.stdout.next(/split_brain .*another master granted it with fence \d+/);
   expect([await count(true), await count(false)]).toEqual([1, 0]);
