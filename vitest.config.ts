@@ -59,7 +59,12 @@ const PROJECTS: readonly Project[] = [
     isolate: false,
   },
   // Most of these wait for servers and leases, so more of them run than there are cores.
-  { name: 'long', include: [`test/e2e/!(${SHORT_E2E.join('|')}).test.ts`, ...LONG], maxWorkers: 4 },
+  {
+    name: 'long',
+    include: [`test/e2e/!(${SHORT_E2E.join('|')}).test.ts`, ...LONG],
+    maxWorkers: 4,
+    isolate: false,
+  },
   {
     name: 'short:servers',
     include: [
@@ -83,6 +88,8 @@ export default defineConfig({
       extends: true,
       test: {
         ...project,
+        // Node.js 20 parses these certificates at each start, and only npm needs them.
+        env: project.name === 'package' ? {} : { NODE_EXTRA_CA_CERTS: '' },
         sequence: { groupOrder: PROJECTS.length - index },
         exclude: PROJECTS.slice(0, index).flatMap(({ include }) => include),
       },
@@ -90,6 +97,8 @@ export default defineConfig({
     globalSetup: ['test/support/global-setup.ts'],
     setupFiles: ['test/support/setup.ts'],
     pool: 'forks',
+    // Stages share most modules, so each is compiled only once.
+    experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/tests/modules' },
     // These limits only end a test that hangs. A wait gives up earlier, and says what it waited for.
     testTimeout: 600_000,
     hookTimeout: 600_000,
