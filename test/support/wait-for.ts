@@ -10,7 +10,7 @@ export interface WaitOptions {
   what: string;
   /** Gives up after this many real milliseconds. Default: {@link PATIENCE_MS}. */
   timeoutMs?: number;
-  /** Pause between two looks, in real milliseconds. Default 10. */
+  /** Pause between two looks, in real milliseconds. By default it grows with the wait. */
   everyMs?: number;
 }
 
@@ -22,15 +22,21 @@ export interface WaitOptions {
  * @throws Error that names what was awaited, how long, and the last value or the last error of the probe.
  */
 export async function waitFor<T>(probe: () => T | Promise<T>, options: WaitOptions): Promise<NonNullable<T>> {
-  const { what, timeoutMs = PATIENCE_MS, everyMs = 10 } = options;
-  const deadline = performance.now() + timeoutMs;
+  const { what, timeoutMs = PATIENCE_MS, everyMs } = options;
+  const startMs = performance.now();
+  const deadline = startMs + timeoutMs;
   for (;;) {
     const look = await attempt(probe, Math.max(1, deadline - performance.now()));
     if ('value' in look && look.value) return look.value;
-    if (performance.now() < deadline) await sleep(everyMs);
+    if (performance.now() < deadline) await sleep(everyMs ?? pauseAfter(performance.now() - startMs));
     // A probe after the deadline would have no time, and its time-out would hide this answer.
     if (performance.now() >= deadline) throw notSeen(what, timeoutMs, look);
   }
+}
+
+/** Many probes scrape an exporter. Doing that every 10 ms until a lease ends would take a whole core. */
+function pauseAfter(waitedMs: number): number {
+  return Math.min(10 + waitedMs / 8, 250);
 }
 
 type Look<T> = { value: T } | { error: unknown };
