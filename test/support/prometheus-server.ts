@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { onFreePort } from './free-port.js';
 import { type HttpAnswer, httpGet } from './http.js';
 import { type ChildHandle, spawnChild } from './processes.js';
-import { promtool } from './promtool.js';
+import { FEWER_COLLECTIONS, promtool } from './promtool.js';
 import { requireBinary } from './require-binary.js';
 import { makeTempDir, type TempDir } from './temp-dir.js';
 import { waitFor } from './wait-for.js';
@@ -85,7 +85,11 @@ async function backfill(lines: readonly string[], dir: TempDir): Promise<void> {
 
 async function launch(options: PrometheusOptions, dir: TempDir, port: number): Promise<PrometheusServer> {
   const program = requireBinary('prometheus', 'prometheus');
-  const child = await spawnChild(program, { args: serverArgs(options, dir, port), cwd: dir.path });
+  const child = await spawnChild(program, {
+    args: serverArgs(options, dir, port),
+    cwd: dir.path,
+    env: FEWER_COLLECTIONS,
+  });
   try {
     await untilReady(child, port);
   } catch (error) {

@@ -1,6 +1,9 @@
 import { spawnChild } from './processes.js';
 import { requireBinary } from './require-binary.js';
 
+/** The heaps of promtool and Prometheus are small here, so by default Go collects garbage almost all the time. */
+export const FEWER_COLLECTIONS = { GOGC: '400' };
+
 /** What promtool said. */
 export interface PromtoolResult {
   /** True when promtool ended with 0. `check metrics` ends with 3 for lint findings. */
@@ -16,8 +19,7 @@ export function promtoolCheckMetrics(text: string): Promise<PromtoolResult> {
 
 /** Runs promtool with any arguments, `input` on its standard input. Rejects only when it can't be started. */
 export async function promtool(args: readonly string[], input = ''): Promise<PromtoolResult> {
-  // Its heap is small, so by default Go collects garbage almost all the time.
-  const child = await spawnChild(requireBinary('promtool', 'prometheus'), { args, env: { GOGC: '400' } });
+  const child = await spawnChild(requireBinary('promtool', 'prometheus'), { args, env: FEWER_COLLECTIONS });
   child.write(input);
   child.endInput();
   const { code } = await child.exited;
