@@ -30,7 +30,8 @@ const LOWEST_PRIORITIES = [
 ];
 /** Lets Go's compiler use more memory and less time. */
 const FAST_GO = { GOGC: '400' };
-const PROMTOOL = 'github.com/prometheus/prometheus/cmd/promtool';
+const PROMETHEUS = 'github.com/prometheus/prometheus';
+const PROMTOOL = `${PROMETHEUS}/cmd/promtool`;
 
 /** @type {Readonly<Record<string, Tool>>} */
 export const TOOLS = {
@@ -65,9 +66,10 @@ export const TOOLS = {
     // `go install …@version` refuses modules with replace directives. Service discovery is most of the build.
     commands: [
       ['go', 'mod', 'init', 'promtool'],
-      ['go', 'get', '-tool', `${PROMTOOL}@v0.314.0`],
+      // Getting the command itself would also download what the build tag leaves out.
+      ['go', 'get', `${PROMETHEUS}@v0.314.0`],
       [
-        ...['go', 'build', '-tags=remove_all_sd', '-gcflags=all=-dwarf=false -N -l'],
+        ...['go', 'build', '-mod=mod', '-tags=remove_all_sd', '-gcflags=all=-dwarf=false -N -l'],
         // Only the code that evaluates rules is worth optimizing.
         ...['std', 'github.com/prometheus/...', 'github.com/cespare/...'].map(
           (name) => `-gcflags=${name}=-dwarf=false`,
