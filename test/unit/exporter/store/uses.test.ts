@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listFixedNames } from '../../../../exporter/text/fixed-names.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
+import { runs } from '../../../support/properties.js';
 import { readPage, readSeries } from '../metrics/page-reader.js';
 import { simulatedStore } from './simulated-store.js';
 
@@ -244,7 +245,7 @@ describe('what is learned', () => {
       fc.asyncProperty(oddHold, async (odd) => {
         expect(await judgementsAfter(odd)).toEqual(expected);
       }),
-      { numRuns: 8, endOnFailure: true },
+      { numRuns: runs(8), endOnFailure: true },
     );
   }, 300_000);
 });
