@@ -4,6 +4,9 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { basename, join, sep } from 'node:path';
 import { BUILD_STAMP, fail, ROOT, run } from './setup.mjs';
 
+/** The compiler of typescript-native itself. On Node.js 20, its launcher would leave it running after a signal. */
+const TSC = join(ROOT, `node_modules/@typescript/typescript-${process.platform}-${process.arch}/lib/tsc`);
+
 const target = join(ROOT, 'dist');
 const fresh = join(ROOT, '.cache', `dist-${process.pid}`);
 const old = join(ROOT, '.cache', `old-${process.pid}`);
@@ -13,8 +16,7 @@ process.on('exit', () => {
 
 mkdirSync(fresh, { recursive: true });
 writeFileSync(join(fresh, basename(BUILD_STAMP)), '');
-const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-await run(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--outDir', fresh, ...process.argv.slice(2)]);
+await run(TSC, ['-p', 'tsconfig.build.json', '--outDir', fresh, ...process.argv.slice(2)]);
 writeFileSync(join(fresh, 'lua', 'texts.js'), luaTexts());
 await run(process.execPath, [join(ROOT, 'scripts', 'commonjs.mjs'), fresh]);
 if (!replace()) fail('dist/ could not be replaced: another build is running in this folder.');

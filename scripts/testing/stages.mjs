@@ -11,7 +11,7 @@ import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
  * @property {(options: import('./runners.mjs').RunOptions) => Promise<import('./runners.mjs').Result>} run
  */
 
-const TSC = 'typescript/bin/tsc';
+const TSC = 'typescript-native/bin/tsc';
 const CHECKS = {
   'format and lint': ['@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'],
   types: [TSC, '-p', 'tsconfig.json'],

@@ -73,7 +73,7 @@ describe('the build', () => {
     const mark = `${process.env[RUN_MARK] ?? 'run'}.build-${process.pid}`;
     const args = [join(dir.path, 'scripts', 'build.mjs')];
     const child = await spawnChild(process.execPath, { args, cwd: dir.path, env: { [RUN_MARK]: mark } });
-    const compiler = () => findMarked(mark).find(({ command }) => command.includes('bin/tsc'));
+    const compiler = () => findMarked(mark).find(({ command }) => command.includes('lib/tsc'));
     await waitFor(compiler, { what: 'the compiler to run', everyMs: 2 });
     expect(await child.kill('SIGTERM')).toMatchObject({ code: 1 });
     await waitFor(() => findMarked(mark).length === 0, { what: 'the compiler to be gone' });
