@@ -71,10 +71,11 @@ export class HotKeys {
   #report: HotReport;
   #longestHeld: readonly HeldLock[] = [];
 
-  constructor(nowMonoMs: number, options: HotKeysOptions = DEFAULT_HOT_KEYS, context = NO_CONTEXT) {
+  /** @param startMonoMs the beginning of the first window, which may lie in the past */
+  constructor(startMonoMs: number, options: HotKeysOptions = DEFAULT_HOT_KEYS, context = NO_CONTEXT) {
     this.#options = options;
     this.#context = context;
-    this.#window = new HotWindow(nowMonoMs, options.capacity);
+    this.#window = new HotWindow(startMonoMs, options.capacity);
     this.#report = {
       windowMs: options.windowMs,
       endedMonoMs: undefined,
@@ -213,9 +214,14 @@ const LONG_HOLD_MS = 500;
  */
 const NO_ATTEMPT = Number.MIN_VALUE;
 
+/** Most holds of one lock that wait for their release in `estimatedMs`. Each client has about one. */
+const MAX_ESTIMATED = 256;
+
 interface RunningHold {
   readonly owner: string;
   readonly isShared: boolean;
+  /** Redis's clock at the grant, if a lock client has reported it. */
+  readonly grantUs?: number | undefined;
   sinceMs: number;
   /**
    * Latest possible end of the lease: when the exporter received the acquisition or renewal, plus the lease. The lock
@@ -237,6 +243,8 @@ class LockCounts {
   /** Total duration of the holds that have ended. */
   heldMs = 0;
   running: RunningHold | undefined = undefined;
+  /** By owner: the time that was counted for a reported hold which ended before its release arrived. */
+  estimatedMs: Map<string, number> | undefined = undefined;
 }
 
 /**
@@ -338,7 +346,7 @@ class HotWindow {
   keyRead(lock: string, owner: string | undefined, lastSampleMs: number, nowMs: number): void {
     const counts = this.#find(lock);
     if (!counts?.running || counts.running.sinceMs >= lastSampleMs) return;
-    if (counts.running.owner !== owner) this.#stop(counts, nowMs);
+    if (counts.running.owner !== owner) this.#stopUnreleased(counts, nowMs);
   }
 
   /**
@@ -379,9 +387,13 @@ class HotWindow {
     counts.contended += attempts - 1;
     // Only the first of several shared holds is measured, so that no time counts twice.
     if (isShared(event.form) && counts.running?.isShared && counts.running.untilMs > nowMs) return;
-    this.#stop(counts, nowMs);
+    // The batches of different clients arrive out of order. An earlier hold counts with its release.
+    const { grantUs = 0, untilMs = 0 } = counts.running ?? {};
+    if (untilMs > nowMs && (event.serverUs ?? Infinity) < grantUs) return;
+    this.#stopUnreleased(counts, nowMs);
     counts.running = {
       owner: event.owner,
+      grantUs: event.serverUs,
       isShared: isShared(event.form),
       sinceMs: nowMs,
       untilMs: nowMs + event.leaseMs,
@@ -402,13 +414,18 @@ class HotWindow {
     const { lock, owner, holdMs } = event;
     const counts = this.#find(lock) ?? (event.lost ? undefined : this.#readmit(lock, event));
     if (!counts) return;
+    counts.isReported = true;
     counts.holds += 1;
     counts.workMs += holdMs;
-    if (counts.running?.owner !== owner) return;
     // Use the duration that the lock client measured, because events arrive in batches, so their arrival times do not
     // show how long the hold took.
-    counts.running.sinceMs = nowMs - holdMs;
-    this.#stop(counts, nowMs);
+    if (counts.running?.owner === owner) {
+      counts.running.sinceMs = nowMs - holdMs;
+      this.#stop(counts, nowMs);
+    } else if (!event.lost && !isShared(event.form)) {
+      counts.heldMs += Math.min(holdMs, nowMs - this.startMs) - (counts.estimatedMs?.get(owner) ?? 0);
+    }
+    counts.estimatedMs?.delete(owner);
   }
 
   /**
@@ -422,6 +439,15 @@ class HotWindow {
     if (holdMs < LONG_HOLD_MS) return undefined;
     const running = { owner, isShared: false, sinceMs: this.#nowMs - holdMs, untilMs: this.#nowMs };
     return Object.assign(this.#heaviest.add(lock, NO_ATTEMPT).facts, { resource, running });
+  }
+
+  /** As `#stop`, for a hold whose release may still arrive with its true duration. */
+  #stopUnreleased(counts: LockCounts, nowMs: number): void {
+    if (counts.running === undefined) return;
+    counts.estimatedMs ??= new Map();
+    if (counts.estimatedMs.size >= MAX_ESTIMATED) counts.running = undefined;
+    else counts.estimatedMs.set(counts.running.owner, this.#runningMs(counts, nowMs));
+    this.#stop(counts, nowMs);
   }
 
   /** Ends the running hold, if any, and adds its duration. */

@@ -142,7 +142,9 @@ export class Store implements ReportPort {
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.largeValues = new LargeValues(clock);
     this.#clientNames = new ClientNames(settings);
-    this.#hotKeys = new HotKeys(clock.monoMs(), DEFAULT_HOT_KEYS, {
+    // Sidecars' shares of a lock add up only if they are about the same minute.
+    const intoWindowMs = settings.sampleMode === 'held' ? clock.wallMs() % DEFAULT_HOT_KEYS.windowMs : 0;
+    this.#hotKeys = new HotKeys(clock.monoMs() - intoWindowMs, DEFAULT_HOT_KEYS, {
       longestHeld: () =>
         longestHeld(
           this.sampled(),

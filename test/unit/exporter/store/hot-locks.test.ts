@@ -204,3 +204,34 @@ it('a lock counts as busy no longer than until a look finds its key gone, though
   hotKeys.tick(120_000);
   expect(hotKeys.report().locks).toEqual([]);
 });
+
+describe('the batches of two clients that share a key', () => {
+  const grant = (owner: number, atMs: number) =>
+    acquired({ owner: lockOf(owner), serverUs: atMs * 1000, leaseMs: 100_000 });
+  const end = (owner: number, holdMs: number) =>
+    release({ owner: lockOf(owner), outcome: 'released', lost: false, holdMs });
+
+  it.each([
+    [
+      'a grant overtakes the release before it',
+      [grant(1, 400), grant(2, 700), end(2, 300), end(1, 300)],
+      600,
+    ],
+    ['a running hold overtakes a whole one', [grant(2, 1000), grant(1, 400), end(1, 600)], 59_600],
+  ])('give the true busy time when %s', (_, events, heldMs) => {
+    const hot = new HotKeys(0, OPTIONS);
+    for (const event of events) hot.applyEvent(event, 1000);
+    hot.tick(60_000);
+    expect(hot.report().locks[0]?.busyRatio).toBeCloseTo(heldMs / 60_000, 6);
+  });
+
+  it('count a hold once whose release comes long after the next grant', () => {
+    const hot = new HotKeys(0, OPTIONS);
+    hot.applyEvent(grant(1, 0), 0);
+    hot.applyEvent(grant(2, 6000), 6200);
+    hot.applyEvent(end(2, 6000), 12_000);
+    hot.applyEvent(end(1, 6000), 20_000);
+    hot.tick(60_000);
+    expect(hot.report().locks[0]?.busyRatio).toBeCloseTo(0.2, 6);
+  });
+});
