@@ -260,7 +260,8 @@ export const PROCESS_OPTIONS = {
     default: '60s',
     description:
       'How long a new counter is shown as 0 before its first increments, so that increase() sees them. At ' +
-      'least two scrape intervals. The calls and releases that only the trace counts are 0 for one scrape.',
+      'least two scrape intervals. The calls and releases that only the trace counts are 0 for one scrape, ' +
+      'and so is steady traffic with --sample-mode held.',
   }),
   finalScrapeWaitMs: option('--final-scrape-wait', duration(0, 600_000), {
     default: '20s',

@@ -27,6 +27,7 @@ import {
 } from './families.js';
 import { createPublishers } from './publishers.js';
 import { ResourceMetrics, type SourceTraits } from './resource-metrics.js';
+import type { EarlyEnd } from './series.js';
 import { readTotals } from './totals.js';
 
 /** Policies by resource, and the one for all others. */
@@ -71,11 +72,13 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     reactionsOf: (spec: FamilySpec) => object | undefined,
     traits?: Partial<SourceTraits>,
   ) => new ResourceMetrics(families, reactionsOf, names, nowS, traits);
-  const comesAndGoes = ({ sources }: FamilySpec) => !sources.includes('watch') && !sources.includes('trace');
+  let mode: string | undefined;
   const bySource: Readonly<Record<EventSource, ResourceMetrics>> = {
-    client: recorderOf(({ sources, on, onAny }) => (sources.includes('client') ? (on ?? onAny) : undefined)),
+    client: recorderOf(({ sources, on, onAny }) => (sources.includes('client') ? (on ?? onAny) : undefined), {
+      earlyEndOf: (spec) => (mode === 'held' && isTraffic(spec) ? 'when_busy' : undefined),
+    }),
     trace: recorderOf(({ sources, onAny }) => (sources.includes('trace_always') ? onAny : undefined), {
-      comesAndGoes,
+      earlyEndOf: earlyEndOfTraced,
     }),
     watch: recorderOf(({ sources, onAny }) => (sources.includes('watch') ? onAny : undefined)),
     sweep: recorderOf(({ sources, onAny }) => (sources.includes('sweep') ? onAny : undefined)),
@@ -84,7 +87,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   const tracedRecorderOf = (source: Source) =>
     recorderOf(({ sources, on }) => (sources.includes(source) ? on : undefined), {
       seedsOf: ({ seeds, tracedSeeds }) => tracedSeeds ?? seeds,
-      comesAndGoes,
+      earlyEndOf: earlyEndOfTraced,
     });
   const [tracedLosses, tracedCalls] = [tracedRecorderOf('trace'), tracedRecorderOf('trace_always')];
   const gauges = families.filter((family) => family instanceof GaugeFamily);
@@ -101,7 +104,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     for (const family of families) family.removeAll(resource);
   };
 
-  let mode: string | undefined;
   const showStore = () =>
     own.store_info.publish(mode ? [{ values: [mode, info.storeTeam ?? ''], value: 1 }] : []);
 
@@ -213,6 +215,16 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     countUnsaved: () => own.findings_unsaved_total.series().inc(),
   };
+}
+
+/** Calls, holds and renewals, which are read as rates. No counter of losses needs a trace that runs all the time. */
+function isTraffic({ sources }: FamilySpec): boolean {
+  return sources.includes('trace_always');
+}
+
+/** The series that need an open stream are withdrawn while it is closed. */
+function earlyEndOfTraced({ sources }: FamilySpec): EarlyEnd | undefined {
+  return sources.includes('watch') || sources.includes('trace') ? undefined : 'after_first_page';
 }
 
 /** Shows the policy of every resource on the page, whether configured or not, so that rules can join it without losing a resource. */

@@ -1,6 +1,6 @@
 import type { FamilySpec, Occurrence, Seeds } from './catalogue/spec.js';
 import type { Family, ResourceNames } from './families.js';
-import { ResourceSeries } from './series.js';
+import { type EarlyEnd, ResourceSeries } from './series.js';
 
 /** How an occurrence changes one metric; `index` is the metric's position in `families`. */
 interface Reaction {
@@ -10,8 +10,7 @@ interface Reaction {
 
 export interface SourceTraits {
   seedsOf(spec: FamilySpec): Seeds | undefined;
-  /** Whether the source measures this metric only at times, and withdraws its series in between. */
-  comesAndGoes(spec: FamilySpec): boolean;
+  earlyEndOf(spec: FamilySpec): EarlyEnd | undefined;
 }
 
 /**
@@ -35,7 +34,7 @@ export class ResourceMetrics {
     reactionsOf: (spec: FamilySpec) => object | undefined,
     names: ResourceNames,
     nowS: () => number,
-    { seedsOf = (spec) => spec.seeds, comesAndGoes = () => false }: Partial<SourceTraits> = {},
+    { seedsOf = (spec) => spec.seeds, earlyEndOf = () => undefined }: Partial<SourceTraits> = {},
   ) {
     const families = all.filter(({ spec }) => reactionsOf(spec) !== undefined);
     this.#families = families;
@@ -44,7 +43,7 @@ export class ResourceMetrics {
     );
     this.#names = names;
     this.#nowS = nowS;
-    this.#traits = { seedsOf, comesAndGoes };
+    this.#traits = { seedsOf, earlyEndOf };
     for (const [index, { spec }] of families.entries()) {
       for (const [kind, react] of Object.entries(reactionsOf(spec) ?? {})) {
         // The catalogue's types hold kind, occurrence and series together; Object.entries forgets them.
@@ -83,9 +82,9 @@ export class ResourceMetrics {
   }
 
   #seed(family: Family, base: readonly string[]): void {
-    const { seedsOf, comesAndGoes } = this.#traits;
+    const { seedsOf, earlyEndOf } = this.#traits;
     for (const { hold } of family.seedWith(seedsOf(family.spec), base))
-      if (hold && comesAndGoes(family.spec)) hold.isForOnePage = true;
+      if (hold) hold.earlyEnd ??= earlyEndOf(family.spec);
   }
 
   #create(resource: string): ResourceSeries[] {

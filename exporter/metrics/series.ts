@@ -45,11 +45,21 @@ export interface SeriesOptions {
   readonly onRefused: () => void;
 }
 
+/**
+ * When a new series shows its count before the end of `--first-increment-hold`, although a second scraper may then miss
+ * its first increments.
+ *
+ * - `after_first_page`: a series that comes and goes could otherwise show a rate of 0 for its whole life.
+ * - `when_busy`: once it has risen between two pages, and before them. Each new pod would otherwise be a dip and a spike.
+ */
+export type EarlyEnd = 'after_first_page' | 'when_busy';
+
 /** The time for which a new counter or histogram shows 0. */
 class FirstHold {
-  /** It ends with the first page. A series that comes and goes could otherwise show a rate of 0 for its whole life. */
-  isForOnePage = false;
+  earlyEnd: EarlyEnd | undefined = undefined;
   #untilMs: number;
+  /** The true count at the last page. */
+  #hidden = 0;
 
   constructor({ shownFromMs }: SeriesOptions) {
     this.#untilMs = shownFromMs;
@@ -59,8 +69,12 @@ class FirstHold {
     return nowMs < this.#untilMs;
   }
 
-  written(nowMs: number): void {
-    if (this.isForOnePage) this.#untilMs = Math.min(this.#untilMs, nowMs + 1);
+  /** To be called before the series is written to a page. */
+  writing(nowMs: number, count: number): void {
+    if (!this.lastsAt(nowMs)) return;
+    if (this.earlyEnd === 'after_first_page') this.#untilMs = Math.min(this.#untilMs, nowMs + 1);
+    if (this.earlyEnd === 'when_busy' && this.#hidden > 0 && count > this.#hidden) this.#untilMs = -Infinity;
+    this.#hidden = count;
   }
 }
 
@@ -97,7 +111,7 @@ export class Counter implements Series {
 
   write(nowMs: number): string {
     const { name, labels } = this.#options;
-    this.hold.written(nowMs);
+    this.hold.writing(nowMs, this.#value);
     return writeSample(name, labels, this.countAt(nowMs));
   }
 }
@@ -222,8 +236,8 @@ export class Histogram implements Series {
 
   write(nowMs: number): string {
     const { name, labels } = this.#options;
+    this.hold.writing(nowMs, this.countAt(Infinity));
     const isShown = !this.hold.lastsAt(nowMs);
-    this.hold.written(nowMs);
     const others = labels === '' ? '} ' : [',', labels, '} '].join('');
     let text = '';
     let count = 0;

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import type { LockEvent } from '../../../../contract/wire/event.js';
+import { acquired, lost } from '../sources/client/events.js';
+import { makeMetrics, readSeries } from './page-reader.js';
+
+const CALLS = 'redis_lock_acquire_total{store="default",resource="stock",mode="try"}';
+const LOSSES = 'redis_lock_lost_total{store="default",resource="stock",detected_by="renew"}';
+
+it.each<[string, string, string, (LockEvent | undefined)[], number[]]>([
+  [
+    'shows steady calls from the second scrape on',
+    'held',
+    CALLS,
+    [acquired(), acquired(), undefined],
+    [0, 2, 2],
+  ],
+  ['holds back a single call', 'held', CALLS, [acquired(), undefined, undefined], [0, 0, 0]],
+  ['holds back losses, however many', 'held', LOSSES, [lost(), lost(), lost()], [0, 0, 0]],
+  ['holds back steady calls too', 'sweep', CALLS, [acquired(), acquired(), acquired()], [0, 0, 0]],
+])(
+  'in its first minute, an exporter %s with the mode %s',
+  async (_, sampleMode, series, events, expected) => {
+    const metrics = makeMetrics({ sampleMode, firstIncrementHoldMs: 60_000 });
+    const shown = [];
+    for (const event of events) {
+      if (event) metrics.recordEvent(event);
+      shown.push((await readSeries(metrics)).get(series));
+    }
+    expect(shown).toEqual(expected);
+  },
+);
