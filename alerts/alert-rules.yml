@@ -102,7 +102,13 @@ groups:
       - alert: RedisLockLost
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -113,7 +119,13 @@ groups:
           )))
           or ignoring (team)
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -135,7 +147,13 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -148,7 +166,13 @@ groups:
           or ignoring (team)
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -498,7 +522,11 @@ groups:
       - alert: RedisLockOverrun
         expr: |-
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -515,7 +543,11 @@ groups:
           )))
           or ignoring (team)
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -542,7 +574,11 @@ groups:
         expr: |-
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -561,7 +597,11 @@ groups:
           or ignoring (team)
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -596,7 +636,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -615,7 +655,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -644,7 +684,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -665,7 +705,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -695,7 +735,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -724,7 +764,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -1262,17 +1302,33 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
@@ -1283,17 +1339,33 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
         for: 1m
@@ -1315,12 +1387,24 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1336,12 +1420,24 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1367,14 +1463,14 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
               or
-              0 * (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m])))
+              0 * (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m])))
             )
             /
-            ((sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))) > 0) > 0.05
+            ((sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) > 0) > 0.05
             and
-            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]))) >= 20
+            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) >= 20
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
@@ -1384,14 +1480,14 @@ groups:
           or ignoring (team)
           (
             (
-              sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
               or
-              0 * (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m])))
+              0 * (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m])))
             )
             /
-            ((sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))) > 0) > 0.05
+            ((sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) > 0) > 0.05
             and
-            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]))) >= 20
+            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) >= 20
           )
         for: 10m
         labels:
@@ -1924,9 +2020,19 @@ groups:
       - alert: RedisLockHotLockSaturated
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_busy_ratio[2m])) > 0.8
+            clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            )[2m:30s]), 1) > 0.8
             and
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))
+            max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -1937,9 +2043,19 @@ groups:
           )))
           or ignoring (team)
           (
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_busy_ratio[2m])) > 0.8
+            clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            )[2m:30s]), 1) > 0.8
             and
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))
+            max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -1959,13 +2075,21 @@ groups:
       - alert: RedisLockHotLockSkew
         expr: |-
           (
-            max by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m])))
+            max by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s]))
             /
-            (sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) > 0) > 0.6
+            (sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) > 0) > 0.6
             and
-            count by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))) >= 5
+            count by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 5
             and
-            sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) >= 100
+            sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 100
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           )
@@ -1976,13 +2100,21 @@ groups:
           )))
           or ignoring (team)
           (
-            max by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m])))
+            max by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s]))
             /
-            (sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) > 0) > 0.6
+            (sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) > 0) > 0.6
             and
-            count by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))) >= 5
+            count by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 5
             and
-            sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) >= 100
+            sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 100
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           )

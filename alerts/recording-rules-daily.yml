@@ -58,7 +58,15 @@ groups:
       - record: resource:redis_lock_hot_busy_ratio:avg1h
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[1h:1m]))
+            sum_over_time(clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            ), 1)[1h:1m])
           )
           / on (cluster, namespace, job, store) group_left ()
           (count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m]) > 0)

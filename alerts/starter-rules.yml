@@ -102,7 +102,13 @@ groups:
       - alert: RedisLockLost
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -113,7 +119,13 @@ groups:
           )))
           or ignoring (team)
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -135,7 +147,13 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -148,7 +166,13 @@ groups:
           or ignoring (team)
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -308,7 +332,11 @@ groups:
       - alert: RedisLockOverrun
         expr: |-
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -325,7 +353,11 @@ groups:
           )))
           or ignoring (team)
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -352,7 +384,11 @@ groups:
         expr: |-
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -371,7 +407,11 @@ groups:
           or ignoring (team)
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -406,7 +446,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -425,7 +465,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -454,7 +494,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -475,7 +515,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -505,7 +545,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -534,7 +574,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -890,17 +930,33 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
@@ -911,17 +967,33 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
         for: 1m
@@ -943,12 +1015,24 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -964,12 +1048,24 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1690,6 +1786,17 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+      - record: resource:redis_lock_lost_unreported:increase15m
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+            or
+            sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+            or
+            label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
+          )
+          -
+          sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
       - record: resource:redis_lock_release_not_owned:increase15m
@@ -1720,10 +1827,32 @@ groups:
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
       - record: resource:redis_lock_busy:share_rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
+      - record: resource_lock:redis_lock_hot_busy_ratio:sum
+        expr: |-
+          last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
+            redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+            or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+              max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+              and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+              unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+            ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+          ), 1))[30s:30s])
+      - record: resource_lock:redis_lock_hot_attempts:sum
+        expr: |-
+          last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+            redis_lock_hot_attempts
+            or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+              max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+              and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+              unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+            ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+          ))[30s:30s])
       - record: resource:redis_lock_verdict:max
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"}
+              unless (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"})
             or
             redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource!=""}
               unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
@@ -1731,16 +1860,69 @@ groups:
             redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
               unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
             or
+            550 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
+            or
+            540 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+            or
+            530 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
+            or
             520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
+            or
+            520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) > 0)
+            or
+            510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
+            or
+            470 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[15m]))
+            or
+            425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
+              and on (cluster, namespace, job, store, resource, lock) last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+                redis_lock_hot_holds and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+                or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+                or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                  max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                  and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                  unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+                ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+              ))[30s:30s]) > 1
+              and on (cluster, namespace, job, store, resource, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0
+              unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind=~"leader|cron"}
+              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
+            or
+            420 * group by (cluster, namespace, job, store, resource) (max_over_time(((
+                sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+                or
+                0 * sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m]))
+              )
+              /
+              (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) > 0)
+              and sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)[10m:30s]) > 0.5
+              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
             or
             400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
             or
-            390 * group by (cluster, namespace, job, store, resource) ((up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]))
-              or redis_lock_verdict and on (cluster, namespace, job) (up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])))
+            390 * group by (cluster, namespace, job, store, resource) ((up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]) unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m]))
+              or redis_lock_verdict and on (cluster, namespace, job) (up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]) unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])))
             or
             380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
             or
             375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
+            or
+            370 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
+            or
+            355 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_abandoned_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
+            or
+            350 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_zombie_renewals_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
+            or
+            345 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
+            or
+            210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
+              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
+              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
+            or
+            110 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"})
+              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m))
+            or
+            100 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}))
           )
       - record: job:redis_lock_samples:sum
         expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
@@ -1802,7 +1984,15 @@ groups:
       - record: resource:redis_lock_hot_busy_ratio:avg1h
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_busy_ratio[1h:1m]))
+            sum_over_time(clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            ), 1)[1h:1m])
           )
           / on (cluster, namespace, job, store) group_left ()
           (count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m]) > 0)

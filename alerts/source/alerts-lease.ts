@@ -5,15 +5,13 @@ import {
   counted,
   duration,
   increases,
-  indent,
   lasting,
   policy,
   quantile,
   RESOURCE,
   RESOURCE_AT,
-  rates,
   ratio,
-  troubled,
+  sampledKeys,
 } from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
@@ -94,6 +92,8 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
 /** Four signs of one fault, each a rule of its own: their values mean different things. */
 function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow } = durations;
+  const hanging = (reasons: string) =>
+    `${sampledKeys(lasting(`troubled_keys{reason=~"${reasons}"}`, durations.bridge, job), durations.bridge)} > 0`;
   const noLeader = `unless\n${policy('kind="leader"', policyWindow)}`;
   const common = {
     ...STATE,
@@ -122,7 +122,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
     {
       ...common,
       labels: { sign: 'oldest_hold' },
-      expr: `${troubled('stuck|overdue', durations.bridge, job)}\n${noLeader}\nor\n${troubled('left_over', durations.bridge, job)}`,
+      expr: `${hanging('stuck|overdue')}\n${noLeader}\nor\n${hanging('left_over')}`,
       pending: durations.troubleFor,
       keep: durations.troubleKeep,
       says: 'a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.',
@@ -141,25 +141,24 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
 /** The rise in the number of hanging locks, where some hung before. */
 function furtherHangs({ bridge, troubleKeep }: Thresholds['durations'], job: string): string {
   const gauge = 'troubled_keys{reason=~"stuck|overdue|left_over"}';
-  const sum = (locks: string) => `sum by (${RESOURCE_AT}) (\n  ${indent(locks)}\n)`;
-  const before = `redis_lock_${gauge} offset ${duration(troubleKeep)}`;
-  return `max by (${RESOURCE}) (\n  ${indent(`${sum(lasting(gauge, bridge, job))}\n-\n${sum(before)}`)}\n) > 0`;
+  const before = sampledKeys(`redis_lock_${gauge} offset ${duration(troubleKeep)}`, troubleKeep + bridge);
+  return `${sampledKeys(lasting(gauge, bridge, job), bridge)}\n-\n${before} > 0`;
 }
 
 function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {
   const window = durations.ticketWindow;
-  const failed = rates('renewal_failures_total', window);
-  const renewed = rates('renewals_total', window);
+  // The exporter beside sidecars counts their failures again, but not their renewals.
+  const failures = `increase(redis_lock_renewal_failures_total[${duration(window)}])`;
+  const failed = `sum by (${RESOURCE}) (${failures} and on (${RESOURCE_AT}) increase(redis_lock_renewals_total[${duration(window)}]))`;
   // Both are born together, with the first renewal of a resource.
-  const tries = `(${renewed} + ${failed})`;
-  const enough = `(${increases('renewals_total', window)} + ${increases('renewal_failures_total', window)})`;
+  const tries = `(${increases('renewals_total', window)} + ${failed})`;
   return {
     ...STATE,
     name: 'RenewalFailures',
     needs: 'trace',
     subject: 'renewal',
     severity: 'warning',
-    expr: `${ratio(failed, tries)} > ${limits.renewalFailures}\nand\n${enough} >= ${floors.renewals}`,
+    expr: `${ratio(failed, tries)} > ${limits.renewalFailures}\nand\n${tries} >= ${floors.renewals}`,
     pending: durations.renewalFailuresFor,
     summary: 'Many renewals of a Redis lock fail',
     says: '{{ $value | humanizePercentage }} of the renewals failed or found the lock gone; each one brings a live hold closer to its end.',

@@ -8,6 +8,7 @@ import {
   RESOURCE,
   SINGLE_LOSSES,
   STORE,
+  sidecarsFirst,
 } from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
@@ -66,7 +67,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'trace',
       severity: 'critical',
       keep: eventPageKeep,
-      expr: happened(SINGLE_LOSSES),
+      expr: `sum by (${RESOURCE}) (\n  ${indent(sidecarsFirst(SINGLE_LOSSES, eventWindow, durations.sidecarWait))}\n) > 0`,
       ...LOSS_TEXTS,
       seenBy: 'redis_lock_lost_total',
     },

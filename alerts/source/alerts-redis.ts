@@ -1,6 +1,8 @@
+import { hotTotal, unfiltered } from '../../exporter/model/across-exporters.js';
 import { INTENDED, LOSS_ALERTS, OBSTACLES } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
+  besideSidecars,
   bridged,
   duration,
   increases,
@@ -13,6 +15,7 @@ import {
   ratio,
   SINGLE_LOSSES,
   STORE,
+  sidecarsFirst,
 } from './promql.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
@@ -315,8 +318,12 @@ function listed(policyWindow: number): string {
 }
 
 function overruns(window: number, policyWindow: number): string {
+  return ofListedMutexes(`increase(redis_lock_overruns_total[${duration(window)}])`, policyWindow);
+}
+
+function ofListedMutexes(counts: string, policyWindow: number): string {
   return [
-    `max by (${RESOURCE}) (increase(redis_lock_overruns_total[${duration(window)}])) > 0`,
+    `max by (${RESOURCE}) (${counts}) > 0`,
     `and\n${listed(policyWindow)}`,
     `and\n${policy(`kind="${LOSS_ALERTS.RedisLockOverrun.listedAs}"`, policyWindow)}`,
   ].join('\n');
@@ -327,7 +334,8 @@ function overruns(window: number, policyWindow: number): string {
  * not begin while RedisLockLost fires. Two inhibitions would mute both alerts when they arrive together.
  */
 function overrun({ durations }: Thresholds): AlertSpec {
-  const { eventWindow, eventPageKeep, policyWindow } = durations;
+  const { eventWindow, eventPageKeep, policyWindow, sidecarWait } = durations;
+  const counts = sidecarsFirst('overruns_total', eventWindow, sidecarWait);
   return {
     name: 'Overrun',
     needs: 'watch',
@@ -335,7 +343,7 @@ function overrun({ durations }: Thresholds): AlertSpec {
     subject: 'foreign',
     signal: 'event',
     scope: 'resource',
-    expr: `${overruns(eventWindow, policyWindow)}\nunless\n${increases(SINGLE_LOSSES, eventWindow + eventPageKeep)} > 0`,
+    expr: `${ofListedMutexes(counts, policyWindow)}\nunless\n${increases(SINGLE_LOSSES, eventWindow + eventPageKeep)} > 0`,
     keep: durations.overrunKeep,
     ...LOSS_TEXTS,
   };
@@ -354,7 +362,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
     // A lock that was never seen released may be meant to expire, so its policy has to ask for the ticket.
     `unless\non (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
   ].join('\n');
-  const toldApart = `on (${RESOURCE}) (${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)})`;
+  const toldApart = `on (${RESOURCE}) (${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)} or ${besideSidecars(eventWindow)})`;
   const ticket = [
     `${expired}\nand\n${toldApart}`,
     `unless\n${increases(LOSSES, eventWindow)} > 0`,
@@ -389,8 +397,13 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
 
 function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { bridge, policyWindow } = durations;
-  const perLock = (gauge: string) => `sum by (${RESOURCE}, lock) (${bridged(gauge, bridge)})`;
-  const attempts = `sum by (${RESOURCE}) (${bridged('hot_attempts', bridge)})`;
+  // Bridged after the sum, because each pod's busiest minute may be another one.
+  const perLock = (gauge: 'hot_busy_ratio' | 'hot_attempts', more: { isMeasuredOnly?: true } = {}) => {
+    const total = hotTotal(gauge, { by: `${RESOURCE}, lock`, select: unfiltered, ...more });
+    return `max_over_time(${total}[${duration(bridge)}:${duration(bridge / 4)}])`;
+  };
+  const attemptsPerLock = perLock('hot_attempts', { isMeasuredOnly: true });
+  const attempts = `sum by (${RESOURCE}) (${attemptsPerLock})`;
   const common = { subject: 'hot', signal: 'state', scope: 'resource' } as const;
   return [
     {
@@ -399,7 +412,7 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       needs: 'client',
       severity: 'warning',
       // A watched lock has no attempts. It may be the lock of one long job, for which nobody waits.
-      expr: `${perLock('hot_busy_ratio')} > ${limits.hotLockBusy}\nand\n${perLock('hot_attempts')}\nunless\n${policy('kind="leader"', policyWindow)}`,
+      expr: `clamp_max(${perLock('hot_busy_ratio')}, 1) > ${limits.hotLockBusy}\nand\n${attemptsPerLock}\nunless\n${policy('kind="leader"', policyWindow)}`,
       pending: durations.hotLockSaturatedFor,
       summary: 'One Redis lock is held nearly all the time',
       says: 'lock {{ $labels.lock }} is held {{ $value | humanizePercentage }} of the time. Waits grow without bound as this comes near 100%.',
@@ -410,9 +423,9 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       needs: 'client',
       severity: 'info',
       expr: [
-        `max by (${RESOURCE}) (${perLock('hot_attempts')})\n/\n(${attempts} > 0) > ${limits.hotLockSkew}`,
+        `max by (${RESOURCE}) (${attemptsPerLock})\n/\n(${attempts} > 0) > ${limits.hotLockSkew}`,
         'and',
-        `count by (${RESOURCE}) (${perLock('hot_attempts')}) >= ${floors.hotLocks}`,
+        `count by (${RESOURCE}) (${attemptsPerLock}) >= ${floors.hotLocks}`,
         'and',
         `${attempts} >= ${floors.hotAttempts}`,
         'unless',

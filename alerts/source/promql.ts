@@ -1,3 +1,4 @@
+import { indent, keysOnce, PARTIAL } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 
 /** Labels that every aggregation keeps, so that routing and inhibition go on matching. */
@@ -56,6 +57,23 @@ export function increasesOnce(counter: string, window: number): string {
   return `${sumOf('and')}\n>\n${sumOf('unless')}\nor\n${sumOf('unless')}\nor\n${sumOf('and')}`;
 }
 
+/** The exporters that read a resource in Redis while its lock clients report to others: to sidecars or shards. */
+export function besideSidecars(window: number): string {
+  const clients = bridged('resource_source_info{source="client"}', window);
+  return `(${bridged('resource_info', window)} and on (${RESOURCE}) ${clients} unless on (${RESOURCE_AT}) ${clients})`;
+}
+
+/**
+ * The increase of each series of a counter of losses. That of an exporter beside sidecars counts only after `wait`, so
+ * that a sidecar's count comes first and the page names its pod.
+ */
+export function sidecarsFirst(counter: string, window: number, wait: number): string {
+  const counts = `redis_lock_${counter}[${duration(window)}]`;
+  const isOld = `increase(${counts} offset ${duration(wait)}) > 0`;
+  const waiting = `${besideSidecars(window)}\nunless on (${RESOURCE_AT}) ${isOld}`;
+  return `increase(${counts})\nunless on (${RESOURCE_AT}) (\n  ${indent(waiting)}\n)`;
+}
+
 /** As `increases`, per second. */
 export function rates(counter: string, window: number, by = RESOURCE): string {
   return `sum by (${by}) (rate(redis_lock_${counter}[${duration(window)}]))`;
@@ -76,6 +94,12 @@ export function lasting(gauge: string, bridge: number, job: string): string {
 export function troubled(reasons: string, bridge: number, job: string): string {
   const locks = lasting(`troubled_keys{reason=~"${reasons}"}`, bridge, job);
   return `max by (${RESOURCE}) (\n  ${indent(locks)}\n) > 0`;
+}
+
+/** The keys of each resource that a gauge counts, over all its reasons and exporters. */
+export function sampledKeys(gauge: string, window: number): string {
+  const keys = `sum by (${RESOURCE_AT}) (\n  ${indent(gauge)}\n)`;
+  return keysOnce(keys, RESOURCE, `last_over_time(${PARTIAL}[${duration(window)}])`);
 }
 
 /**
@@ -106,7 +130,4 @@ export function policyInfo(labels: string, window: number): string {
   return `last_over_time(redis_lock_resource_info{${labels}}[${duration(window)}])`;
 }
 
-/** All lines but the first, two spaces further right. */
-export function indent(text: string): string {
-  return text.replaceAll('\n', '\n  ');
-}
+export { indent };

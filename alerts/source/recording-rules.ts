@@ -1,22 +1,35 @@
 import {
+  HOT_BUSY_RULE,
+  hotTotal,
+  settled,
+  UNREPORTED_RULE,
+  unfiltered,
+} from '../../exporter/model/across-exporters.js';
+import {
   counted,
   duration,
   EXPORTERS_ONLY,
   increases,
   increasesOnce,
+  indent,
   JOB,
   orZero,
   quantile,
   RESOURCE,
+  RESOURCE_AT,
   rates,
   STORE,
 } from './promql.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
+import { THRESHOLDS } from './thresholds.js';
 import { verdictRule } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
 const HOUR = 60 * 60;
 const HOURS_A_DAY = 24;
+const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
+/** Readers share a lock, so their times can add up to more than the whole. */
+const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 
 /** Rules for dashboards, in one group: what many panels ask for, worked out once. No alert depends on them. */
 export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
@@ -24,6 +37,7 @@ export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
     ...failureRules(),
     ...eventRules(),
     ...leaseRules(),
+    ...hotRules(),
     verdictRule(job),
     {
       record: 'job:redis_lock_samples:sum',
@@ -65,6 +79,7 @@ function eventRules(): RecordingRule[] {
   });
   return [
     increase('lost'),
+    { record: UNREPORTED_RULE, expr: unreportedLosses() },
     increase('overlaps'),
     increase('release_not_owned'),
     {
@@ -72,6 +87,23 @@ function eventRules(): RecordingRule[] {
       expr: rates('acquire_total', PAGE_WINDOW),
     },
   ];
+}
+
+/** The window of the reports is wider, because a client may report the same loss sooner or later. */
+function unreportedLosses(): string {
+  const { eventWindow, sidecarWait } = THRESHOLDS.durations;
+  const wider = duration(2 * eventWindow);
+  const clients = `on (${RESOURCE_AT}) last_over_time(redis_lock_resource_source_info{source="client"}[${wider}])`;
+  const seen = (counter: string) =>
+    `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(sidecarWait)}))`;
+  const reported = `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`;
+  // An overrun is another proof of the same loss, so the larger count is taken. Its label only keeps the two apart.
+  const counts = [
+    reported,
+    `sum by (${RESOURCE_AT}) (${seen('lost_total')} unless ${clients})`,
+    `label_replace(${seen('overruns_total')}, "proof", "overrun", "", "")`,
+  ];
+  return `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor\n'))}\n)\n-\n${reported}`;
 }
 
 function leaseRules(): RecordingRule[] {
@@ -90,6 +122,13 @@ function leaseRules(): RecordingRule[] {
     { record: 'resource:redis_lock_renewals_per_hold:mean5m', expr: mean('renewals_per_hold') },
     // Seconds held per second: of a resource with one lock its busy share, else the mean number of locks held.
     { record: 'resource:redis_lock_busy:share_rate5m', expr: rates('hold_seconds_sum', PAGE_WINDOW) },
+  ];
+}
+
+function hotRules(): RecordingRule[] {
+  return [
+    { record: HOT_BUSY_RULE, expr: settled(BUSY) },
+    { record: 'resource_lock:redis_lock_hot_attempts:sum', expr: settled(hotTotal('hot_attempts', LOCKS)) },
   ];
 }
 
@@ -138,8 +177,8 @@ function peakHours(hour: number, day: string): RecordingRule[] {
   ];
   // A lock has a series only while it is hot, so its other minutes count as idle.
   const minutes = `[${duration(hour)}:${duration(hour / 60)}]`;
-  const held = `sum by (${RESOURCE}, lock) (sum_over_time(redis_lock_hot_busy_ratio${minutes}))`;
+  const held = `sum_over_time(${BUSY}${minutes})`;
   const monitored = `count_over_time(group by (${STORE}) (redis_lock_store_info)${minutes})`;
-  const busyLock = `max by (${RESOURCE}) (\n  ${held}\n)\n/ on (${STORE}) group_left ()\n(${monitored} > 0)`;
+  const busyLock = `max by (${RESOURCE}) (\n  ${indent(held)}\n)\n/ on (${STORE}) group_left ()\n(${monitored} > 0)`;
   return [...peak('busy', rates('hold_seconds_sum', hour)), ...peak('hot_busy_ratio', busyLock)];
 }

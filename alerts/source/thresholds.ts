@@ -27,6 +27,8 @@ export const THRESHOLDS = {
     evaluation: 5,
     /** Increments of event alerts. Longer than a scrape outage of ten minutes, so that a loss within it is seen after it. */
     eventWindow: 15 * MINUTE,
+    /** A loss that only the exporter beside sidecars has counted pages this much later: a new sidecar's first minute, and a scrape. */
+    sidecarWait: 75,
     /** At least the window, so that two of them within half an hour are one alert, not two. */
     eventKeep: 15 * MINUTE,
     /**

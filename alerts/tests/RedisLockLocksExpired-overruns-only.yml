@@ -182,6 +182,27 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
             value: 1
+  - name: "fires: its clients report to sidecars"
+    interval: 1m
+    input_series:
+      - series: redis_lock_observed_unreported_expired_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 0x69 3x80
+      - series: redis_lock_resource_listed{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLocksExpired", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="warning", signal="event", subject="foreign", page="false"}
+            value: 1
   - name: "fires: the application reports its losses"
     interval: 1m
     input_series:

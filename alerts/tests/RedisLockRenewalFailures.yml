@@ -162,6 +162,47 @@ tests:
       - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
         eval_time: 149m
         exp_samples: []
+  - name: "silent: 4 % in a pod, which the trace counts again"
+    interval: 1m
+    input_series:
+      - series: redis_lock_renewals_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", pod="shop-1"}
+        values: 0+100x69 6996+96x79 14680
+      - series: redis_lock_renewal_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="connection", pod="shop-1"}
+        values: 0x69 4+4x79 320
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_renewal_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="connection"}
+        values: 0x69 4+4x79 320
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockRenewalFailures", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: all of 19 renewals in the window"
     interval: 1m
     input_series:

@@ -9,7 +9,7 @@ tests:
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
-      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x70 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150
@@ -104,6 +104,27 @@ tests:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 74m
         exp_samples: []
+  - name: "fires: in another pod"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="overdue", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", reason="stuck", pod="shop-2"}
+        values: _x70 1x29 stale _x50
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", mode="held", pod="shop-2"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", source="client", pod="shop-2"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", severity="warning", page="false", subject="renewal", signal="state", sign="further_hold"}
+            value: 1
   - name: "fires: beside a lock that lacks an expiry"
     interval: 1m
     input_series:
@@ -139,7 +160,7 @@ tests:
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
-      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x70 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150
@@ -156,7 +177,7 @@ tests:
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x68 stale 1x80
-      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x69 stale 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x68 stale 1x80
@@ -171,7 +192,7 @@ tests:
     input_series:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x68 stale 1x80
-      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x69 stale 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x68 stale 1x80
@@ -186,7 +207,7 @@ tests:
     input_series:
       - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
         values: 1x150
-      - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
+      - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="left_over"}
         values: _x70 1x29 stale _x50
       - series: up{namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150
@@ -204,6 +225,47 @@ tests:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x89 1 stale _x60
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a sidecar shows the hang that the exporter beside Redis has shown"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="overdue"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="overdue", pod="shop-1"}
+        values: _x89 1x61
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# A hold is beyond the limit of its resource, and still is a minute later.
+# A hold is beyond the limit of its resource, and still is a minute later. Its sidecar shows it too.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -10,6 +10,16 @@ tests:
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x70 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="stuck", pod="shop-1"}
+        values: _x70 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
         values: 1x150
     alert_rule_test:
       - eval_time: 68m
@@ -105,6 +115,16 @@ tests:
         values: _x70 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="stuck", pod="shop-1"}
+        values: _x70 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
@@ -120,6 +140,16 @@ tests:
         values: _x69 stale 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x68 stale 1x80
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="stuck", pod="shop-1"}
+        values: _x69 stale 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", pod="shop-1"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x68 stale 1x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
         eval_time: 71m
@@ -133,6 +163,16 @@ tests:
         values: _x69 stale 1x29 stale _x50
       - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
         values: 1x68 stale 1x80
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="stuck", pod="shop-1"}
+        values: _x69 stale 1x29 stale _x50
+      - series: up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", pod="shop-1"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x68 stale 1x80
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x68 stale 1x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}
         eval_time: 71m
@@ -145,6 +185,16 @@ tests:
       - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="stuck"}
         values: _x70 1x29 stale _x50
       - series: up{namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="stuck", pod="shop-1"}
+        values: _x70 1x29 stale _x50
+      - series: up{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing"}

@@ -1,6 +1,7 @@
-import { attempts, busyNow, NAMED } from './common-queries.js';
+import { attempts, NAMED } from './common-queries.js';
 import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
+import { busiest, HOT, HOT_STEP, LOWER_BOUND } from './hot-locks.js';
 import { NOTHING } from './meaning.js';
 import { counts, family, recorded, sums } from './metrics.js';
 import type { Section } from './panel-source.js';
@@ -22,14 +23,14 @@ export function busyLocks(): Section {
       timeseries({
         ...graph,
         title: 'Busy share of the hottest lock, at least',
-        description:
-          'Good: below 70 %. Share of each minute in which the hottest lock of a resource was held; 0 while it is not among the ten hottest. Near 100 % it is a queue: split the lock, or shorten the work.',
+        description: `Good: below 70 %. Share of each minute in which the hottest lock of a resource was held; 0 while it is not among the ten hottest. Near 100 % it is a queue: split the lock, or shorten the work. ${LOWER_BOUND}`,
         unit: 'percentunit',
         softMax: 1,
         steps: BUSY,
         byMean: true,
+        minStep: HOT_STEP,
         queries: [
-          { legend: NAMED, expr: anyOf(busyNow(), `0 * ${maxBy(BY_RESOURCE, mutexes)}`), due: 'minutes' },
+          { legend: NAMED, expr: anyOf(busiest(), `0 * ${maxBy(BY_RESOURCE, mutexes)}`), due: 'minutes' },
         ],
       }),
       timeseries({
@@ -70,6 +71,7 @@ export function busyLocks(): Section {
         title: 'Skew of the whole store',
         description:
           'Good: below 60 % with five resources or more. Share of a store’s acquires that go to its busiest resource or, of its ten hottest locks, to the hottest: the one to split first.',
+        minStep: HOT_STEP,
         unit: 'percentunit',
         softMax: 1,
         queries: [
@@ -79,7 +81,7 @@ export function busyLocks(): Section {
           },
           {
             legend: '{{store}} hottest lock',
-            expr: `${maxBy(['store'], family('hot_attempts'))} / (${sumBy(['store'], family('hot_attempts'))} > 0)`,
+            expr: `${maxBy(['store'], HOT.attempts)} / (${sumBy(['store'], HOT.attempts)} > 0)`,
             due: 'minutes',
           },
         ],

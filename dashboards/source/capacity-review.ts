@@ -1,3 +1,4 @@
+import { HOT_BUSY_RULE, meanRecordedBusy } from '../../exporter/model/across-exporters.js';
 import { busyLocks, growing, lastDays } from './capacity-history.js';
 import {
   anyOf,
@@ -8,6 +9,7 @@ import {
   quantileShown,
   sumBy,
 } from './expressions.js';
+import { LOWER_BOUND, ofEachLock } from './hot-locks.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
 import { counts, type FamilyName, family, lookup, recorded } from './metrics.js';
@@ -16,9 +18,7 @@ import { FROM_BUCKETS } from './quantile-panel.js';
 import { stat } from './stat-panel.js';
 import { BUSY, LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
-import { everMutexesOfTeam, everOfTeam, mutexesOfTeam } from './teams.js';
-
-const BY_LOCK = [...BY_RESOURCE, 'lock'] as const;
+import { everMutexesOfTeam, everOfTeam } from './teams.js';
 
 /** Fewer holds than this say little about their 99th percentile. */
 const ENOUGH: Steps = [[1000, 'plain']];
@@ -44,7 +44,7 @@ export function capacityReview(): DashboardSource {
 /**
  * The share of the monitored time in which the busiest lock was held. A lock has a series only while it is hot, so its
  * sum is divided by all scrapes of its exporter. Exporters add up by the time that each ran, which is right both for
- * sidecars and for one that replaced another.
+ * sidecars and for one that replaced another. Only the recording rule has the last minute of each pod.
  */
 function busy(by: readonly string[]): string {
   const store = lookup('store_info');
@@ -58,7 +58,11 @@ function busy(by: readonly string[]): string {
     `* on (${exporter.join(', ')}) group_left () ${steps(exporter)}`,
     `/ on (${place.join(', ')}) group_left () (${steps(place)} > 0)`,
   ].join('\n');
-  return `clamp_max(${maxBy(by, everMutexesOfTeam(sumBy([...ONE_RESOURCE, 'lock'], share)))}, 1)`;
+  const each = anyOf(
+    sumBy([...ONE_RESOURCE, 'lock'], share),
+    meanRecordedBusy(recorded(HOT_BUSY_RULE), '$__range'),
+  );
+  return `clamp_max(${maxBy(by, everMutexesOfTeam(`(${each})`))}, 1)`;
 }
 
 function acquires(by: readonly string[], offset = ''): string {
@@ -78,7 +82,7 @@ function numbers(): PanelSource[] {
       ...tile,
       title: 'Busiest lock',
       description:
-        'Good: below 70 %. Share of the time shown in which the busiest single lock was held. Leaders and throttles are left out. At 80 % a caller waits for four holds on average.',
+        'Good: below 70 %. Share of the time shown in which the busiest single lock was held: a lower bound, because a lock counts only while it is among an exporter’s ten hottest. Leaders and throttles are left out. At 80 % a caller waits for four holds on average.',
       unit: 'percentunit',
       decimals: 0,
       steps: BUSY,
@@ -127,7 +131,7 @@ function headroom(): PanelSource {
   return table({
     title: 'Headroom and growth by resource',
     description:
-      'Good: more headroom than growth. Busy is the share of the time shown in which the resource’s busiest lock was held. Headroom is what it left in its busiest full hour, or on average if that is less; with 30 % left, 1.4 × more is all there is. “–”: a leader, or none of its locks was among the ten hottest. Growth compares the last seven days with the seven before, whatever time is shown.',
+      'Good: more headroom than growth. Busy is the share of the time shown in which the resource’s busiest lock was held, at least. Headroom is what it left in its busiest full hour, or on average if that is less; with 30 % left, 1.4 × more is all there is. “–”: a leader, or none of its locks was among the ten hottest. Growth compares the last seven days with the seven before, whatever time is shown.',
     noData: NOTHING.traffic,
     width: 24,
     height: 7,
@@ -165,8 +169,7 @@ function headroom(): PanelSource {
 function hotLocks(): PanelSource {
   return table({
     title: 'Hot locks of the last minute',
-    description:
-      'Good: busy below 70 %. The busiest single locks of the last minute by their id, which leads to the key in the web UI. Near 100 % more callers only wait longer: split the key, or shorten the work under it.',
+    description: `Good: busy below 70 %. The busiest single locks of the last minute by their id, which leads to the key in the web UI. Near 100 % more callers only wait longer: split the key, or shorten the work under it. ${LOWER_BOUND}`,
     noData: 'None yet: there are some after a full minute of traffic',
     width: 13,
     rows: ['resource', 'store', 'lock'],
@@ -178,27 +181,27 @@ function hotLocks(): PanelSource {
         unit: 'percentunit',
         decimals: 0,
         steps: BUSY,
-        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_busy_ratio'))),
+        expr: ofEachLock('busy'),
         due: 'minutes',
       },
       {
         title: 'Holds',
         unit: 'locale',
         decimals: 0,
-        expr: sumBy(BY_LOCK, mutexesOfTeam(family('hot_holds'))),
+        expr: ofEachLock('holds'),
         due: 'minutes',
       },
       {
         title: 'Refused',
         unit: 'percentunit',
         decimals: 0,
-        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_contended_ratio'))),
+        expr: ofEachLock('refused'),
         due: 'minutes',
       },
       {
         title: 'Mean hold',
         unit: 's',
-        expr: maxBy(BY_LOCK, mutexesOfTeam(family('hot_hold_seconds'))),
+        expr: ofEachLock('meanHold'),
         due: 'minutes',
       },
     ],

@@ -51,9 +51,3 @@ export function renewalsPerMinute(): string {
 export function waiters(): string {
   return sumBy(BY_RESOURCE, mutexesOfTeam(maxBy(ONE_RESOURCE, family('waiters'))));
 }
-
-/** The busy share of each resource's hottest lock. Exporters add up, because each knows the holds of its own clients. */
-export function busyNow(): string {
-  const each = sumBy([...ONE_RESOURCE, 'lock'], family('hot_busy_ratio'));
-  return `clamp_max(${maxBy(BY_RESOURCE, mutexesOfTeam(each))}, 1)`;
-}

@@ -1,3 +1,4 @@
+import { UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 import { anyOf, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup } from './metrics.js';
@@ -6,6 +7,10 @@ import { family, lookup } from './metrics.js';
 export type Period = 'shown' | 'bar';
 
 const AT_TARGET = [...ONE_RESOURCE, 'instance'];
+const REPORTS = lookup('resource_source_info', 'source=~"client|application"');
+const REPORTERS = `on (instance, store, resource) last_over_time(${REPORTS}[$__range] @ end())`;
+/** Resources whose clients have reported every loss. Redis shows the same losses later, and they would be further bars. */
+const ALL_REPORTED = `on (${ONE_RESOURCE.join(', ')}) ${UNREPORTED_RULE} + max_over_time(${UNREPORTED_RULE}[$__range] @ end()) == 0`;
 
 /**
  * The whole number of events in each series. A rate would spread one event over several bars, so a bar is the counter's
@@ -24,19 +29,26 @@ export function events(name: CountName, period: Period): string {
  * exporter that reads Redis sees the same events again, so the larger number is taken.
  */
 export function counted(name: CountName, period: Period): string {
-  return maxBy(ONE_RESOURCE, anyOf(...views(name, period)));
+  return once(events(name, period), period);
 }
 
-function views(name: CountName, period: Period): string[] {
-  const each = events(name, period);
-  const reports = lookup('resource_source_info', 'source=~"client|application"');
-  const reporters = `on (instance, store, resource) last_over_time(${reports}[$__range] @ end())`;
+/** @param proofs further counts of the same events by an exporter that reads Redis */
+function once(each: string, period: Period, ...proofs: string[]): string {
+  const reported = sumBy(ONE_RESOURCE, `${each}\nand ${REPORTERS}`);
+  if (period === 'bar')
+    return maxBy(
+      ONE_RESOURCE,
+      anyOf(reported, `(${anyOf(sumBy(AT_TARGET, each), ...proofs)})\nunless ${ALL_REPORTED}`),
+    );
   // Over a long time, exporters may have replaced each other. The label `job` only keeps the two sums apart.
-  const seen =
-    period === 'shown'
-      ? sumBy([...ONE_RESOURCE, 'job'], `${each}\nunless ${reporters}`)
-      : sumBy(AT_TARGET, each);
-  return [sumBy(ONE_RESOURCE, `${each}\nand ${reporters}`), seen];
+  const seen = sumBy([...ONE_RESOURCE, 'job'], `${each}\nunless ${REPORTERS}`);
+  return maxBy(ONE_RESOURCE, anyOf(reported, seen, ...proofs));
+}
+
+/** Leaves out the series of an exporter beside sidecars that only repeats their losses. */
+export function withoutRepeats(series: string): string {
+  const repeating = `${lookup('resource_info')} unless ${REPORTERS}\n  and ${ALL_REPORTED}`;
+  return `${series}\nunless on (${AT_TARGET.join(', ')}) (\n  ${repeating}\n)`;
 }
 
 /** The unlocks that returned 0 by a bug, by resource and cause. Every exporter that traces sees the same ones. */
@@ -46,7 +58,7 @@ export function unmatched(period: Period): string {
 
 /** The lost locks of each resource. As in the web UI, an overrun is another proof of the same loss. */
 export function lost(period: Period): string {
-  return maxBy(ONE_RESOURCE, anyOf(...views('lost', period), events('overruns', period)));
+  return once(events('lost', period), period, events('overruns', period));
 }
 
 /** Keeps the counts above 0, and shows 0 only where a source would see a loss now. */

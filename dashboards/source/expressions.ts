@@ -1,3 +1,4 @@
+import { keysOnce } from '../../exporter/model/across-exporters.js';
 import { buckets, type FamilyName, largestBucket } from './metrics.js';
 
 /** Labels that one line of a graph is about. */
@@ -64,6 +65,11 @@ export function groupBy(by: By, expression: string): string {
  */
 export function sampledOnce(selector: string): string {
   return maxBy(['cluster', 'namespace', 'job', ...BY_RESOURCE], selector);
+}
+
+/** As {@link sampledOnce} for a number of keys, of which each sidecar samples its own. */
+export function sampledKeys(selector: string, ...labels: string[]): string {
+  return keysOnce(selector, [...ONE_RESOURCE, ...labels].join(', '));
 }
 
 /**

@@ -10,6 +10,8 @@ interface GraphWords extends WithQueries {
   readonly bars?: boolean;
   /** Time between two bars: `1d`. Default: as many as stay legible. */
   readonly barEvery?: string;
+  /** Least time between two points of a line. */
+  readonly minStep?: string;
   /** The axis extends at least to this value, so that a small value does not look large. */
   readonly softMax?: number;
   /** Always shows this much time, whatever is chosen at the top: `90d`. */
@@ -37,6 +39,7 @@ export function timeseries(words: GraphWords): PanelSource {
   const isFilled = words.stacked || words.bars;
   // Grafana's axis ends at 100 when all bars are 0.
   const softMax = words.softMax ?? (words.bars ? 4 : undefined);
+  const interval = words.barEvery ?? words.minStep;
   return {
     width: words.width,
     height: words.height ?? 8,
@@ -46,7 +49,7 @@ export function timeseries(words: GraphWords): PanelSource {
       type: 'timeseries',
       ...(words.timeFrom === undefined ? {} : { timeFrom: words.timeFrom }),
       ...(words.bars ? { maxDataPoints: words.barEvery ? 1000 : BARS } : {}),
-      ...(words.barEvery === undefined ? {} : { interval: words.barEvery }),
+      ...(interval === undefined ? {} : { interval }),
       targets: targets(words.queries, { instant: false, format: 'time_series' }),
       options: {
         legend: {

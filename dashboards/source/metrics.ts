@@ -45,7 +45,7 @@ export function target(name: string, ...more: string[]): string {
 }
 
 /** A selector of a recording rule, which has no instance. A test holds the name against the rules. */
-export function recorded(name: `resource:${string}`, ...more: string[]): string {
+export function recorded(name: `resource${string}`, ...more: string[]): string {
   return `${name}{${[...matchersOf(['job', 'cluster', 'namespace', 'store', 'resource']), ...more].join(',')}}`;
 }
 

@@ -1,8 +1,20 @@
-import { attempts, busyNow, NAMED } from './common-queries.js';
+import { AT_EXPORTER, PARTIAL } from '../../exporter/model/across-exporters.js';
+import { attempts, NAMED } from './common-queries.js';
 import { lost, zeroIfMeasured } from './counts.js';
-import { anyOf, BY_RESOURCE, groupBy, maxBy, rate, sampledOnce, sumBy } from './expressions.js';
+import {
+  anyOf,
+  BY_RESOURCE,
+  groupBy,
+  maxBy,
+  ONE_RESOURCE,
+  rate,
+  sampledKeys,
+  sampledOnce,
+  sumBy,
+} from './expressions.js';
 import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
+import { busiest, HOT, HOT_STEP, LOWER_BOUND } from './hot-locks.js';
 import { SERIES_KEYS_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { type FamilyName, family } from './metrics.js';
@@ -110,19 +122,19 @@ function losses(): PanelSource {
 function busy(): PanelSource {
   return timeseries({
     title: 'The hottest lock',
-    description:
-      'Good: held below 70 % of each minute. From 80 %, with refused attempts or waiters, the lock is saturated: split it, or shorten the work. Leaders have no busy share.',
+    description: `Good: held below 70 % of each minute. From 80 %, with refused attempts or waiters, the lock is saturated: split it, or shorten the work. Leaders have no busy share. ${LOWER_BOUND}`,
     noData: 'Not among the ten hottest locks',
     unit: 'percentunit',
     width: 8,
     softMax: 1,
     steps: BUSY,
+    minStep: HOT_STEP,
     queries: [
-      { legend: `busy: ${NAMED}`, meaning: 'line', expr: busyNow(), due: 'minutes' },
+      { legend: `busy: ${NAMED}`, meaning: 'line', expr: busiest(), due: 'minutes' },
       {
         legend: 'attempts refused',
         meaning: 'otherLine',
-        expr: maxBy([], family('hot_contended_ratio')),
+        expr: maxBy([], HOT.refused),
         due: 'minutes',
       },
     ],
@@ -130,11 +142,18 @@ function busy(): PanelSource {
 }
 
 function ends(): PanelSource {
-  const seen = (name: FamilyName) => sumBy([], sampledOnce(rate(family(name))));
+  // A sidecar sees too few ends for a rate.
+  const seen = (name: FamilyName) =>
+    sumBy(
+      [],
+      sampledOnce(
+        `${rate(family(name))} unless on (${AT_EXPORTER}) last_over_time(${PARTIAL}[$__rate_interval])`,
+      ),
+    );
   return timeseries({
     title: 'How keys ended in Redis',
     description:
-      'Good: released, unless the keys are meant to expire. The expiries include the lost locks, and those of holders that were killed.',
+      'Good: released, unless the keys are meant to expire. The expiries include the lost locks, and those of holders that were killed. With sidecars, this needs the exporter beside Redis.',
     noData: NOTHING.keys,
     unit: 'ops',
     width: 8,
@@ -153,7 +172,12 @@ function sinceLastGrant(): PanelSource {
     noData: NOTHING.traffic,
     unit: 's',
     width: 8,
-    queries: [{ legend: 'time', expr: `time() - ${maxBy([], family('last_acquired_timestamp_seconds'))}` }],
+    queries: [
+      {
+        legend: 'time',
+        expr: `time() - ${maxBy([], `last_over_time(${family('last_acquired_timestamp_seconds')}[$__range])`)}`,
+      },
+    ],
   });
 }
 
@@ -181,7 +205,8 @@ function attemptsByOutcome(): PanelSource {
 }
 
 function keysAndWaiters(): PanelSource {
-  const sampled = (name: FamilyName) => sumBy([], sampledOnce(family(name)));
+  // Sidecars sample at different times, so two of them may count the same hot key.
+  const swept = maxBy(ONE_RESOURCE, `${family('keys')} unless on (${AT_EXPORTER}) ${PARTIAL}`);
   return timeseries({
     title: 'Held, stuck and waiting',
     decimals: 0,
@@ -195,13 +220,18 @@ function keysAndWaiters(): PanelSource {
       {
         legend: 'held',
         meaning: 'line',
-        expr: `${sampled('keys')}\nor 0 * group(${family('resource_source_info', 'source="sweep"')})`,
+        expr: `${sumBy([], anyOf(swept, sampledKeys(family('keys'))))}\nor 0 * group(${family('resource_source_info', 'source="sweep"')})`,
       },
-      { legend: 'waiting', meaning: 'otherLine', expr: sampled('waiters'), due: 'trouble' },
+      {
+        legend: 'waiting',
+        meaning: 'otherLine',
+        expr: sumBy([], sampledOnce(family('waiters'))),
+        due: 'trouble',
+      },
       {
         legend: '{{reason}}',
         meaning: 'warn',
-        expr: maxBy(['reason'], family('troubled_keys')),
+        expr: sumBy(['reason'], sampledKeys(family('troubled_keys'), 'reason')),
         due: 'trouble',
       },
     ],

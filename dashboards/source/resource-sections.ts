@@ -1,9 +1,10 @@
 import { attempts, NAMED } from './common-queries.js';
-import { events } from './counts.js';
+import { events, withoutRepeats } from './counts.js';
 import {
   BY_RESOURCE,
   increase,
   maxBy,
+  ONE_RESOURCE,
   perBar,
   quantile,
   rate,
@@ -71,20 +72,29 @@ export function holding(): Section {
       timeseries({
         title: 'Last hold ÷ lease',
         description:
-          'Good: below 80 %. The hold that was released last, for locks too rare for a quantile, such as a nightly job. The largest over the exporters.',
+          'Good: below 80 %. The hold that was released last, for locks too rare for a quantile, such as a nightly job. With several exporters, that of the one with the latest grant.',
         noData: NOTHING.traffic,
         unit: 'percentunit',
         width: 8,
         softMax: 1.2,
         steps: LEASE_USE,
-        queries: [{ legend: NAMED, expr: maxBy(BY_RESOURCE, family('last_hold_lease_ratio')) }],
+        queries: [{ legend: NAMED, expr: lastHold() }],
       }),
     ],
   };
 }
 
+/** The pod of a nightly job is gone by now, and an idle pod still shows an old hold. */
+function lastHold(): string {
+  const last = (name: FamilyName) => `last_over_time(${family(name)}[$__range])`;
+  const grants = `(${last('last_acquired_timestamp_seconds')} and ${last('last_hold_lease_ratio')})`;
+  const older = `${grants}\n< on (${ONE_RESOURCE.join(', ')}) group_left () ${maxBy(ONE_RESOURCE, grants)}`;
+  return maxBy(BY_RESOURCE, `${last('last_hold_lease_ratio')}\nunless ${older}`);
+}
+
 /** Whether leases are extended in time. */
 export function renewing(): Section {
+  const failures = family('renewal_failures_total');
   return {
     title: '$resource: how it is renewed',
     collapsed: true,
@@ -100,7 +110,7 @@ export function renewing(): Section {
         meanings: { 'failed: expired': 'warn' },
         queries: [
           { legend: 'renewed', meaning: 'line', expr: sumBy([], rate(family('renewals_total'))) },
-          { legend: 'failed: {{reason}}', expr: sumBy(['reason'], rate(family('renewal_failures_total'))) },
+          { legend: 'failed: {{reason}}', expr: sumBy(['reason'], withoutRepeats(rate(failures))) },
         ],
       }),
       timeseries({
@@ -139,7 +149,9 @@ export function ofClient(): Section {
           'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction.',
         noData: NOTHING.traffic,
         shades: 'bad',
-        queries: [{ legend: '{{detected_by}}', expr: sumBy(['detected_by'], events('lost', 'bar')) }],
+        queries: [
+          { legend: '{{detected_by}}', expr: sumBy(['detected_by'], withoutRepeats(events('lost', 'bar'))) },
+        ],
       }),
       timeseries({
         ...bars,

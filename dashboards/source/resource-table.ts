@@ -1,6 +1,7 @@
+import { settled } from '../../exporter/model/across-exporters.js';
 import { LEASE_USE as LEASE } from '../../exporter/model/counts.js';
 import { VERDICT_RULE } from '../../exporter/model/reasons.js';
-import { busyNow, failureRate, renewalsPerMinute, waiters } from './common-queries.js';
+import { failureRate, renewalsPerMinute, waiters } from './common-queries.js';
 import { counted, lost, unmatched, zeroIfMeasured } from './counts.js';
 import {
   anyOf,
@@ -11,6 +12,7 @@ import {
   quantileShown,
   sumBy,
 } from './expressions.js';
+import { busiest } from './hot-locks.js';
 import { KEYS_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { family } from './metrics.js';
@@ -28,7 +30,7 @@ export function resourceTable(): PanelSource {
   return table({
     title: 'Resources',
     description:
-      'Good: safe, and a loss pages. The most urgent first. Lost, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Busy is the share of the last minute in which the hottest lock was held. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
+      'Good: safe, and a loss pages. The most urgent first. Lost, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Busy is the share of the last minute in which the hottest lock was held, at least. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
     noData: NOTHING.locks,
     width: 24,
     height: 10,
@@ -71,7 +73,7 @@ function ofTimeShown(): Column[] {
 function ofNow(): Column[] {
   return [
     { title: 'Renewals', unit: 'opm', decimals: 0, expr: sumBy(BY_RESOURCE, ofTeam(renewalsPerMinute())) },
-    { ...SHARE, title: 'Busy', expr: busyNow(), due: 'minutes' },
+    { ...SHARE, title: 'Busy', expr: settled(busiest()), due: 'minutes' },
     { ...COUNT, title: 'Waiting', expr: waiters(), due: 'trouble' },
     {
       title: 'Oldest',

@@ -1,7 +1,7 @@
 import { LEVELS } from '../../exporter/model/reasons.js';
 import { waiters } from './common-queries.js';
 import { lost } from './counts.js';
-import { BY_RESOURCE, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { BY_RESOURCE, sampledKeys, sumBy } from './expressions.js';
 import { SERIES_LINK } from './links.js';
 import { family } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
@@ -81,7 +81,7 @@ export function countTiles(): PanelSource[] {
       description:
         'Good: none. Locks that are held far too long, left over, in a deadlock, or blocked by dead waiters. The web UI names their keys and holders.',
       steps: ANY('warn'),
-      queries: worst(sumBy(BY_RESOURCE, ofTeam(maxBy([...ONE_RESOURCE, 'reason'], hung)))),
+      queries: worst(sumBy(BY_RESOURCE, ofTeam(sampledKeys(hung, 'reason')))),
     }),
     stat({
       ...tile,

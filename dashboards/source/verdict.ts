@@ -1,17 +1,21 @@
+import { AT_EXPORTER, PARTIAL } from '../../exporter/model/across-exporters.js';
 import {
   LEVELS,
   LOCAL_REASONS,
   PROMETHEUS_REASONS,
   REASONS,
   type ReasonRow,
+  SHARE_REASONS,
   VERDICT_RULE,
 } from '../../exporter/model/reasons.js';
 import { anyOf, type By, groupBy, maxBy, ONE_RESOURCE } from './expressions.js';
 import { type Meaning, NOTHING, type Words } from './meaning.js';
-import { family, recorded } from './metrics.js';
+import { family, lookup, recorded } from './metrics.js';
 import { unlessOtherTeam } from './teams.js';
 
 const ROWS: readonly ReasonRow[] = [...Object.values(REASONS), ...Object.values(PROMETHEUS_REASONS)];
+
+const ON_RULE = 'on (cluster, namespace, job, store, resource)';
 
 export const NO_VERDICT = `Not known: ${NOTHING.exporter.toLowerCase()} for these filters`;
 
@@ -38,7 +42,7 @@ function meaningOf(rank: number): Meaning {
 
 /**
  * The rank of the most urgent reason. The gauge is fresher than the rule, and only the gauge can say "safe", so that
- * this answer ends with the exporter's last scrape.
+ * this answer ends with the exporter's last scrape. Where a sidecar has judged only its part, the rule decides.
  * @param by no labels for the verdict on everything, which includes reasons that name no resource
  */
 export function verdict(by: By): string {
@@ -47,9 +51,11 @@ export function verdict(by: By): string {
   const chosen = recorded(VERDICT_RULE, ...ofResources);
   const rule = by.length > 0 ? chosen : chosen.replace(/\$(store|resource)/g, '$&|');
   const withoutRule = `${family('verdict', ...ofResources)} unless on (cluster, namespace, job) ${VERDICT_RULE}`;
+  const ofParts = `(${lookup('verdict', `reason=~"${SHARE_REASONS}"`)} and on (${AT_EXPORTER}) ${PARTIAL} and ${ON_RULE} ${VERDICT_RULE})`;
   const reasons = anyOf(
-    family('verdict', ...ofResources, `reason!~"${LOCAL_REASONS}"`),
+    `${family('verdict', ...ofResources, `reason!~"${LOCAL_REASONS}"`)} unless ${ofParts}`,
     `${rule} >= ${LEVELS.risk}`,
+    `${chosen} and ${ON_RULE} ${ofParts}`,
     `${earlier.rank} * ${groupBy(ONE_RESOURCE, `max_over_time(${chosen}[$__range]) >= ${LEVELS.unsafe}`)}`,
     `${noRules.rank} * ${groupBy(ONE_RESOURCE, withoutRule)}`,
   );

@@ -112,5 +112,10 @@ export const LOCAL_REASONS = Object.entries<ReasonRow>(REASONS)
   .flatMap(([code, { isLocal }]) => (isLocal ? [code] : []))
   .join('|');
 
+/** Reasons that rest on a share of calls, of holds or of time. A sidecar has only a part, so the rule judges them again. */
+export const SHARE_REASONS = (
+  ['failing_calls', 'near_lease', 'safe_since_start'] satisfies ReasonCode[]
+).join('|');
+
 /** The recording rule with the most urgent reason of each resource, over all exporters. */
 export const VERDICT_RULE = 'resource:redis_lock_verdict:max';

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
 import { lockId } from '../../contract/lock-id.js';
+import { settled } from '../../exporter/model/across-exporters.js';
 import { alertLabels } from '../support/alert-desk.js';
 import { startStillExporter } from '../support/alert-exporter.js';
 import { AlertScript, series, withTimestamps } from '../support/alert-script.js';
@@ -81,7 +82,7 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   expect([windowComplete, attempts]).toEqual([true, HOT.reduce((sum, [, count]) => sum + count, 0)]);
   const script = await AlertScript.start(context, { page: exporter.page });
   const { desk, monitoring } = script;
-  await script.until(`count(redis_lock_hot_attempts) == ${HOT.length}`);
+  await script.until(`count(${settled('redis_lock_hot_attempts')}) == ${HOT.length}`);
 
   const ask = (expr: string) => monitoring.prometheus.query(expr);
   const askHot = (expr: string) => ask(substitute(expr, { ...SHORT_RUN, intervalMs: 10 }, { store: 'hot' }));

@@ -1,9 +1,11 @@
 import { AT_RESOURCE, AT_STORE, during, gauge, type Line, ONSET, TARGET, withGap } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
+import { atSidecar } from './sidecar-lines.js';
 
 const END = 100;
 const UP = gauge('up', TARGET, () => 1);
+const SWEEPS = gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1);
 const ON_GAUGES = { traffic: 'reads gauges; they show the state with and without traffic' };
 const TIMES = { notYet: ONSET, firesAt: ONSET + 1, stillAt: END + 2, goneAt: END + 5 };
 
@@ -43,8 +45,8 @@ const LONG_HOLD: Proof = {
   ...TIMES,
   alert: 'WatchdogRunaway',
   variant: 'oldest-hold',
-  why: 'A hold is beyond the limit of its resource, and still is a minute later.',
-  lines: [troubled('stuck'), UP],
+  why: 'A hold is beyond the limit of its resource, and still is a minute later. Its sidecar shows it too.',
+  lines: [troubled('stuck'), UP, SWEEPS, ...atSidecar(1, troubled('stuck'), UP)],
   labels: { severity: 'warning', page: 'false', subject: 'renewal', signal: 'state', sign: 'oldest_hold' },
   scope: 'resource',
   says: 'a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1.',
@@ -73,7 +75,7 @@ const FURTHER_HOLD: Proof = {
   alert: 'WatchdogRunaway',
   variant: 'further-hold',
   why: 'A second lock hangs while the ticket for the first is open.',
-  lines: [OLD_HANG, troubled('stuck'), UP],
+  lines: [OLD_HANG, troubled('left_over'), UP],
   notYet: ONSET,
   firesAt: ONSET + 1,
   stillAt: ONSET + 2,
@@ -82,12 +84,18 @@ const FURTHER_HOLD: Proof = {
   scope: 'resource',
   says: 'one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: 1.',
   alsoFires: {
+    'in another pod': [...atSidecar(1, OLD_HANG), ...atSidecar(2, troubled('stuck'))],
     'beside a lock that lacks an expiry': [OLD_HANG, OLD_ENDLESS, troubled('stuck')],
     ...unscraped(troubled('stuck'), ONSET + 1, withGap(OLD_HANG, ONSET + 1, 1)),
   },
   beside: { labels: LONG_HOLD.labels, says: LONG_HOLD.says },
   silent: {
     'the second hold ends within a minute': [OLD_HANG, later(troubled('stuck', 90)), UP],
+    'a sidecar shows the hang that the exporter beside Redis has shown': [
+      OLD_HANG,
+      SWEEPS,
+      ...atSidecar(1, later(OLD_HANG)),
+    ],
     'the first hang': [later(troubled('stuck'))],
     'a second exporter shows the same hang': [
       OLD_HANG,

@@ -1,9 +1,11 @@
-import { AT_RESOURCE, fault, gauge, type Line } from './lines.js';
+import { AT_RESOURCE, AT_STORE, during, fault, gauge, type Line } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { IS_GAUGE, WARNING } from './proofs-redis.js';
+import { atSidecar } from './sidecar-lines.js';
 
 const WANTED = gauge('redis_lock_hot_attempts', { ...AT_RESOURCE, lock: '0123456789abcdef' }, () => 50);
+const JUST_GRANTED = gauge('redis_lock_last_acquired_timestamp_seconds', AT_RESOURCE, (now) => 60 * now);
 
 /** Alerts on the locks with the most attempts. */
 export const HOT_LOCK_PROOFS: readonly Proof[] = [
@@ -16,7 +18,30 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
     labels: { ...WARNING, subject: 'hot', lock: '0123456789abcdef' },
     scope: 'resource',
     says: 'lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%.',
+    alsoFires: {
+      'two pods hold it 41 % each': [1, 2].flatMap((pod) => atSidecar(pod, busy(fault(0.1, 0.41)), WANTED)),
+      'a pod is replaced every minute': Array.from({ length: 5 }, (_, n) => replaced(n)).flat(),
+    },
     silent: {
+      'two pods hold it 45 % of every other minute': [0, 1].flatMap((pod) =>
+        atSidecar(
+          pod,
+          busy((now) => (now % 2 === pod ? 0.45 : 0)),
+          WANTED,
+        ),
+      ),
+      'exporters that know the whole lock replace each other': [0, 1].flatMap(inTurn),
+      'two pods hold it in turn, and take other locks meanwhile': [0, 1].flatMap((pod) =>
+        atSidecar(
+          pod,
+          during(
+            busy(() => 0.45),
+            (now) => now % 2 === pod,
+          ),
+          WANTED,
+          JUST_GRANTED,
+        ),
+      ),
       'exactly 0.8': [busy(fault(0.2, 0.8)), WANTED],
       'a watched lock, for which nobody is known to wait': [busy(() => 1)],
       'a leader is always held': [busy(() => 1), WANTED, policyLine({ kind: 'leader' })],
@@ -42,6 +67,26 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
     skip: IS_GAUGE,
   },
 ];
+
+/** Pod 0 runs until minute 80, the next three for a minute each, and pod 4 from then on. Each has half of its first minute. */
+function replaced(pod: number): Line[] {
+  const [from, until] = [pod === 0 ? 0 : 79 + pod, pod === 4 ? Infinity : 80 + pod];
+  const share = (now: number) => (now === from ? 0.5 : fault(0.2, 0.81)(now));
+  return atSidecar(pod, busy(share), WANTED, JUST_GRANTED).map((line) =>
+    during(line, (now) => now >= from && now < until),
+  );
+}
+
+/** One of two exporters beside Redis, of which each is there in every other minute. */
+function inTurn(turn: number): Line[] {
+  const store = gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1);
+  return [busy(() => 0.45), WANTED, JUST_GRANTED, store].map((line) =>
+    during(
+      { ...line, labels: { ...line.labels, instance: `10.0.3.${turn}:9722` } },
+      (now) => now % 2 === turn,
+    ),
+  );
+}
 
 function busy(value: (now: number) => number): Line {
   return gauge('redis_lock_hot_busy_ratio', { ...AT_RESOURCE, lock: '0123456789abcdef' }, value);

@@ -1,6 +1,7 @@
 import { AT_RESOURCE, counter, fault, gauge, histogram, type Line, ONSET, once } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
+import { atSidecar } from './sidecar-lines.js';
 
 const SECOND = { instance: '10.0.0.2:9722' };
 const FIXED = { ...AT_RESOURCE, renewed: 'false' };
@@ -187,6 +188,10 @@ export const LEASE_PROOFS: readonly Proof[] = [
     says: '6% of the renewals failed or found the lock gone; each one brings a live hold closer to its end.',
     silent: {
       'exactly 5 %': renewals(100, 5),
+      '4 % in a pod, which the trace counts again': [
+        ...atSidecar(1, ...renewals(100, 4)),
+        ...renewals(100, 4).slice(1),
+      ],
       'all of 19 renewals in the window': renewals(1.266, 1.266),
     },
   },

@@ -14,6 +14,7 @@ import {
 } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
+import { atSidecar } from './sidecar-lines.js';
 
 export const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
 const SECOND = { instance: '10.0.0.2:9722' };
@@ -585,6 +586,7 @@ function locksExpired(): Proof[] {
       ],
       'it was never seen released': [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ kind: 'unknown' })],
       'the resource is traced': [expired(3), LISTED, TRACED, policyLine({})],
+      'its clients report to sidecars': [expired(3), LISTED, WATCHED, policyLine({}), ...atSidecar(1)],
       'the application reports its losses': [expired(3), LISTED, SELF_REPORTED, policyLine({})],
     },
     silent: {
@@ -627,7 +629,16 @@ function locksExpired(): Proof[] {
       variant: 'overruns-only-no-page',
       why: 'The same, where the policy pages nobody: there is no second ticket for the resource.',
       lines: [expired(3), LISTED, OVERRUNS_ONLY, policyLine({ page: 'false' })],
-      alsoFires: { 'the resource is traced': [expired(3), LISTED, TRACED, policyLine({ page: 'false' })] },
+      alsoFires: {
+        'the resource is traced': [expired(3), LISTED, TRACED, policyLine({ page: 'false' })],
+        'its clients report to sidecars': [
+          expired(3),
+          LISTED,
+          WATCHED,
+          policyLine({ page: 'false' }),
+          ...atSidecar(1),
+        ],
+      },
       silent: {},
     },
   ];

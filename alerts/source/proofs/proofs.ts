@@ -9,6 +9,7 @@ import { LEASE_PROOFS } from './proofs-lease.js';
 import { OWNERSHIP_PROOFS } from './proofs-ownership.js';
 import { REDIS_PROOFS } from './proofs-redis.js';
 import { SCHEDULE_PROOFS } from './proofs-schedule.js';
+import { sidecarProofs } from './proofs-sidecars.js';
 
 /** One proof or more for each alert rule. */
 export const PROOFS: readonly Proof[] = [
@@ -20,6 +21,7 @@ export const PROOFS: readonly Proof[] = [
   ...REDIS_PROOFS,
   ...HOT_LOCK_PROOFS,
   ...EXPORTER_PROOFS,
+  ...sidecarProofs([...OWNERSHIP_PROOFS, ...REDIS_PROOFS]),
 ];
 
 /** Every proof's file by its name in `alerts/tests/`. */

@@ -48,15 +48,16 @@ export function shows(shown: Shown, choice?: Choice) {
   });
 }
 
-/** Runs the tests after ten minutes of these series, which have a value every 30 s. */
+/** By default, runs the tests after ten minutes of these series, which have a value every 30 s. */
 export async function expectOfRules(
   input_series: readonly object[],
   queries: readonly object[],
   rules: readonly string[] = ['alert-rules.yml', 'recording-rules.yml'],
+  { interval = '30s', at = '10m' } = {},
 ): Promise<void> {
   const rule_files = rules.map((name) => fileURLToPath(new URL(`../../../alerts/${name}`, import.meta.url)));
-  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: '10m' }));
-  const tests = [{ interval: '30s', input_series, promql_expr_test }];
+  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: at }));
+  const tests = [{ interval, input_series, promql_expr_test }];
   const dir = makeTempDir('verdict');
   try {
     const file = join(dir.path, 'tests.yml');

@@ -1,5 +1,6 @@
 import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
+import { SHOWN_MINUTE } from '../../../exporter/model/across-exporters.js';
 import { substitute } from '../../support/panel-queries.js';
 import { familyOf, ruleOf } from './families.js';
 
@@ -19,8 +20,10 @@ const PER_SECOND = { ...NOTHING, s: -1 };
 
 /** @throws Error that says which parts do not fit together, or which function is not known here. */
 export function measureOf(expr: string): Measure {
-  // The time of a bar is a duration, not a number.
-  const seconds = expr.replaceAll('$__interval_ms / 1000', '5s');
+  // The time of a bar and the minute of hot locks are durations, not numbers.
+  const seconds = expr
+    .replaceAll('$__interval_ms / 1000', '5s')
+    .replaceAll(`${SHOWN_MINUTE}) / 60`, 'time()) / 60s');
   const text = substitute(seconds, { rateInterval: '5m', range: '6h', intervalMs: 5000 });
   const top = parser.parse(text).topNode.firstChild;
   if (!top) throw new Error('an empty query');
@@ -101,6 +104,7 @@ function ofCall(node: SyntaxNode, text: string): Measure {
       return measureOfBuckets(textOf(lastArgument(node), text));
     case 'clamp_max':
     case 'clamp_min':
+    case 'label_replace':
       return measure(firstArgument(node), text);
     case 'round':
     case 'sort_desc':

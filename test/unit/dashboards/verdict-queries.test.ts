@@ -40,6 +40,17 @@ const sidecar = (name: string) => ({
   ...source('client', lock(name)),
   ...says('safe', lock(name)),
 });
+const held = (name: string, values = ALWAYS) => ({
+  ...one('store_info', `${target(name)}, store="default", mode="held"`, values),
+  ...source('client', lock(name), values),
+});
+const hot = (name: string, figures: Series) =>
+  Object.assign(
+    {},
+    ...Object.entries(figures).map(([gauge, values]) =>
+      one(`hot_${gauge}`, `${lock(name)}, lock="k"`, values),
+    ),
+  );
 const TEAMS = {
   ...exporter('a'),
   ...{ ...info(lock(), 'team="billing"'), ...says('safe') },
@@ -53,6 +64,69 @@ const LOST = REASONS.lost.text;
 
 /** Series in Prometheus, and what the panels show then. */
 const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
+  'two pods share a hot key': [
+    {
+      ...WATCHED,
+      ...held('b'),
+      ...says('safe', lock('b')),
+      ...hot('b', { busy_ratio: '0.6x20', attempts: '90x20', holds: '30x20', contended_ratio: '0.5x20' }),
+      ...held('c'),
+      ...says('safe', lock('c')),
+      ...hot('c', { busy_ratio: '0.3x20', attempts: '10x20', holds: '1x20', contended_ratio: '0.9x20' }),
+    },
+    {
+      [TILE]: REASONS.saturated.text,
+      'Resources / Busy': { stock: 0.9 },
+      'Hot locks of the last minute / Refused': { stock: 0.54 },
+    },
+  ],
+  'two exporters watch the same hot key': [
+    {
+      ...WATCHED,
+      ...hot('a', { busy_ratio: '0.45x20', holds: '9x20' }),
+      ...hot('b', { busy_ratio: '0.45x20', holds: '9x20' }),
+    },
+    {
+      [TILE]: SAFE,
+      'Resources / Busy': { stock: 0.45 },
+      'Hot locks of the last minute / Holds': { stock: 9 },
+    },
+  ],
+  'the only sidecar says that its calls fail': [
+    { ...held('b'), ...says('failing_calls', lock('b')) },
+    { [TILE]: REASONS.failing_calls.text },
+  ],
+  'a sidecar has been down for minutes': [
+    {
+      ...WATCHED,
+      ...held('b', UNTIL_HALFWAY),
+      ...one('exporter_build_info', target('b'), UNTIL_HALFWAY),
+      [`up{${target('b')}}`]: '1x10 0x9',
+    },
+    { [TILE]: PROMETHEUS_REASONS.exporter_down.text },
+  ],
+  'the pod of the last hold is gone, and an idle one shows an older hold': [
+    {
+      ...one('last_hold_lease_ratio', lock('b'), '0.9x20'),
+      ...one('last_acquired_timestamp_seconds', lock('b'), '10x20'),
+      ...one('last_hold_lease_ratio', lock('c'), '0.2x10 stale'),
+      ...one('last_acquired_timestamp_seconds', lock('c'), '200x10 stale'),
+    },
+    { 'Last hold ÷ lease': { stock: 0.2 }, 'Time since the last grant': 400 },
+  ],
+  'the exporter beside Redis sees a loss minutes after its sidecar': [
+    { ...TRACED, ...held('b'), ...once('lost', lock('b')), ...one('lost_total', lock(), '0x19 1') },
+    { 'Lost locks': 0, Lost: { stock: 1 } },
+  ],
+  'it sees losses that no sidecar has counted': [
+    {
+      ...TRACED,
+      ...held('b'),
+      ...one('lost_total', lock('b'), '0x20'),
+      ...one('lost_total', lock(), '0x9 1x9 2'),
+    },
+    { 'Lost locks': 1, Lost: { stock: 2 } },
+  ],
   'no exporter': [{}, { [TILE]: {}, [ROWS]: {} }],
   'an application without an exporter': [source('application', lock('app')), { [TILE]: {} }],
   'no trace': [
@@ -284,4 +358,18 @@ it('no graph or table of locks calls an empty Redis not sampled', () => {
   expect(ofLocks.length).toBeGreaterThan(10);
   const wrong = ofLocks.filter(({ fieldConfig }) => fieldConfig.defaults.noValue === 'Redis is not sampled');
   expect(wrong.map(({ title }) => title)).toEqual([]);
+});
+
+it('adds no parts of different minutes while sidecars are scraped in turn', async () => {
+  // A job runs for half of each minute, in one pod or the other. Pod c shows a new minute ten seconds after pod b.
+  const series = {
+    ...info(),
+    ...hot('b', { attempts: '1x30', busy_ratio: '0x12 0.5x11' }),
+    ...hot('c', { attempts: '1x30', busy_ratio: '0.5x14 0x9' }),
+  };
+  const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
+  await expectOfRules(input, shows({ 'Resources / Busy': { stock: 0.5 } }), [], {
+    interval: '5s',
+    at: '70s',
+  });
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
+import { shippedRecordings } from '../alerts/shipped.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const pages = [
@@ -12,6 +13,12 @@ const pages = [
     .filter((name) => name.endsWith('.md') && !name.startsWith('reference'))
     .map((name) => `docs/${name}`),
 ];
+const RECORDED = new RegExp(
+  shippedRecordings()
+    .map(({ record }) => record)
+    .join('|'),
+  'g',
+);
 const families = new Map(CATALOGUE.map((family) => [family.name, family]));
 
 /** Each family that a page names, with the labels that it is named with. A name with an ellipsis is none. */
@@ -33,7 +40,7 @@ function faultOf({ name, labels }: { name: string; labels: string[] }): string |
 
 describe('metrics that our pages name', () => {
   it.each(pages)('%s names no family and no label that is not in the catalogue', (page) => {
-    const named = familiesOn(readFileSync(join(ROOT, page), 'utf8'));
+    const named = familiesOn(readFileSync(join(ROOT, page), 'utf8').replaceAll(RECORDED, ''));
     expect(named.flatMap((one) => faultOf(one) ?? [])).toEqual([]);
   });
 

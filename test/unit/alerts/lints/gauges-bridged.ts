@@ -17,6 +17,10 @@ function bare(expr: string, { families }: Pack): string[] {
     .selectors()
     // Prometheus writes `up` after a failed scrape too.
     .filter(({ name }) => name !== 'up' && familyOf(name, families)?.type === 'gauge');
-  const bridged = new Set(gauges.filter(({ range }) => range !== undefined).map(({ name }) => name));
+  const bridged = new Set(
+    gauges
+      .filter(({ range, within }) => range !== undefined || within.includes('max_over_time'))
+      .map(({ name }) => name),
+  );
   return gauges.map(({ name }) => name).filter((name) => !bridged.has(name));
 }

@@ -1,4 +1,4 @@
-import { parsePromql } from '../../../support/promql.js';
+import { type PromqlBinary, parsePromql } from '../../../support/promql.js';
 import { type Lint, withAlert } from './lint.js';
 
 /**
@@ -19,25 +19,27 @@ export const guards: Lint = {
 
 function floor(name: string, expr: string): string[] {
   const tree = parsePromql(expr);
-  const judged =
-    tree.binaries().some(({ op }) => op === '/') || tree.functions().includes('histogram_quantile');
+  const judged = tree.binaries().some(isRatio) || tree.functions().includes('histogram_quantile');
   const floors = tree.binaries().filter(({ op, right }) => op === '>=' && /^\d+$/.test(right));
   return judged && floors.length === 0 ? [`${name}: a ratio or quantile without a floor of traffic`] : [];
 }
 
 function division(name: string, expr: string): string[] {
-  const divisions = parsePromql(expr)
-    .binaries()
-    .filter(({ op }) => op === '/');
+  const divisions = parsePromql(expr).binaries().filter(isRatio);
   return divisions.flatMap(({ left, right }) => [
     ...(/> 0\s*\)$/.test(right) ? [] : [`${name}: a divisor may be 0`]),
     // A lock that is not among the hottest has no known busy share, so 0 would be wrong.
     ...(isFilled(left) ||
-    names(left).join() === 'redis_lock_hot_busy_ratio' ||
+    names(left)[0] === 'redis_lock_hot_busy_ratio' ||
     names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
       ? []
       : [`${name}: the numerator may lack its series`]),
   ]);
+}
+
+/** A division by a constant only changes the unit. */
+function isRatio({ op, right }: PromqlBinary): boolean {
+  return op === '/' && !(Number(right) > 0);
 }
 
 function isFilled(numerator: string): boolean {

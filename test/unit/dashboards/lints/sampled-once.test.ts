@@ -1,3 +1,4 @@
+import { AT_EXPORTER, PARTIAL } from '../../../../exporter/model/across-exporters.js';
 import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../families.js';
 import { describeLint, graphOf, type Lint, queriesOf } from '../lint.js';
@@ -7,7 +8,7 @@ const lint: Lint = (dashboard) =>
   queriesOf(dashboard).flatMap(({ where, expr }) =>
     parsePromql(expr)
       .selectors()
-      .filter(({ name, within }) => isSampled(name) && !isOneByOne(within))
+      .filter(({ name, within }) => isSampled(name) && !isOneByOne(within) && !addsOnlySidecars(name, expr))
       .map(({ name }) => `${where}: ${name} is counted once for each exporter`),
   );
 
@@ -22,6 +23,14 @@ function isSampled(name: string): boolean {
 function isOneByOne(within: readonly string[]): boolean {
   const outer = within.find((name) => !['rate', 'increase', 'round'].includes(name));
   return outer !== undefined && ['max', 'min', 'changes', 'avg_over_time'].includes(outer);
+}
+
+/** Each sidecar samples the keys of its own pod, so these do add up. */
+function addsOnlySidecars(name: string, expr: string): boolean {
+  const sums = parsePromql(expr)
+    .aggregations()
+    .filter(({ op, body }) => op === 'sum' && body.startsWith(name));
+  return sums.length > 0 && sums.every(({ body }) => body.endsWith(`and on (${AT_EXPORTER}) ${PARTIAL}`));
 }
 
 describeLint('what several exporters sample is counted once', lint, [

@@ -149,11 +149,23 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )[20m:30s])
             )
             unless
@@ -168,11 +180,23 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )[20m:30s])
             )
             unless
@@ -197,11 +221,23 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )[20m:30s])
               )
             )
@@ -218,11 +254,23 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )[20m:30s])
               )
             )
@@ -703,7 +751,11 @@ groups:
           (
             (
               (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -713,7 +765,11 @@ groups:
               )
               or
               last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -734,7 +790,11 @@ groups:
           (
             (
               (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -744,7 +804,11 @@ groups:
               )
               or
               last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -774,7 +838,11 @@ groups:
             (
               (
                 (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -784,7 +852,11 @@ groups:
                 )
                 or
                 last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -807,7 +879,11 @@ groups:
             (
               (
                 (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -817,7 +893,11 @@ groups:
                 )
                 or
                 last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -855,7 +935,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )
               or
               last_over_time((
@@ -867,7 +947,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )[15m:30s])
             )
             unless
@@ -890,7 +970,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )
               or
               last_over_time((
@@ -902,7 +982,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )[15m:30s])
             )
             unless
@@ -934,7 +1014,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )
                 or
                 last_over_time((
@@ -946,7 +1026,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )[15m:30s])
               )
             )
@@ -971,7 +1051,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )
                 or
                 last_over_time((
@@ -983,7 +1063,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )[15m:30s])
               )
             )
@@ -1014,7 +1094,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -1043,7 +1123,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -1701,17 +1781,33 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
@@ -1722,17 +1818,33 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
         for: 1m
@@ -1753,12 +1865,24 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1774,12 +1898,24 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1805,14 +1941,14 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
               or
-              0 * (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m])))
+              0 * (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m])))
             )
             /
-            ((sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))) > 0) > 0.05
+            ((sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) > 0) > 0.05
             and
-            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]))) >= 20
+            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) >= 20
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
@@ -1822,14 +1958,14 @@ groups:
           or ignoring (team)
           (
             (
-              sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))
+              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
               or
-              0 * (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m])))
+              0 * (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m])))
             )
             /
-            ((sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewal_failures_total[15m]))) > 0) > 0.05
+            ((sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) > 0) > 0.05
             and
-            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]))) >= 20
+            (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_total[15m])) + sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))) >= 20
           )
         for: 10m
         labels:
@@ -2358,9 +2494,19 @@ groups:
       - alert: RedisLockHotLockSaturated
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_busy_ratio[2m])) > 0.8
+            clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            )[2m:30s]), 1) > 0.8
             and
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))
+            max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -2371,9 +2517,19 @@ groups:
           )))
           or ignoring (team)
           (
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_busy_ratio[2m])) > 0.8
+            clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+                max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+                and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+                unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+              ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+            )[2m:30s]), 1) > 0.8
             and
-            sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))
+            max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
           )
@@ -2393,13 +2549,21 @@ groups:
       - alert: RedisLockHotLockSkew
         expr: |-
           (
-            max by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m])))
+            max by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s]))
             /
-            (sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) > 0) > 0.6
+            (sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) > 0) > 0.6
             and
-            count by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))) >= 5
+            count by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 5
             and
-            sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) >= 100
+            sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 100
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           )
@@ -2410,13 +2574,21 @@ groups:
           )))
           or ignoring (team)
           (
-            max by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m])))
+            max by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s]))
             /
-            (sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) > 0) > 0.6
+            (sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) > 0) > 0.6
             and
-            count by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, lock) (max_over_time(redis_lock_hot_attempts[2m]))) >= 5
+            count by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 5
             and
-            sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_hot_attempts[2m])) >= 100
+            sum by (cluster, namespace, job, store, resource) (max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+              redis_lock_hot_attempts
+            )[2m:30s])) >= 100
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
           )

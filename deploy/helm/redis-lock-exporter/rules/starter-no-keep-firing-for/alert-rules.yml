@@ -149,11 +149,23 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )[20m:30s])
             )
             unless
@@ -168,11 +180,23 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                sum by (cluster, namespace, job, store, resource) (
+                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                  )
+                ) > 0
               )[20m:30s])
             )
             unless
@@ -197,11 +221,23 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )[20m:30s])
               )
             )
@@ -218,11 +254,23 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+                  sum by (cluster, namespace, job, store, resource) (
+                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                    unless on (cluster, namespace, job, store, resource, instance) (
+                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                    )
+                  ) > 0
                 )[20m:30s])
               )
             )
@@ -449,7 +497,11 @@ groups:
           (
             (
               (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -459,7 +511,11 @@ groups:
               )
               or
               last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -480,7 +536,11 @@ groups:
           (
             (
               (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -490,7 +550,11 @@ groups:
               )
               or
               last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                )) > 0
                 and
                 max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                 and
@@ -520,7 +584,11 @@ groups:
             (
               (
                 (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -530,7 +598,11 @@ groups:
                 )
                 or
                 last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -553,7 +625,11 @@ groups:
             (
               (
                 (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -563,7 +639,11 @@ groups:
                 )
                 or
                 last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+                  unless on (cluster, namespace, job, store, resource, instance) (
+                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+                  )) > 0
                   and
                   max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
                   and
@@ -601,7 +681,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )
               or
               last_over_time((
@@ -613,7 +693,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )[15m:30s])
             )
             unless
@@ -636,7 +716,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )
               or
               last_over_time((
@@ -648,7 +728,7 @@ groups:
                 unless
                 on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                 unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               )[15m:30s])
             )
             unless
@@ -680,7 +760,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )
                 or
                 last_over_time((
@@ -692,7 +772,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )[15m:30s])
               )
             )
@@ -717,7 +797,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )
                 or
                 last_over_time((
@@ -729,7 +809,7 @@ groups:
                   unless
                   on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
                   unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
                 )[15m:30s])
               )
             )
@@ -760,7 +840,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -789,7 +869,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -1221,17 +1301,33 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
@@ -1242,17 +1338,33 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
         for: 1m
@@ -1273,12 +1385,24 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -1294,12 +1418,24 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )

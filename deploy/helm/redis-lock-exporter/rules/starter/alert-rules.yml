@@ -102,7 +102,13 @@ groups:
       - alert: RedisLockLost
         expr: |-
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -113,7 +119,13 @@ groups:
           )))
           or ignoring (team)
           (
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+            sum by (cluster, namespace, job, store, resource) (
+              increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+              )
+            ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -135,7 +147,13 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -148,7 +166,13 @@ groups:
           or ignoring (team)
           (
             (
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])) > 0
+              sum by (cluster, namespace, job, store, resource) (
+                increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
+                unless on (cluster, namespace, job, store, resource, instance) (
+                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
+                )
+              ) > 0
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -308,7 +332,11 @@ groups:
       - alert: RedisLockOverrun
         expr: |-
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -325,7 +353,11 @@ groups:
           )))
           or ignoring (team)
           (
-            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+            max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+            unless on (cluster, namespace, job, store, resource, instance) (
+              (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+              unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+            )) > 0
             and
             max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
             and
@@ -352,7 +384,11 @@ groups:
         expr: |-
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -371,7 +407,11 @@ groups:
           or ignoring (team)
           (
             (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
+              max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
+              unless on (cluster, namespace, job, store, resource, instance) (
+                (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+                unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
+              )) > 0
               and
               max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
               and
@@ -406,7 +446,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -425,7 +465,7 @@ groups:
             unless
             on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
             unless
-            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+            on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
@@ -454,7 +494,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -475,7 +515,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               unless
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
             )
             and
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
@@ -505,7 +545,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -534,7 +574,7 @@ groups:
               unless
               on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
               and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]))
+              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
               unless
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
               unless
@@ -890,17 +930,33 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
@@ -911,17 +967,33 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"stuck|overdue"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
             unless
             on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
             or
             max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"left_over"}
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
               or
-              (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              )
             ) > 0
           )
         for: 1m
@@ -943,12 +1015,24 @@ groups:
         expr: |-
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )
@@ -964,12 +1048,24 @@ groups:
           or ignoring (team)
           (
             max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
+                or
+                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
                 or
                 (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
               )
-              -
+            )
+            -
+            max by (cluster, namespace, job, store, resource) (
+              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
+                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
+              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
+              or
               sum by (cluster, namespace, job, store, resource, instance) (
                 redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
               )

@@ -1,0 +1,107 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# Only the exporter beside the sidecars has counted the loss. It waits for them, and then fires.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockLost
+        exp_alerts: []
+      - eval_time: 71m
+        alertname: RedisLockLost
+        exp_alerts: []
+      - eval_time: 72m
+        alertname: RedisLockLost
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              signal: event
+              severity: critical
+              subject: ownership
+              page: "false"
+            exp_annotations:
+              summary: A Redis lock was lost while its work went on
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              seen_by: ""
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 72m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="false"}
+            value: 1
+  - name: "silent: no traffic"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
+        values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
