@@ -50,7 +50,7 @@ export function numbersOf(
   const isMeasured = from(...MEASURING);
   const heldMs = counted.sum('hold_seconds_sum') * 1000;
   const { waitP99Ms, ...quantiles } = quantilesOf(counted, periodMs);
-  const expired = counted.largest('expired');
+  const expired = counted.unreportedExpiries();
   // An expiry, the loss and the late release may be three signs of one hold.
   const lost = counted.largest('lost', 'notOwned', 'expired');
   const whileAlive = counted.largest('lost', 'notOwned', 'overruns');

@@ -1,8 +1,9 @@
 import { FINE_LEASE_RATIO } from '../../metrics/catalogue/spec.js';
 import { groupBy, sumBy } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
-import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
+import { chooseHot } from '../../model/hot-choice.js';
 import { MEASURING } from './figures.js';
+import { describeHot, lockKey, readSharedLocks, withSums } from './hot-series.js';
 import type { Prometheus, Series } from './prometheus.js';
 import {
   type CountedSample,
@@ -16,7 +17,6 @@ import {
   rowKey,
   SCOPE,
   type Span,
-  scopeOf,
 } from './series.js';
 
 /** Wanted values of each label; none: all. */
@@ -141,42 +141,28 @@ class ReportQueries {
       this.#prometheus.query(
         `max by (${BY_ROW}, lock) (max_over_time(${this.#series(`hot_${family}`)}[${seconds}s]))`,
       );
-    const [attemptsOf, holdsOf] = [
-      valuesBy(await most('attempts'), lockKey),
-      valuesBy(await most('holds'), lockKey),
-    ];
-    const contendedOf = valuesBy(await most('contended_ratio'), lockKey);
+    const attempts = await most('attempts');
+    const { meanBusy, shared } = await this.#meanBusy(seconds, spans, valuesBy(attempts, lockKey));
+    const own = {
+      attempts,
+      meanBusy,
+      busy: await most('busy_ratio'),
+      holds: await most('holds'),
+      contended: await most('contended_ratio'),
+    };
     const heldByDesign = await this.#heldByDesign(seconds);
-    const meanOf = await this.#meanBusy(seconds, spans, attemptsOf);
-    // One run of a nightly job fills a minute too.
-    const isRareLongHold = (key: string) =>
-      Number(holdsOf.get(key)) <= 1 && Number(meanOf.get(key)) < SATURATED_BUSY;
-    const locks = (await most('busy_ratio')).map(({ labels, value }) => ({
-      store: labels.store ?? '',
-      lock: labels.lock ?? '',
-      resource: labels.resource ?? '',
-      attempts: attemptsOf.get(lockKey(labels)) ?? null,
-      holds: holdsOf.get(lockKey(labels)) ?? null,
-      // Each sidecar knows only its own part of a minute.
-      busyRatio: Math.max(value, meanOf.get(lockKey(labels)) ?? 0),
-      meanBusyRatio: meanOf.get(lockKey(labels)),
-      contendedRatio: contendedOf.get(lockKey(labels)) ?? null,
-      isHeldByDesign: heldByDesign.has(rowKey(labels)),
-      isSaturated:
-        !heldByDesign.has(rowKey(labels)) &&
-        value >= SATURATED_BUSY &&
-        !isRareLongHold(lockKey(labels)) &&
-        (contendedOf.get(lockKey(labels)) ?? 0) > 0,
-      ...scopeOf(labels),
-    }));
+    const hottest: ReportedHotLock[] = [];
     // The limit is for each store, so that a busy store leaves the report of another its locks.
-    const stores = groupBy(locks, (lock) =>
-      JSON.stringify([...SCOPE.map((label) => lock[label]), lock.store]),
-    );
-    return chooseHot(
-      [...stores.values()].flatMap((own) => chooseHot(own, HOT_LOCKS)),
-      Infinity,
-    );
+    for (const [store, all] of groupBy(describeHot(own, heldByDesign), storeKey)) {
+      const chosen = chooseHot(all, HOT_LOCKS);
+      const locks = chosen.map(({ lock }) => lock).filter((lock) => shared.has(lock));
+      hottest.push(...chosen.filter(({ lock }) => !shared.has(lock)));
+      if (locks.length === 0) continue;
+      const sums = await readSharedLocks(this.#prometheus, { locks, matchers: this.#matchers, seconds });
+      const whole = describeHot(withSums(own, sums, locks), heldByDesign);
+      hottest.push(...whole.filter((one) => storeKey(one) === store));
+    }
+    return chooseHot(hottest, Infinity);
   }
 
   /** Names the installations that there are, if the choice matches none. */
@@ -205,25 +191,28 @@ class ReportQueries {
    * Share of the period in which each lock was held. A scrape without the lock counts as idle, or a job that runs for
    * one minute a day would be the busiest lock.
    * @param reported the locks of lock clients, of which each exporter knows different holds
+   * @returns also the ids of the reported locks of which several exporters have a part
    */
   async #meanBusy(
     seconds: number,
     spans: Spans,
     reported: ReadonlyMap<string, unknown>,
-  ): Promise<Map<string, number>> {
+  ): Promise<{ meanBusy: Series[]; shared: Set<string | undefined> }> {
     const at = `${BY_ROW}, instance`;
     const busy = `sum by (${at}, lock) (sum_over_time(${this.#series('hot_busy_ratio')}[${seconds}s]))`;
     const scrapes = `sum by (${at}) (count_over_time(${this.#series('resource_info')}[${seconds}s]))`;
     const means = await this.#prometheus.query(`${busy} / on (${at}) group_left () ${scrapes}`);
-    const locks = [...groupBy(means, ({ labels }) => lockKey(labels))].map(([key, instances]) => {
+    const locks = [...groupBy(means, ({ labels }) => lockKey(labels))];
+    const meanBusy = locks.map(([key, instances]) => {
       const parts = instances.map(({ labels, value }) => {
         const span = spans.get(rowKey(labels))?.get(labels.instance ?? '');
         return { span, count: value * (span ? span.firstAgeS - span.lastAgeS : seconds) };
       });
       const heldS = reported.has(key) ? sumBy(parts, ({ count }) => count) : observedOnce(parts);
-      return [key, Math.min(1, heldS / seconds)] as const;
+      return { labels: instances[0].labels, value: heldS / seconds };
     });
-    return new Map(locks);
+    const shared = locks.filter(([key, instances]) => reported.has(key) && instances.length > 1);
+    return { meanBusy, shared: new Set(shared.map(([, [{ labels }]]) => labels.lock)) };
   }
 
   #series(name: string, ...matchers: string[]): string {
@@ -236,8 +225,8 @@ class ReportQueries {
   }
 }
 
-function lockKey(labels: Labels): string {
-  return `${rowKey(labels)}${labels.lock}`;
+function storeKey(lock: ReportedHotLock): string {
+  return JSON.stringify([...SCOPE.map((label) => lock[label]), lock.store]);
 }
 
 function stepOf(seconds: number): number {

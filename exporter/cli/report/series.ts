@@ -248,16 +248,25 @@ export class CountedSeries {
 
   /** The largest of these counts for each reporter, joined. Several counts may be signs of the same holds. */
   largest(...names: readonly CountName[]): number {
-    const totalOf = (samples: readonly CountedSample[], count: Count) =>
-      sumBy(samples, ({ name, labels, value }) =>
-        count.metrics.includes(name) && isCounted(count, labels) ? value : 0,
-      );
     const countOf = ({ samples }: Reporter) =>
       Math.max(...names.map((name) => totalOf(samples, COUNTS[name])));
     if (!names.includes('lost') && !names.includes('notOwned')) return countOnce(this.#reporters, countOf);
     // An exporter without clients also sees the losses that they report to their sidecars.
     const sides = groupBy(this.#reporters, ({ role, hasClients }) => role === 'observer' && !hasClients);
     return Math.max(0, ...[...sides.values()].map((side) => countOnce(side, countOf)));
+  }
+
+  /** The expiries that no client has reported. The exporter beside sidecars also counts those that they report as losses. */
+  unreportedExpiries(): number {
+    const of = (hasClients: boolean, name: CountName) =>
+      countOnce(
+        this.#reporters.filter((one) => one.role !== 'application' && one.hasClients === hasClients),
+        ({ samples }) => totalOf(samples, COUNTS[name]),
+      );
+    return Math.max(
+      of(true, 'expired'),
+      this.largest('expired') - Math.min(of(false, 'expired'), of(true, 'lost')),
+    );
   }
 
   /** A quantile; `null` without observations. Its value is `Infinity` beyond the last bound. */
@@ -312,6 +321,12 @@ export class CountedSeries {
     );
     return filled.sort((a, b) => a.above - b.above).at(-1) ?? null;
   }
+}
+
+function totalOf(samples: readonly CountedSample[], count: Count): number {
+  return sumBy(samples, ({ name, labels, value }) =>
+    count.metrics.includes(name) && isCounted(count, labels) ? value : 0,
+  );
 }
 
 function select(samples: readonly CountedSample[], name: string, labels: Labels): CountedSample[] {
