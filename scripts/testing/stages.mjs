@@ -53,7 +53,7 @@ export const ALL_STAGES = [
   vitest('long', [...REDIS, ...PROMETHEUS, 'openssl', 'browser'], ['--project=long']),
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone']),
   { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
-  { ...vitest('proofs', ['promtool', 'test/peers'], ['--project=proofs']), onlyComputes: true },
+  { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], ['--project=proofs']), onlyComputes: true },
   vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
   vitest(
     'deployment',

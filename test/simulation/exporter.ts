@@ -5,6 +5,7 @@ import { createParts } from '../../exporter/main.js';
 import { createLog } from '../../exporter/model/log.js';
 import { intervalSchedule } from '../../exporter/sources/schedule.js';
 import { statusOfStores } from '../../exporter/store/status.js';
+import { publishVerdicts } from '../../exporter/store/verdict-gauge.js';
 import type { Caller } from './apps/recipe.js';
 import type { Chance } from './chance.js';
 import { SECOND, type VirtualClock } from './clock.js';
@@ -12,8 +13,8 @@ import { connectorOf } from './redis/connector.js';
 import type { Network } from './redis/network.js';
 import { drainOf } from './redis/trace-socket.js';
 
-/** The command of the README. Its address is never dialled. */
-const ARGUMENTS = ['redis://redis.invalid:6379', '--trace', 'auto'];
+/** It is never dialled. */
+const ADDRESS = 'redis://redis.invalid:6379';
 /** The default of `--sample-schedule`, as an interval. */
 const SWEEP = { expression: '*/15 * * * * *', intervalMs: 15 * SECOND };
 /** Time for running samples and open streams to end. */
@@ -23,7 +24,8 @@ interface ExporterOptions {
   readonly clock: VirtualClock;
   readonly network: Network;
   readonly chance: Chance;
-  readonly stateDir: string;
+  /** The command line after the address of Redis. */
+  readonly flags: readonly string[];
   readonly onLog: (line: string) => void;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -35,9 +37,9 @@ export class SimulatedExporter {
   readonly #settings: Settings;
   readonly #parts: ReturnType<typeof createParts>;
 
-  constructor({ clock, network, chance: { random }, stateDir, onLog, onInternalError }: ExporterOptions) {
+  constructor({ clock, network, chance: { random }, flags, onLog, onInternalError }: ExporterOptions) {
     const readFile = () => '';
-    const reading = loadConfig({ argv: [...ARGUMENTS, '--state-dir', stateDir], env: {}, readFile });
+    const reading = loadConfig({ argv: [ADDRESS, ...flags], env: {}, readFile });
     if (!reading.ok) throw new Error(reading.problems.join('; '));
     const context = {
       ...{
@@ -78,6 +80,12 @@ export class SimulatedExporter {
     const result = this.#parts.ingest.receive(body);
     return { status: result.status, body: result.status === 200 ? result.answer : result.refusal };
   };
+
+  /** Puts the verdict into the next scrape. No alert reads it, so worlds save the time. */
+  publishVerdict(): void {
+    const { stores, ingest } = this.#parts;
+    publishVerdicts(stores, ingest.producersByStore(), this.#clock);
+  }
 
   /** The text of `/metrics`. */
   async scrape(): Promise<string> {

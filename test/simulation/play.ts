@@ -58,7 +58,7 @@ class Play {
       clock: this.#clock,
       network: this.#network,
       chance: chance.of('exporter'),
-      stateDir,
+      flags: ['--trace', 'auto', '--state-dir', stateDir],
       onLog,
     };
     this.#world = world;

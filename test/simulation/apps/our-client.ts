@@ -1,7 +1,12 @@
 import type { PostPort } from '../../../client/emitter/http/batch-sender.js';
 import { HttpChannel } from '../../../client/emitter/http/http-channel.js';
 import { judgeAnswer, retry } from '../../../client/emitter/http/verdict.js';
-import { AcquireTimeoutError, type Emitter, LockClient, type LockConnection } from '../../../client/index.js';
+import {
+  AcquireTimeoutError,
+  type HttpEmitter,
+  LockClient,
+  type LockConnection,
+} from '../../../client/index.js';
 import { Warnings } from '../../../client/warnings.js';
 import { BINDINGS } from '../../../lua/bindings.js';
 import type { ScriptArgument } from '../../../lua/connection.js';
@@ -42,7 +47,7 @@ const RELEASE = ownScript(BINDINGS.release.source, (call, key) => {
   return 'released';
 });
 
-function connectionOf(caller: Caller): LockConnection {
+export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {
   const send = async (...words: ScriptArgument[]) => {
     const reply = await caller.send(...words.map(wordOf));
     if (reply instanceof Error) throw reply;
@@ -58,7 +63,10 @@ function connectionOf(caller: Caller): LockConnection {
 }
 
 /** The real channel of events, which posts to the exporter without HTTP. */
-function emitterOf(caller: Caller, state: EmitterState): Emitter {
+export function emitterOf(
+  caller: Pick<Caller, 'process' | 'chance' | 'report'>,
+  state: EmitterState,
+): HttpEmitter {
   const { process: clock, chance } = caller;
   const port: PostPort = {
     post: async (body) => {

@@ -1,0 +1,141 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { sumBy } from '../../exporter/model/basics.js';
+import { REASONS, VERDICT_RULE } from '../../exporter/model/reasons.js';
+import { MINUTE } from '../simulation/clock.js';
+import { type Answer, answersOf, STEP_MS } from './answers.js';
+import { differences } from './compare.js';
+import { type Layout, play } from './play.js';
+import { LENGTH_MS } from './workload.js';
+
+const LAYOUTS: Readonly<Record<string, Layout>> = {
+  sidecars: { reportsTo: 'sidecar' },
+  'sidecars and an exporter beside Redis': { reportsTo: 'sidecar', central: [] },
+  'sidecars and an exporter that traces': { reportsTo: 'sidecar', central: ['--trace', 'auto'] },
+  shards: { reportsTo: 'shards', central: [] },
+};
+
+/** The panels and queries of the manual that may differ. Every rule is compared. */
+const MAY_DIFFER = {
+  health: /redis_lock_(exporter_|sample_|trace_)|^(\w+\()?(up|redis_lock_(up|store_info))\b|source="watch"/,
+  ofEachExporter: /^(?:time\(\) - |histogram_quantile\([\d.]+, )?\w+ by \((store, )?instance/,
+  readFromRedis:
+    /redis_lock_(keys|(foreign|orphan|reporting)_keys|oldest_|latest_expiry|waiters|observed_(?!unreported))/,
+  // These depend on which batch has just arrived.
+  ofTheMoment: /redis_lock_((unsure_)?holders|last_hold_)/,
+  // This counts what Redis shows, whoever has reported it.
+  inferred: /^\w+ by \(resource\) \(increase\(redis_lock_(overruns|observed_unreported)/,
+};
+
+function mayDiffer(name: string, { expr }: Answer): boolean {
+  if (name.startsWith('redis-lock-exporter')) return true;
+  return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
+}
+
+async function run(layout: Layout) {
+  const { series, log } = await play(layout);
+  return { log, ...(await answersOf(series)) };
+}
+
+type Run = Awaited<ReturnType<typeof run>>;
+
+/** In the background of CI this may get no CPU for minutes. */
+const RUN_LIMIT_MS = 1_800_000;
+
+const near = (value: unknown, share: number) =>
+  typeof value === 'number'
+    ? expect.toSatisfy((got) => got !== null && Math.abs(got - value) <= share * value, `about ${value}`)
+    : value;
+
+let one: Run;
+
+beforeAll(async () => {
+  one = await run({ reportsTo: 'central', central: [] });
+}, RUN_LIMIT_MS);
+
+describe('one exporter', () => {
+  it('has a verdict for each kind of trouble in the workload', () => {
+    const verdicts = [...(one.answers.get(VERDICT_RULE)?.lines ?? [])].map(([labels, line]) => [
+      JSON.parse(labels).resource,
+      Object.entries(REASONS).find(([, { rank }]) => rank === line[(19 * MINUTE) / STEP_MS])?.[0],
+    ]);
+    expect(Object.fromEntries(verdicts)).toEqual({
+      sale: 'saturated',
+      coupon: 'safe',
+      report: 'near_lease',
+      export: 'stuck',
+      payment: 'overlap',
+      mail: 'safe',
+      audit: 'failing_calls',
+      stock: 'safe',
+    });
+  });
+
+  it('fires their alerts', () => {
+    const fired = [...one.answers].filter(([, { lines }]) => [...lines.values()].flat().includes(1));
+    const names = [
+      'Overlap',
+      'Lost',
+      'HotLockSaturated',
+      'HoldNearLease',
+      'WatchdogRunaway',
+      'AcquireFailing',
+    ];
+    expect(fired.map(([name]) => name.split(' ')[0])).toEqual(
+      expect.arrayContaining(names.map((name) => `RedisLock${name}`)),
+    );
+  });
+
+  it('agrees with the pods on how long the hot key was held', () => {
+    const heldMs = sumBy(one.log, ({ key, heldMs }) => (key === 'sale:1' ? heldMs : 0));
+    const lines = [...(one.answers.get('resource_lock:redis_lock_hot_busy_ratio:sum')?.lines ?? [])];
+    const shares = lines.flatMap(([labels, line]) =>
+      labels.includes('sale') ? line.flatMap((share) => share ?? []) : [],
+    );
+    expect(sumBy(shares, Number) / shares.length).toEqual(near(heldMs / LENGTH_MS, 0.01));
+  });
+});
+
+describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
+  let other: Run;
+
+  beforeAll(async () => {
+    other = await run(layout);
+  }, RUN_LIMIT_MS);
+
+  it('had the same calls as one exporter', () => {
+    expect(other.log).toEqual(one.log);
+  });
+
+  it('give the same result for every rule, panel and query of the manual', () => {
+    const compared = [...one.answers].filter(([name, answer]) => !mayDiffer(name, answer));
+    const found = compared.flatMap(([name, answer]) =>
+      differences(answer, other.answers.get(name) as Answer).map((text) => `${name} ${text}`),
+    );
+    expect(compared.filter(([, { lines }]) => lines.size > 0).length).toBeGreaterThan(300);
+    expect(found).toEqual([]);
+  });
+
+  it('give the same report', () => {
+    // Growth is a small difference of two large numbers. The texts quote numbers that are compared here.
+    for (const { review: _, leaseAdvice: _advice, sources: _sources, growth, ...numbers } of one.report
+      .resources)
+      expect(other.report.resources.find(({ resource }) => resource === numbers.resource)).toMatchObject({
+        ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, near(value, 0.05)])),
+        growth: expect.closeTo(Number(growth), 1),
+        ...(layout.central === undefined && { expired: null }),
+      });
+    for (const { lock, busyRatio, meanBusyRatio, holds, contendedRatio, isSaturated } of one.report.hotLocks)
+      expect(other.report.hotLocks.find((hot) => hot.lock === lock)).toMatchObject({
+        busyRatio: near(busyRatio, 0.05),
+        meanBusyRatio: near(meanBusyRatio, 0.05),
+        holds: near(holds, 0.1),
+        contendedRatio: near(contendedRatio, 0.1),
+        isSaturated,
+      });
+    expect(other.report.hotLocks[0]).toMatchObject({
+      resource: 'sale',
+      isSaturated: true,
+      attempts: near(one.report.hotLocks[0]?.attempts, 0.1),
+    });
+  });
+});
