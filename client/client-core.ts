@@ -35,6 +35,7 @@ import {
   planAcquire,
 } from './options/options.js';
 import { CleanUp } from './redis/clean-up.js';
+import { nameAfter } from './redis/connection-naming.js';
 import { checkConnection, databaseOf, keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
 import { ReconnectPace } from './redis/reconnect-pace.js';
 import { ScriptSender } from './redis/script-sender.js';
@@ -89,7 +90,10 @@ export class ClientCore {
       },
     );
     this.context = makeContext(options, store, servers);
-    for (const connection of servers.connections) adviseOnConnection(connection, this.context.warnings);
+    for (const connection of servers.connections) {
+      adviseOnConnection(connection, this.context.warnings);
+      nameAfter(connection, options.emitter?.sender);
+    }
   }
 
   plan(options: AcquireOptions | undefined, form?: LockForm): AcquirePlan {

@@ -85,6 +85,8 @@ export interface EventChannel {
 
 /** Destination of the events of lock clients. Each lock client opens one channel. */
 export interface Emitter {
+  /** The process, after which a lock client names a connection of `createLockConnection`. */
+  readonly sender?: { readonly app: string; readonly instance: string };
   open(source: EmitterSource): EventChannel;
 }
 

@@ -1,9 +1,11 @@
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from 'ioredis';
+import { DEFAULT_CONNECTION_NAME } from '../../contract/connection-name.js';
 import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/constants.js';
+import { allowNaming } from './connection-naming.js';
 import { ReconnectPace } from './reconnect-pace.js';
 
 /** A host and a port. */
@@ -22,7 +24,7 @@ export interface CommonConnectionOptions {
   tls?: TlsOptions;
   /** Text before every key, fence keys included. Part of the lock's identity. */
   keyPrefix?: string;
-  /** Name in CLIENT LIST. Default `redis-lock`. */
+  /** Name in CLIENT LIST. Default `redis-lock`, to which a lock client adds the `app` and `instance` of its emitter. */
   connectionName?: string;
   /** Time limit of a command, in ms. Default 1000. Give the lock client the same. */
   commandTimeoutMs?: number;
@@ -95,6 +97,7 @@ export function createLockConnection(
   const pace = new ReconnectPace();
   const connection = 'cluster' in options ? connectCluster(options, pace) : connectRedis(options, pace);
   ReconnectPace.set(connection, pace);
+  if (options.connectionName === undefined) allowNaming(connection);
   // Registered first, so that the application's listeners also get the error without secrets.
   for (const event of ERROR_EVENTS) connection.on(event, hideSecrets);
   connection.on('error', options.onError ?? warnOncePerOutage(connection));
@@ -177,7 +180,7 @@ function checkUrl(url: string): void {
 }
 
 function nodeOptions(options: CommonConnectionOptions) {
-  const { username, password, tls, connectionName = 'redis-lock' } = options;
+  const { username, password, tls, connectionName = DEFAULT_CONNECTION_NAME } = options;
   const { commandTimeoutMs = DEFAULT_COMMAND_TIMEOUT_MS, connectTimeoutMs = DEFAULT_CONNECT_TIMEOUT_MS } =
     options;
   return {

@@ -123,7 +123,7 @@ export function createHttpEmitter(options: HttpEmitterOptions | ShardedEmitterOp
     };
   });
   const only = shards.length === 1 ? shards[0] : undefined;
-  return { open: only ?? ((source) => new ShardedChannel(source, shards)) };
+  return { sender: { app, instance }, open: only ?? ((source) => new ShardedChannel(source, shards)) };
 }
 
 function readTls(tls: EmitterTls, addresses: readonly IngestAddress[]): SecureContext {
