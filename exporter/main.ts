@@ -279,6 +279,7 @@ class Exporter implements RunningExporter {
       scraped: (connection) => finalScrape.scraped(connection),
       contentType: metrics.contentType,
       logins: this.#logins,
+      localAddress: () => this.localAddress,
       isReady: () => this.#phase === 'serving',
     });
   }

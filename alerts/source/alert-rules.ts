@@ -7,6 +7,7 @@ import { redisAlerts } from './alerts-redis.js';
 import { lastGrantRule } from './not-acquired.js';
 import { duration, indent, policy } from './promql.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleOptions, Scope } from './rule.js';
+import { seenBy, seenBySidecars, shellWord, sidecarCommand } from './seen-by.js';
 import type { Thresholds } from './thresholds.js';
 
 /** The name that every alert begins with. */
@@ -87,6 +88,7 @@ function toRule(
 ): AlertRule {
   const { name, severity, subject, signal, scope, pending, keep, runbook = name } = spec;
   const found = findings(scope, links.exporter);
+  const seen = witnesses(spec, page, durations.eventWindow);
   // A pager may show nothing but summary and description.
   const library = signal === 'event' && scope === 'resource' && spec.needs !== 'client' ? LIBRARY : '';
   const command = signal === 'event' && found.command ? ` Run: ${found.command}` : '';
@@ -98,8 +100,8 @@ function toRule(
     labels: { severity, page, subject, signal, ...spec.labels },
     annotations: {
       summary: spec.summary,
-      description: `${SUBJECTS[scope]}: ${spec.says}${library}${command}`,
-      ...(spec.seenBy === undefined ? {} : { seen_by: seenBy(spec.seenBy, durations.eventWindow) }),
+      description: `${SUBJECTS[scope]}: ${spec.says}${library}${seen.sentence}${command}`,
+      ...seen.annotations,
       ...found,
       ...(links.runbooks && { runbook_url: `${links.runbooks}/${PREFIX}${runbook}.md` }),
       ...(links.grafana && { dashboard_url: `${links.grafana}/d/${DASHBOARDS[scope]}` }),
@@ -115,9 +117,16 @@ const SUBJECTS: Readonly<Record<Scope, string>> = {
 };
 
 /** Sets `$own` to the matchers of the alert's series. A label that is missing is an empty one to PromQL. */
-const OWN = `{{ $own := printf "cluster=%q,namespace=%q,job=%q,store=%q,resource=%q" $labels.cluster $labels.namespace $labels.job $labels.store $labels.resource }}`;
+function ownMatchers(scope: Scope): string {
+  const labels = ['cluster', 'namespace', 'job', 'store', ...(scope === 'resource' ? ['resource'] : [])];
+  // In an older vmalert, a missing label is not an empty text.
+  const values = labels.map((label) =>
+    ['cluster', 'namespace'].includes(label) ? `(or $labels.${label} "")` : `$labels.${label}`,
+  );
+  return `{{ $own := printf "${labels.map((label) => `${label}=%q`).join(',')}" ${values.join(' ')} }}`;
+}
 
-const LIBRARY = `${OWN}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ if . | first | label "guessed" }}perhaps {{ end }}{{ . | first | label "library" }}.{{ end }}`;
+const LIBRARY = `${ownMatchers('resource')}{{ with query (printf "redis_lock_resource_library_info{%s}" $own) }} Library: {{ if . | first | label "guessed" }}perhaps {{ end }}{{ . | first | label "library" }}.{{ end }}`;
 
 /**
  * A missing label is left out, so that its variable stays on All. An empty value would match nothing in a central
@@ -141,8 +150,8 @@ function findings(scope: Scope, exporter: string | undefined): Record<string, st
   // Findings keep the real names of the resources that metrics fold into `__other__`.
   const ofResource = (text: string) =>
     scope === 'resource' ? `{{ if ne $labels.resource "__other__" }}${text}{{ end }}` : '';
-  // Quoted for a POSIX shell. With `=`, a name that begins with a dash is not read as a flag.
-  const flag = (label: string) => ` --${label}='{{ reReplaceAll "'" "'\\\\''" $labels.${label} }}'`;
+  // With `=`, a name that begins with a dash is not read as a flag.
+  const flag = (label: string) => ` --${label}=${shellWord(`$labels.${label}`)}`;
   const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
   return {
     command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'))}`,
@@ -152,10 +161,19 @@ function findings(scope: Scope, exporter: string | undefined): Record<string, st
   };
 }
 
-/** The sidecars or applications that counted it, which names the pod. An exporter that only read it from Redis names none. */
-function seenBy(counter: string, window: number): string {
-  const sources = 'redis_lock_resource_source_info';
-  const reading = `${sources}{%[1]s} unless on (instance) ${sources}{%[1]s,source=~'client|application'}`;
-  const query = `sum by (instance, role) (increase(${counter}{%[1]s}[${duration(window)}])) > 0 unless on (instance) (${reading})`;
-  return `${OWN}{{ range $i, $s := query (printf "${query}" $own) }}{{ if $i }}, {{ end }}{{ or $s.Labels.role "exporter" }} {{ $s.Labels.instance }}{{ end }}`;
+/** Who has counted the event. A page also says how to ask a sidecar, which knows more than the exporter beside Redis. */
+function witnesses(
+  { seenBy: counter, scope }: AlertSpec,
+  page: 'true' | 'false',
+  window: number,
+): { sentence: string; annotations: Record<string, string> } {
+  if (counter === undefined) return { sentence: '', annotations: {} };
+  const own = ownMatchers(scope);
+  const annotations = { seen_by: own + seenBy(counter, window) };
+  if (page === 'false') return { sentence: '', annotations };
+  const { command = '' } = findings(scope, undefined);
+  return {
+    sentence: own + seenBySidecars(counter, window),
+    annotations: { ...annotations, sidecar_command: own + sidecarCommand(counter, window, command) },
+  };
 }

@@ -47,7 +47,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('overlaps_total'),
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
       says: `a second holder got the lock while the first still worked. Treat what both wrote as suspect.`,
-      seenBy: 'redis_lock_overlaps_total',
+      seenBy: 'overlaps_total',
     },
     {
       ...event,
@@ -59,7 +59,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened(counted('splitBrains'), STORE),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
       says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
-      seenBy: 'redis_lock_split_brains_total',
+      seenBy: counted('splitBrains'),
     },
     {
       ...event,
@@ -69,7 +69,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: eventPageKeep,
       expr: `sum by (${RESOURCE}) (\n  ${indent(sidecarsFirst(SINGLE_LOSSES, eventWindow, durations.sidecarWait))}\n) > 0`,
       ...LOSS_TEXTS,
-      seenBy: 'redis_lock_lost_total',
+      seenBy: SINGLE_LOSSES,
     },
     { ...failover('unless'), severity: 'critical', keep: eventPageKeep },
     { ...failover('and'), severity: 'warning' },
@@ -83,6 +83,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: `count by (${STORE}) (\n  ${increases(SINGLE_LOSSES, massWindow)} > 0\n) >= ${limits.massLostResources}`,
       summary: 'Many Redis locks were lost at once: a failover, a flush or an eviction',
       says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(massWindow)}. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.`,
+      seenBy: SINGLE_LOSSES,
     },
     {
       ...event,
@@ -104,7 +105,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('fence_regressions_total'),
       summary: 'Fencing numbers of a Redis lock went backwards',
       says: `a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
-      seenBy: 'redis_lock_fence_regressions_total',
+      seenBy: 'fence_regressions_total',
     },
     {
       ...event,
@@ -116,7 +117,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened(counted('duplicates')),
       summary: 'A business action under a Redis lock ran twice',
       says: `an action ran twice and nothing made the second one harmless. Reconcile the data now.`,
-      seenBy: 'redis_lock_duplicate_executions_total',
+      seenBy: counted('duplicates'),
     },
     {
       ...event,
@@ -126,7 +127,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('release_not_owned_total', `${RESOURCE}, cause`),
       summary: 'Unlock returned 0: a release found its Redis lock gone',
       says: `a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.`,
-      seenBy: 'redis_lock_release_not_owned_total',
+      seenBy: 'release_not_owned_total',
     },
     {
       ...event,
@@ -136,7 +137,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('ghost_holders_total'),
       summary: 'A client believes it holds a Redis lock that Redis no longer gives it',
       says: `a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected.`,
-      seenBy: 'redis_lock_ghost_holders_total',
+      seenBy: 'ghost_holders_total',
     },
     {
       ...event,
@@ -146,7 +147,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('abandoned_total{taken_over="true"}'),
       summary: 'A silent holder of a Redis lock was replaced',
       says: `a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet.`,
-      seenBy: 'redis_lock_abandoned_total',
+      seenBy: 'abandoned_total',
     },
     {
       ...event,
@@ -157,7 +158,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       expr: happened('fence_rejections_total'),
       summary: 'The storage refused a stale write: the last line of defence was needed',
       says: `a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.`,
-      seenBy: 'redis_lock_fence_rejections_total',
+      seenBy: 'fence_rejections_total',
     },
   ];
 }

@@ -72,7 +72,7 @@ export interface AlertSpec {
   readonly runbook?: string;
   /** Labels beyond the usual ones. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Selector of the counter whose exporters are named in the annotation `seen_by`. */
+  /** The counter whose exporters are named in the annotation `seen_by`, without its prefix. */
   readonly seenBy?: string;
 }
 

@@ -4,6 +4,7 @@ import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity, type PeerCertificate, rootCertificates } from 'node:tls';
 import { explainTlsFailure } from '../../contract/tls-hint.js';
+import { readApiPointer } from '../http/api-pointer.js';
 
 /** How a command logs in, and whom it trusts. Certificates and key are PEM texts. */
 export interface ExporterAccess {
@@ -50,6 +51,13 @@ export function originOf(address: string): string {
 
 /** Sends the request over HTTP or HTTPS, to a TCP port or a unix socket. */
 export const askExporter: AskExporter = async (request) => {
+  const first = await send(request);
+  const { status, text } = first.api === undefined ? first : await send({ ...request, address: first.api });
+  return { status, text };
+};
+
+/** @returns with `api` if the address is that of the metrics of an exporter on this host */
+async function send(request: ExporterRequest): Promise<HttpAnswer & { readonly api: string | undefined }> {
   const { address, path, body, token, login, timeoutMs = TIMEOUT_MS } = request;
   const url = new URL(path, originOf(address));
   const isSecure = url.protocol === 'https:';
@@ -63,13 +71,17 @@ export const askExporter: AskExporter = async (request) => {
   };
   return await new Promise((resolve, reject) => {
     const sent = (isSecure ? https : http).request(url, options, (response) => {
-      text(response).then((answer) => resolve({ status: response.statusCode ?? 0, text: answer }), reject);
+      const api = readApiPointer(response);
+      text(response).then(
+        (answer) => resolve({ status: response.statusCode ?? 0, text: answer, api }),
+        reject,
+      );
     });
     sent.setTimeout(timeoutMs, () => sent.destroy(new Error(`no answer in ${timeoutMs} ms`)));
     sent.on('error', (error) => reject(new Error(explainTlsFailure(error.message), { cause: error })));
     sent.end(body && JSON.stringify(body));
   });
-};
+}
 
 function tlsOptions({ ca, cert, key, serverCert }: ExporterAccess) {
   if (serverCert === undefined) return { ca, cert, key };

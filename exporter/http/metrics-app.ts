@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { apiPointer } from './api-pointer.js';
 import type { Logins } from './logins.js';
 import { type AppContext, closeApp, createBareApp, RequestRefused, refuseMethod } from './refusals.js';
 import { Slots, type Turn } from './slots.js';
@@ -13,6 +14,8 @@ export interface MetricsAppOptions extends AppContext {
   readonly contentType: string;
   /** The process is up and listens. Must not depend on Redis. */
   isReady(): boolean;
+  /** The address of the listener that has the API. */
+  localAddress?(): string;
   /** Web users, who alone may scrape where there are any. The health routes need no login. */
   readonly logins?: Logins | undefined;
 }
@@ -21,6 +24,9 @@ export interface MetricsAppOptions extends AppContext {
 const MAX_SCRAPES = 16;
 /** Prometheus gives up after 10 s by default, so a page that takes longer gives way when others wait. */
 const SCRAPE_TURN_MS = 10_000;
+
+const NO_API =
+  'This port has only the metrics. Run the command on the host of this exporter, or name the address of its --local-listen';
 
 const LANDING_PAGE = `<!doctype html>
 <html lang="en">
@@ -57,6 +63,13 @@ export function createMetricsApp(options: MetricsAppOptions): RequestListener {
   app.get('/', (_request, response) => {
     response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' });
     response.end(LANDING_PAGE);
+  });
+  app.use('/api/v1', ({ socket }) => {
+    throw new RequestRefused(
+      'not_found',
+      NO_API,
+      options.localAddress && apiPointer(socket, options.localAddress()),
+    );
   });
   app.all(['/', '/metrics', '/-/healthy', '/-/ready'], refuseMethod('GET, HEAD'));
   closeApp(app, options);

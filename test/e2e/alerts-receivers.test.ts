@@ -44,9 +44,10 @@ const LOST = alert(
   'A lock was lost',
   { signal: 'event', cluster: 'eu1', namespace: 'shop', store: 'main', resource: 'stock' },
   {
-    description: `Its holder worked on. Run: ${COMMAND}`,
+    description: `Its holder worked on. Seen by: sidecar pod-1. Run: ${COMMAND}`,
     command: COMMAND,
     seen_by: 'sidecar pod-1',
+    sidecar_command: 'kubectl exec pod-1',
     ...LINKS,
   },
 );
@@ -112,6 +113,7 @@ describe('Slack', () => {
     const notify = await install('slack');
     const text = `Its holder worked on.
 Seen by: sidecar pod-1
+Ask the sidecar: kubectl exec pod-1
 Run: ${COMMAND}
 <https://locks.example.com/?store=main&amp;resource=stock|Keys and holders> · <${LINKS.runbook_url}|Runbook> · <${LINKS.dashboard_url}|Dashboard> · RedisLockLost, ${SINCE}
 `;
@@ -161,6 +163,7 @@ describe('PagerDuty', () => {
     const notify = await install('pagerduty');
     const firing = `Its holder worked on.
 Seen by: sidecar pod-1
+Ask the sidecar: kubectl exec pod-1
 Run: ${COMMAND}
 RedisLockLost, ${SINCE}
 

@@ -32,6 +32,8 @@ export interface Proof {
   readonly beside?: Pick<Proof, 'labels' | 'says'>;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
+  /** The annotation `sidecar_command` of a page with `seenBy`. Default: empty. */
+  readonly sidecarCommand?: string;
   /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */
   readonly silent: Readonly<Record<string, readonly Line[]>>;
   /** Cases that fire like the first one, at these minutes, with the same labels. */

@@ -216,6 +216,7 @@ function massLost(): Proof {
     labels: { severity: 'critical', page: 'true', subject: 'ownership', signal: 'event' },
     scope: 'store',
     says: '5 resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.',
+    seenBy: 'exporter 10.0.0.1:9722',
     silent: {
       'four resources': resources(4).map((name) => lost(name)),
       'five losses of one resource': [lost('r1', once(5))],

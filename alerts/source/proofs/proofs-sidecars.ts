@@ -1,11 +1,13 @@
-import { AT_RESOURCE, counter, ONSET, once } from './lines.js';
+import { AT_RESOURCE, counter, type Line, ONSET, once, withoutLabel } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar, sourceLine } from './sidecar-lines.js';
 
 /** More proofs of the alerts on a single loss, made from those with one exporter. */
 export function sidecarProofs(proofs: readonly Proof[]): Proof[] {
-  return proofs.filter(({ alert }) => alert === 'Lost' || alert === 'Overrun').map(unreported);
+  const losses = proofs.filter(({ alert }) => alert === 'Lost' || alert === 'Overrun');
+  const pages = losses.filter(({ alert, labels }) => alert === 'Lost' && labels.page === 'true');
+  return [...losses.map(unreported), ...pages.flatMap(reported)];
 }
 
 function unreported({ stillAt: _, goneAt: _gone, ...proof }: Proof): Proof {
@@ -32,4 +34,42 @@ function unreported({ stillAt: _, goneAt: _gone, ...proof }: Proof): Proof {
         : {},
     skip: { gap: 'the wait comes on top of the outage', restart: 'the proof with one exporter has it' },
   };
+}
+
+const FINDINGS = "redis-lock-exporter findings --store='main' --resource='stock'";
+
+function reported(proof: Proof): Proof[] {
+  const givenUp = counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once());
+  const lines = [
+    ...proof.lines,
+    policyLine({}),
+    sourceLine('trace'),
+    ...atSidecar(1, givenUp),
+    ...[2, 3].flatMap((pod) => atSidecar(pod, ...proof.lines)),
+  ];
+  const naming = (variant: string, all: readonly Line[], seenBy: string, sidecarCommand: string): Proof => ({
+    ...proof,
+    variant,
+    why: 'The page names the two sidecars that counted a loss, and neither the third nor the exporter beside Redis.',
+    lines: all,
+    says: `${proof.says} Seen by: ${seenBy}.`,
+    seenBy,
+    sidecarCommand,
+    alsoFires: {},
+    silent: {},
+  });
+  return [
+    naming(
+      'pods',
+      lines,
+      'exporter 10.0.2.2:9722 in pod shop-2, exporter 10.0.2.3:9722 in pod shop-3',
+      `kubectl exec --namespace='shop' 'shop-2' -c redis-lock-exporter -- ${FINDINGS}`,
+    ),
+    naming(
+      'hosts',
+      lines.map((line) => withoutLabel(line, 'pod')),
+      'exporter 10.0.2.2:9722, exporter 10.0.2.3:9722',
+      `${FINDINGS} --exporter='10.0.2.2:9722'`,
+    ),
+  ];
 }
