@@ -2,9 +2,10 @@ import { ADDRESS } from '../config/flags.js';
 import type { Config } from '../config/load.js';
 import { OPTION_ROWS } from '../config/options.js';
 import { writeRedisAddress } from '../config/redis-url.js';
+import { reachable } from '../http/api-pointer.js';
 import { libraryById } from '../libraries/all.js';
 import { type Log, type LogFields, MESSAGES } from '../model/log.js';
-import { capital, plainText } from '../text/plain.js';
+import { capital, plainText, shellWord } from '../text/plain.js';
 import type { CommandTools } from './command.js';
 import { FindingLines } from './finding-lines.js';
 
@@ -27,23 +28,41 @@ function foundText({ resource, library, guessed, store }: LogFields, mainStore: 
   return `Found ${plainText(String(resource))} (${guessed ? 'perhaps ' : ''}${title})${where}.`;
 }
 
+/** A browser cannot open a unix socket, so a command stands in for each link. */
+function isSocket(address: string): boolean {
+  return address.startsWith('unix:');
+}
+
+function startText(config: Config, local: string, metricsPort: string): string {
+  const { sampleMode, revealKeys } = config.settings;
+  const view = isSocket(local)
+    ? `To see lost locks, run: redis-lock-exporter findings --exporter ${shellWord(local)}\n`
+    : `Open ${local}/ to see your locks, and whether a loss would page. `;
+  return [
+    ...(sampleMode === 'held'
+      ? [`Lock clients report to ${local}. This exporter sees only their locks.`]
+      : []),
+    `${view}Prometheus scrapes port ${metricsPort}.`,
+    `The address on the command line stands for ${impliedFlags(config).join(' ')}.`,
+    ...(revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
+  ].join('\n');
+}
+
 /** A log for a person at a terminal: a few sentences about the start, the finds, the findings and every warning. */
 export function createTerminalLog(
   config: Config,
   { writeOut, clock }: Pick<CommandTools, 'writeOut' | 'clock'>,
 ): Log {
   const redis = writeRedisAddress(config.settings.redisUrl);
+  const isSidecar = config.settings.sampleMode === 'held';
   let web = '';
   const sentences: Readonly<Record<string, (fields: LogFields) => string>> = {
     [MESSAGES.listening]: ({ local, metrics }) => {
-      web = String(local);
-      return [
-        `Open ${web}/ to see your locks, and whether a loss would page. Prometheus scrapes port ${new URL(String(metrics)).port}.`,
-        `The address on the command line stands for ${impliedFlags(config).join(' ')}.`,
-        ...(config.settings.revealKeys ? [] : ['Keys are shown as digests, because --reveal-keys is off.']),
-      ].join('\n');
+      web = reachable(String(local));
+      return startText(config, web, new URL(String(metrics)).port);
     },
-    [MESSAGES.sampling]: () => `Connected to ${redis}. Use your application, and its locks appear here.`,
+    [MESSAGES.sampling]: () =>
+      `Connected to ${redis}. ${isSidecar ? 'Lost locks appear' : 'Use your application, and its locks appear'} here.`,
     [MESSAGES.notSampling]: ({ error, reason, hint }) =>
       `Cannot read ${redis}: ${[error ?? reason, hint ?? 'check the address, and that Redis runs'].filter(Boolean).join('; ')}. Trying again.`,
     [MESSAGES.tracing]: ({ mode }) =>
@@ -64,11 +83,16 @@ export function createTerminalLog(
     writeOut(`${foundText(fields, config.settings.store)}\n`);
   };
   const findings = new FindingLines(clock, writeOut);
-  const addFinding = (msg: string, { id, resource }: LogFields) => {
+  const addFinding = (msg: string, { id, resource, ...facts }: LogFields) => {
     const time = new Date(clock.wallMs()).toISOString().slice(11, 19);
-    const line = `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}. ${web}/finding/${id}\n`;
+    const link = isSocket(web)
+      ? `Run: redis-lock-exporter findings ${id} --exporter ${shellWord(web)}`
+      : `${web}/finding/${id}`;
+    // A sidecar's findings end with its pod, and only its log remains. So an overlap gets a line after its loss.
+    const details = isSidecar ? plainText(detailsText(facts)) : '';
+    const line = `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}${details}. ${link}\n`;
     if (POSSIBLE_LOSS.test(msg)) findings.addPossible(String(id), line);
-    else findings.addConfirmed(String(id), line);
+    else findings.addConfirmed(isSidecar && msg.startsWith('overlap') ? `${id} overlap` : String(id), line);
   };
   const writer =
     (level: keyof Log) =>
@@ -83,10 +107,14 @@ export function createTerminalLog(
   return { debug: () => {}, info: writer('info'), warn: writer('warn'), error: writer('error') };
 }
 
-function warningText(msg: string, { hint, store: _, ...facts }: LogFields): string {
+function detailsText(facts: LogFields): string {
   const details = Object.entries(facts).flatMap(([name, value]) =>
     value === undefined ? [] : `${name}: ${value}`,
   );
+  return details.length > 0 ? ` (${details.join(', ')})` : '';
+}
+
+function warningText(msg: string, { hint, store: _, ...facts }: LogFields): string {
   const advice = hint === undefined ? '' : ` ${capital(String(hint)).replace(/\.?$/, '.')}`;
-  return plainText(`Warning: ${msg}${details.length > 0 ? ` (${details.join(', ')})` : ''}.${advice}`);
+  return plainText(`Warning: ${msg}${detailsText(facts)}.${advice}`);
 }

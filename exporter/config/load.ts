@@ -78,7 +78,14 @@ export function loadWithFlags(
   const variables = readVariables(env, warnings);
   const file = readSettingsFile((flags.config ?? variables.config)?.texts[0], readFile, diagnostics);
   const given: Given = { ...file.given, ...variables, ...flags };
-  const sources: Sources = { ...DEFAULTS, ...impliedByAddress({ ...DEFAULTS, ...given }), ...given };
+  const sources: Sources = {
+    ...DEFAULTS,
+    ...impliedByAddress(
+      { ...DEFAULTS, ...given },
+      file.stores.map((entry) => entry.given),
+    ),
+    ...given,
+  };
   // A value with a problem is undefined, and then the settings are not returned.
   const options = readOptions(sources, diagnostics);
   const top = {
@@ -116,7 +123,12 @@ export function loadWithFlags(
   problems.push(...new Set(checked.flatMap((one) => checkSettings(one.settings, one.sources, readFile))));
   problems.push(...findDoubles(stores));
   if (
-    checked.some(({ settings }) => settings.discover && ['held', 'off'].includes(settings.sampleMode ?? ''))
+    checked.some(
+      ({ settings, sources }) =>
+        settings.discover &&
+        sources.discover.origin !== ADDRESS &&
+        ['held', 'off'].includes(settings.sampleMode ?? ''),
+    )
   )
     warnings.push(`${OPTIONS.discover.flag} has no effect with --sample-mode held or off`);
   if (problems.length > 0) return { ok: false, problems, warnings };
@@ -127,12 +139,19 @@ export function loadWithFlags(
   return { ok: true, config: { settings, origins: originsOf(sources), storeOrigins }, warnings };
 }
 
-/** An address alone changes three defaults. Keys are shown only where no other machine can reach the web UI. */
-function impliedByAddress({ redisUrl, localListen }: Sources): Given {
+/** An address alone changes three defaults, of which a sidecar needs one. Keys are shown only where no other machine can reach the web UI. */
+function impliedByAddress({ redisUrl, localListen, sampleMode }: Sources, stores: readonly Given[]): Given {
   if (redisUrl.origin !== ADDRESS) return {};
   const on: GivenTexts = { texts: ['true'], origin: ADDRESS, subject: ADDRESS };
   const listen = readOptions({ localListen }, { problems: [], warnings: [] }).localListen;
-  return { discover: on, watchConnections: on, ...(listen && isLocalOnly(listen) && { revealKeys: on }) };
+  const modes = [{ sampleMode }, ...stores].map(
+    (own) => readOptions(own, { problems: [], warnings: [] }).sampleMode,
+  );
+  const readsAllKeys = modes.includes('watch') || modes.includes('sweep');
+  return {
+    ...(readsAllKeys && { discover: on, watchConnections: on }),
+    ...(listen && isLocalOnly(listen) && { revealKeys: on }),
+  };
 }
 
 function readOptions(given: Given, diagnostics: Diagnostics): Partial<Settings> {

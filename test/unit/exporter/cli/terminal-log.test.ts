@@ -9,13 +9,13 @@ const OVERRUN = 'overrun: a lock expired while its holder was alive';
 const LOST = 'lost: a lease was over or gone while the work went on';
 const ORDER = { id: 'a1', resource: 'order' };
 
-function terminal() {
-  const reading = loadConfig({ argv: ['127.0.0.1:6379'], env: {}, readFile: () => '' });
+function terminal(...flags: string[]) {
+  const reading = loadConfig({ argv: ['127.0.0.1:6379', ...flags], env: {}, readFile: () => '' });
   if (!reading.ok) throw new Error(reading.problems.join());
   const lines: string[] = [];
   const clock = new FakeClock();
   const log = createTerminalLog(reading.config, { clock, writeOut: (text) => void lines.push(text.trim()) });
-  return { log, clock, lines };
+  return { log, clock, lines, warnings: reading.warnings };
 }
 
 it('announces a resource once for each store, whatever is learned about it later', () => {
@@ -58,4 +58,22 @@ it('prints the pending expiries when the exporter stops', () => {
   log.info(EXPIRED, { ...ORDER, id: 'b2' });
   log.info('stopped');
   expect(lines).toHaveLength(2);
+});
+
+it('gives a sidecar on a socket commands instead of links, the facts of each finding, and no warning', () => {
+  const { log, lines, warnings } = terminal('--sample-mode', 'held');
+  log.info(MESSAGES.listening, { local: 'unix:/run/a b.sock', metrics: 'http://0.0.0.0:9722' });
+  log.info(LOST, { ...ORDER, lock: 'f0', holderInstance: 'shop-a' });
+  log.warn('overlap: another was granted the lock', { ...ORDER, otherFence: 7 });
+  const command = "Run: redis-lock-exporter findings a1 --exporter 'unix:/run/a b.sock'";
+  expect(warnings).toEqual([]);
+  expect(lines[0]).not.toMatch(/Open|--discover|--watch-connections/);
+  expect(lines.slice(1)).toEqual([
+    `00:00:00 UTC order: ${LOST} (lock: f0, holderInstance: shop-a). ${command}`,
+    `00:00:00 UTC order: overlap: another was granted the lock (otherFence: 7). ${command}`,
+  ]);
+});
+
+it('still warns of a --discover that was typed for a sidecar', () => {
+  expect(terminal('--sample-mode', 'held', '--discover').warnings).toHaveLength(1);
 });
