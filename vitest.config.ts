@@ -43,7 +43,7 @@ const PROJECTS: readonly Project[] = [
   {
     name: 'alone',
     include: [
-      'test/e2e/{alerts-live,dashboards-live,failover-expiry,full-cache,late-or-dead,listed-resources,pages,traced-libraries}.test.ts',
+      'test/e2e/{alerts-live,dashboards-live,failover-expiry,full-cache,late-or-dead,listed-resources,pages,sidecar,traced-libraries}.test.ts',
     ],
     maxWorkers: 1,
   },

@@ -134,6 +134,10 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
     'The longest hold of its resource that had been released by then. Absent until enough were seen.',
   ],
   shortenedToMs: ['ms, or absent', 'A renewal had brought the expiry forward, and left this much time.'],
+  hasEmitter: [
+    'true, or absent',
+    'Redis showed this hold, and its lock client reports to some exporter. A sidecar or shard may know more.',
+  ],
   isLibraryGuessed: [
     'true, or absent',
     '`--discover` has guessed `library` from the look of the tokens, which other libraries write too.',

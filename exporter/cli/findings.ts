@@ -7,7 +7,7 @@ import type { FindingAnswer, FindingsAnswer } from '../store/answers.js';
 import { mergeFindings } from '../store/merge-answers.js';
 import { byGravity, mergeVerdicts, type Verdict } from '../store/verdict.js';
 import { holdsAround } from '../text/excerpt.js';
-import { findingFacts, SUMMARY_LABELS } from '../text/finding.js';
+import { ASK_SIDECAR, findingFacts, SUMMARY_LABELS, sidecarMayKnow } from '../text/finding.js';
 import { partyText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { countText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
@@ -203,6 +203,7 @@ function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }:
   const hints = [
     findings.some(({ other }) => nameOf(other)) &&
       'OTHER is the next holder of the lock, and may be the same process. In an overlap, both had it at once.',
+    findings.some(sidecarMayKnow) && `${ASK_SIDECAR}.`,
     findings.some(({ id }) => id) && `\`${commands.finding}\` shows all facts of one, and whether it pages.`,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);

@@ -1,3 +1,4 @@
+import { senderOf } from '../../contract/connection-name.js';
 import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
 import type { ShownKey } from '../model/revealed.js';
 import {
@@ -49,6 +50,8 @@ export interface ShownFinding extends ShownKey {
   readonly connections?: ConnectionEvidence;
   /** Absent unless `library` is only guessed from the look of the token. */
   readonly isLibraryGuessed?: true;
+  /** Absent unless Redis showed the hold, and its lock client reports to some exporter. */
+  readonly hasEmitter?: true;
   /** The longest hold of its resource that had been released by then. Absent until enough were seen. */
   readonly usualHoldMs?: number;
   /** Absent unless a renewal brought the expiry forward: the time that it left. */
@@ -186,7 +189,15 @@ export function showFinding(
       } = finding;
       const heldMs = holdMs ?? Math.max(0, serverUs - sinceUs) / 1000;
       const hold = { isGrantSeen: holdMs !== undefined, sinceUs, heldMs, leaseMs, renewals };
-      return { ...common, source, library, suspectFromUs: serverUs, serverId, hold };
+      return {
+        ...common,
+        source,
+        library,
+        suspectFromUs: serverUs,
+        serverId,
+        hold,
+        ...(finding.reports === 'yes' && { hasEmitter: true }),
+      };
     }
     default: {
       const { other = null, atUs } = finding satisfies PlainFinding;
@@ -232,7 +243,8 @@ function earliest(shownUs: number | null, us: number | undefined): number | null
 /** The holder of an event that was seen in Redis. Its grant is known only if the watch or the trace saw it. */
 export function observedParty(event: Expiry | (ObservedEvent & { kind: 'acquire' })): Party {
   const { owner, ownerInfo, address, serverId } = event;
-  const party = { ...NOBODY, owner, ownerInfo, address, serverId };
+  const sender = event.reports === 'yes' && senderOf(ownerInfo?.name);
+  const party = { ...NOBODY, ...sender, owner, ownerInfo, address, serverId };
   if (event.kind === 'acquire')
     return { ...party, grantUs: event.source === 'sweep' ? undefined : event.serverUs };
   return { ...party, grantUs: event.holdMs === undefined ? undefined : event.sinceUs };

@@ -7,13 +7,18 @@ import type { LocksAnswer, ShownLock } from './locks-answer.js';
 
 /**
  * Merges the findings of several stores or exporters. An `expired` finding is left out if the same hold has a finding
- * of another kind, such as a loss that its lock client reported.
+ * of another kind, and a traced loss if its lock client has reported it.
  */
 export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswer {
   const all = answers.flatMap(({ findings }) => findings);
   const holdOf = ({ lock, holder }: ShownFinding) => `${lock} ${holder.owner}`;
   const reported = new Set(all.filter(({ kind }) => kind !== 'expired').map(holdOf));
-  const findings = all.filter((one) => one.kind !== 'expired' || !reported.has(holdOf(one)));
+  const ofClients = new Set(
+    all.filter(({ source, kind }) => source === 'client' && ['lost', 'overlap'].includes(kind)).map(holdOf),
+  );
+  const isRepeat = (one: ShownFinding) =>
+    one.kind === 'expired' ? reported.has(holdOf(one)) : one.source === 'trace' && ofClients.has(holdOf(one));
+  const findings = all.filter((one) => !isRepeat(one));
   const savings = answers.map(({ saving }) => saving);
   return {
     ...commonFields(answers),

@@ -348,7 +348,10 @@ export class Store implements ReportPort {
    * the holds that our lock client reports from counting twice.
    */
   applyObserved(event: ObservedEvent | TracedEvent): void {
-    const seen = (this.settings.revealKeys && this.sampling?.names.named(event)) || event;
+    // A lock client's app and instance are shown without `--reveal-keys`, as they are from its reports.
+    const needsName =
+      this.settings.revealKeys || (event.reports === 'yes' && !this.coverage.hasClient(event.resource));
+    const seen = (needsName && this.sampling?.names.named(event)) || event;
     this.coverage.of(seen.resource).observed(seen, this.#context.clock.monoMs());
     if (!('streamMode' in seen)) this.#applyRead(seen);
     else if (seen.reports === 'yes') this.#marked.traced(seen);

@@ -22,9 +22,11 @@ export function findingFacts(
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
     Holder: `${sideText(holder)}${isNameless(finding) ? NAMELESS : ''}`,
-    Meaning: (finding.hold || finding.source === 'report') && meaningText(finding),
+    Meaning:
+      (finding.hold || finding.source === 'report') &&
+      `${meaningText(finding)}${sidecarMayKnow(finding) ? `. ${ASK_SIDECAR}` : ''}`,
     'What to do': judgeFinding(finding).advice,
-    Alert: paging && plainText(alertText(paging)),
+    Alert: paging && plainText(alertText(paging, finding)),
     Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
     Resource: plainText(resource),
     'Lock id': lock,
@@ -41,7 +43,17 @@ export function findingFacts(
   return Object.entries(facts).flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
 }
 
-function alertText({ pages, text, joins }: FindingPaging): string {
+export const ASK_SIDECAR =
+  'The holder’s sidecar or shard may have proof of a loss or an overlap. The notification names it, and its log has the same lock id';
+
+/** Whether the holder's lock client may have reported more to another exporter. */
+export function sidecarMayKnow({ hasEmitter, source }: ShownFinding): boolean {
+  return hasEmitter === true && source !== 'client';
+}
+
+function alertText({ pages, text, joins }: FindingPaging, finding: ShownFinding): string {
+  if (!pages && sidecarMayKnow(finding))
+    return `none from this exporter, because ${text}. A sidecar’s count may page`;
   if (!pages) return `none pages, because ${text}`;
   return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may bring no new notification` : ''}`;
 }
@@ -147,8 +159,9 @@ function meaningText(finding: ShownFinding): string {
   if (kind === 'likely_lost')
     return 'the holder’s connection came back for the lock, but without a random token, so it may have been another thread';
   if (kind === 'lost' && other)
-    return 'granted to another before the release; Redis does not show when the work ended, so an overlap is not proven';
-  if (kind === 'lost') return 'the holder was alive without the lock; nobody else was granted it meanwhile';
+    return `granted to another before the release; Redis does not show when the work ended${sidecarMayKnow(finding) ? '' : ', so an overlap is not proven'}`;
+  if (kind === 'lost')
+    return `the holder was alive without the lock${sidecarMayKnow(finding) ? '' : '; nobody else was granted it meanwhile'}`;
   if (finding.connections === 'open')
     return 'no client of Redis went away, so by inference the holder was alive: it worked on without this lock, or forgot to release it';
   if (holderSeenAlive) {

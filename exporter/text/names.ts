@@ -1,3 +1,4 @@
+import { senderOf } from '../../contract/connection-name.js';
 import type { Party } from '../findings/finding.js';
 import type { OwnerInfo } from '../model/events.js';
 import { commandKey, type ShownKey, showKey } from '../model/revealed.js';
@@ -25,9 +26,10 @@ export function shortOwner(owner = ''): string {
 
 /** The details that a library stores of a holder, ready to print; empty without any. */
 export function ownerInfoText({ host, process, thread, job, name }: OwnerInfo = {}): string {
+  const sender = senderOf(name);
   const texts = [
     host,
-    name,
+    sender ? `${sender.app} ${sender.instance}` : name,
     process && `process ${process}`,
     thread && `thread ${thread}`,
     job && `job ${job}`,

@@ -30,7 +30,8 @@ const MIN_INTERVAL_MS = { list: 5000, process: 1000 };
 const MAX_PROCESSES = 2000;
 const MAX_CLOSED = 5000;
 const MAX_SERVERS = 100;
-const MAX_NAME = 100;
+/** Enough for the longest name that our lock client gives its connection. */
+const MAX_NAME = 140;
 
 /**
  * Adds readable names to holders: the connection's name from CLIENT LIST, or the name that a library stores beside

@@ -1,0 +1,111 @@
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
+import { lockId } from '../../contract/index.js';
+import { askExporter } from '../../exporter/cli/ask.js';
+import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { startTcpProxy } from '../support/tcp-proxy.js';
+import { makeTempDir } from '../support/temp-dir.js';
+import { waitFor } from '../support/wait-for.js';
+import { runCli } from '../unit/exporter/cli/run-cli.js';
+
+const KEY = 'lock:payment:9';
+const dir = makeTempDir('sidecar');
+let server: RedisServer;
+let central: ExporterProcess;
+let sidecar: ExporterProcess;
+
+const findings = (address: string, ...args: string[]) =>
+  runCli(['findings', ...args, '--exporter', address], { ask: askExporter });
+
+function startPod(instance: string, url: string) {
+  const patient = { commandTimeoutMs: 60_000, onWarning() {} };
+  const redis = createLockConnection({ url: server.url, ...patient });
+  const locks = new LockClient({
+    redis,
+    emitter: createHttpEmitter({ app: 'shop', instance, url, ...patient }),
+    ...patient,
+  });
+  return { locks, redis, stop: () => locks.close().then(() => redis.disconnect()) };
+}
+
+/** Pod a works beyond its lease, and pod b gets the lock meanwhile. Only pod a has a sidecar here. */
+beforeAll(async () => {
+  server = await startRedis();
+  [central, sidecar] = await Promise.all([
+    startExporterProcess(['--redis-url', server.url, '--trace', 'always']),
+    startExporterProcess([
+      server.url,
+      '--sample-mode',
+      'held',
+      '--local-listen',
+      `unix:${join(dir.path, 'a.sock')}`,
+    ]),
+  ]);
+  await waitFor(() => central.value('redis_lock_tracing'), { what: 'the trace' });
+  const [a, b] = [startPod('pod-a', sidecar.localUrl), startPod('pod-b', `unix:${join(dir.path, 'b.sock')}`)];
+  await Promise.all([a, b].map(({ redis }) => once(redis, 'ready')));
+  const late = await a.locks.acquire(KEY, { leaseMs: 3000, watchdog: false });
+  const next = await b.locks.acquire(KEY, { leaseMs: 600_000, waitMs: 100_000 });
+  await late.release();
+  await next.release();
+  await waitFor(async () => / lost /.test((await findings(central.localUrl)).out), {
+    what: 'the traced loss',
+  });
+  await Promise.all([a.stop(), b.stop()]);
+});
+
+afterAll(async () => {
+  await Promise.all([central, sidecar].map((exporter) => exporter?.process.stop()));
+  await server.stop();
+  dir.remove();
+});
+
+it('logs the facts of an overlap with digests, and no other warning', () => {
+  const log = sidecar.process.stdout.lines.map((line) => JSON.parse(line));
+  expect(log.filter(({ level }) => level === 'warn')).toMatchObject([
+    {
+      msg: expect.stringMatching(/^overlap/),
+      resource: 'payment',
+      lock: lockId('default', KEY),
+      holderInstance: 'pod-a',
+      otherFence: expect.any(Number),
+      suspectFromUs: expect.any(Number),
+      suspectUntilUs: expect.any(Number),
+    },
+  ]);
+  expect(sidecar.process.stdout.text()).not.toContain(KEY);
+});
+
+it('is asked by the address of its metrics, which an alert has', async () => {
+  expect((await findings(new URL(sidecar.metricsUrl).host)).out).toMatch(
+    /overlap +payment +lock:payment:9 +shop pod-a/,
+  );
+});
+
+it('is not looked for on this host when its metrics are reached through a tunnel', async () => {
+  const tunnel = await startTcpProxy({
+    target: { port: Number(new URL(sidecar.metricsUrl).port) },
+    framing: 'raw',
+  });
+  onTestFinished(() => tunnel.stop());
+  expect((await findings(`127.0.0.1:${tunnel.port}`)).error).toContain(
+    'Run the command on the host of this exporter',
+  );
+});
+
+it('is named by the exporter beside Redis, which denies no overlap, also without --reveal-keys', async () => {
+  const [{ id }] = JSON.parse((await findings(central.localUrl, '--json')).out).findings;
+  const { out } = await findings(central.localUrl, id);
+  expect(out).toMatch(
+    /Holder +shop pod-a at .*sidecar or shard may have proof.*Next holder +shop pod-b at /s,
+  );
+  expect(out).not.toMatch(/not proven|lock:payment/);
+});
+
+it('has the only finding in a list of both exporters', async () => {
+  const { out } = await findings(`${central.localUrl},${sidecar.localUrl}`, '--json');
+  expect(JSON.parse(out).findings).toMatchObject([{ kind: 'overlap' }]);
+});
