@@ -6,8 +6,9 @@ import { mutexesOfTeam } from './teams.js';
 /** The name of a resource's line. */
 export const NAMED = '{{resource}} ({{store}})';
 
-/** Reasons that are a failure of service. */
-export const FAILED = matchersOf(COUNTS.failedCalls).join(', ');
+/** The two parts of the calls that got no lock, as matchers. */
+export const REFUSED = matchersOf(COUNTS.refusedCalls).join(', ');
+export const FAILED = matchersOf(COUNTS.gaveUpCalls).join(', ');
 
 /** 1 or 0 for each target that was an exporter within a day. Applications may be scraped under the same job. */
 export function exporterTargets(): string {
@@ -34,10 +35,10 @@ export function attempts(by: readonly string[] = []): string {
   return sumBy(by, `rate(${family('acquire_total')}[$__rate_interval])`);
 }
 
-/** The share of each resource's calls that failed. @param over `rate`, or the increase in the time shown */
-export function failureRate(over: (selector: string) => string): string {
+/** The share of each resource's calls in one of these parts. @param over `rate`, or the increase in the time shown */
+export function failureRate(over: (selector: string) => string, part = FAILED): string {
   const calls = sumBy(ONE_RESOURCE, over(family('acquire_total')));
-  return share(sumBy(ONE_RESOURCE, over(family('acquire_failures_total', FAILED))), calls);
+  return share(sumBy(ONE_RESOURCE, over(family('acquire_failures_total', part))), calls);
 }
 
 /** A resource's first renewal creates its counter. Until then it has 0, if a source would see one. */

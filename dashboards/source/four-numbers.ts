@@ -1,5 +1,5 @@
 import { LEASE_USE as LEASE } from '../../exporter/model/counts.js';
-import { failureRate, NAMED, renewalsPerMinute } from './common-queries.js';
+import { failureRate, NAMED, REFUSED, renewalsPerMinute } from './common-queries.js';
 import { counted, unmatched, zeroIfMeasured } from './counts.js';
 import { BY_RESOURCE, maxBy, ONE_RESOURCE, quantile, rate, saturatedQuantile, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
@@ -24,7 +24,7 @@ function failures(): PanelSource {
     ...GRAPH,
     title: 'Acquire failure rate',
     description:
-      'Good: near 0. Share of calls that gave up waiting, or that Redis did not answer. A try that meets a holder does not count. Grey lines do no harm, as with the standbys of a leader.',
+      'Good: near 0. Share of calls that got no lock, in two parts. The plain line: they gave up waiting, or failed. “Refused”: they were turned away at once, as a try is by a holder; no alert pages for that. Grey lines do no harm, as with the standbys of a leader.',
     noData: NOTHING.calls,
     unit: 'percentunit',
     softMax: 0.05,
@@ -36,6 +36,11 @@ function failures(): PanelSource {
         meaning: 'unknown',
         expr: maxBy(BY_RESOURCE, `${ofTeam(failureRate(rate))}\nand ${expected}`),
         due: 'trouble',
+      },
+      {
+        legend: `${NAMED}, refused`,
+        meaning: 'otherLine',
+        expr: `${maxBy(BY_RESOURCE, ofTeam(failureRate(rate, REFUSED)))} > 0`,
       },
     ],
   });

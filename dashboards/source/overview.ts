@@ -69,7 +69,7 @@ function failures(): PanelSource {
   return timeseries({
     title: 'Failed calls by reason',
     description:
-      'Good: near 0. wait_limit and deadline: the lock was busy. connection, command_timeout, readonly and loading: look at Redis.',
+      'Good: near 0. wait_limit and deadline: the lock was busy. signal and closed: the caller ended the wait. connection, command_timeout, readonly and loading: look at Redis.',
     noData: NOTHING.calls,
     unit: 'ops',
     width: 6,

@@ -17,7 +17,7 @@ import { timeseries } from './graph-panel.js';
 import { busiest, HOT, HOT_STEP, LOWER_BOUND } from './hot-locks.js';
 import { SERIES_KEYS_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
-import { type FamilyName, family } from './metrics.js';
+import { type FamilyName, family, lookup } from './metrics.js';
 import type { DashboardSource, PanelSource } from './panel-source.js';
 import { holding, ofClient, renewing, waiting } from './resource-sections.js';
 import { paging } from './resource-table.js';
@@ -144,12 +144,7 @@ function busy(): PanelSource {
 function ends(): PanelSource {
   // A sidecar sees too few ends for a rate.
   const seen = (name: FamilyName) =>
-    sumBy(
-      [],
-      sampledOnce(
-        `${rate(family(name))} unless on (${AT_EXPORTER}) last_over_time(${PARTIAL}[$__rate_interval])`,
-      ),
-    );
+    sumBy([], sampledOnce(`${rate(family(name))} and on (instance) ${lookup('store_info', 'mode="sweep"')}`));
   return timeseries({
     title: 'How keys ended in Redis',
     description:

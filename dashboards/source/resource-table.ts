@@ -1,7 +1,7 @@
 import { settled } from '../../exporter/model/across-exporters.js';
 import { LEASE_USE as LEASE } from '../../exporter/model/counts.js';
 import { VERDICT_RULE } from '../../exporter/model/reasons.js';
-import { failureRate, renewalsPerMinute, waiters } from './common-queries.js';
+import { failureRate, REFUSED, renewalsPerMinute, waiters } from './common-queries.js';
 import { counted, lost, unmatched, zeroIfMeasured } from './counts.js';
 import {
   anyOf,
@@ -30,13 +30,21 @@ export function resourceTable(): PanelSource {
   return table({
     title: 'Resources',
     description:
-      'Good: safe, and a loss pages. The most urgent first. Lost, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Busy is the share of the last minute in which the hottest lock was held, at least. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
+      'Good: safe, and a loss pages. The most urgent first. Lost, Refused, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Refused calls were turned away at once, and failed ones gave up or had an error. Busy is the share of the last minute in which the hottest lock was held, at least. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
     noData: NOTHING.locks,
     width: 24,
     height: 10,
     rows: ['resource', 'store'],
     widths: {
-      ...{ store: 70, Verdict: 300, Lost: 60, Failed: 65, 'Hold ÷ lease': 100, 'Unlock = 0': 90 },
+      ...{
+        store: 70,
+        Verdict: 290,
+        Lost: 55,
+        Refused: 72,
+        Failed: 65,
+        'Hold ÷ lease': 100,
+        'Unlock = 0': 90,
+      },
       ...{ Renewals: 90, Busy: 60, Waiting: 70, Oldest: 70, 'Loss pages': 92 },
     },
     links: [RESOURCE_LINK, KEYS_LINK],
@@ -54,6 +62,7 @@ function ofTimeShown(): Column[] {
   const worst = (figure: string) => maxBy(BY_RESOURCE, everOfTeam(figure));
   return [
     { ...COUNT, title: 'Lost', steps: ANY('bad'), expr: total(zeroIfMeasured(lost('shown'))) },
+    { ...SHARE, title: 'Refused', decimals: 1, expr: worst(failureRate(increaseShown, REFUSED)) },
     { ...SHARE, title: 'Failed', decimals: 1, expr: worst(failureRate(increaseShown)) },
     {
       ...SHARE,

@@ -288,6 +288,10 @@ export const HOT_FIELDS: Fields<ReturnType<StoreAnswers['hot']>> = {
     'Attempts that clients reported in the window; null when all locks in use are only watched.',
   ],
   keysRevealed: REVEALED,
+  isPartial: [
+    'true, or absent',
+    'From a sidecar or shard, which knows only the calls that are reported to it.',
+  ],
   errorBound: [
     'number',
     'No `attempts` of a lock is more than this above the true number, and every lock with more attempts than this is among those counted.',

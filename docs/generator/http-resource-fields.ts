@@ -42,6 +42,11 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
     COUNT,
     'Calls that ended without the lock. A contended try does not count, nor does a call that its caller gave up.',
   ],
+  refusedCalls: [COUNT, 'Calls that were refused at once: a try that met a holder, or load shedding.'],
+  gaveUpCalls: [
+    COUNT,
+    'All other calls that got no lock: `failedCalls`, and those ended by a signal or by closing the client.',
+  ],
   holds: [COUNT, 'Holds that ended, and whose length is known.'],
   leaseUseP99: [
     'object or null',

@@ -84,7 +84,7 @@ export function rightsPage(): string {
     `For huey’s locks with a ${code('ttl')}, add ${code('+hpttl')}, which reads the expiry of a hash field. It is not in the lines above because servers before Redis 7.4 and Valkey 9 reject the rule.`,
     '## Lock client',
     `\`\`\`text\n${CLIENT_RIGHTS}\n\`\`\``,
-    `In a cluster also ${code('+cluster|slots')}. ${code('+info')} lets events name the server, and is required through Sentinel.`,
+    `In a cluster also ${code('+cluster|slots')}. ${code('+info')} lets events name the server, and is required through Sentinel. \`+client|getname\` lets a lock client name a connection that is already open.`,
     `Reentrant, fair and read/write locks and Redlock also need ${code(FORM_RIGHTS)}.`,
   );
 }

@@ -2,7 +2,7 @@ import { DEFAULT_HOT_LIMIT, MAX_HOT_LIMIT } from '../http/api.js';
 import { shortTime } from '../model/durations.js';
 import type { HotAnswer, ShownHotLock } from '../store/answers.js';
 import { mergeHot } from '../store/merge-answers.js';
-import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
+import { PARTIAL_HINT, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
 import type { Command } from './command.js';
@@ -61,7 +61,7 @@ ${GROUP_HELP}`,
 };
 
 function hotText(
-  { store, windowMs, windowComplete, nextAtMs, attempts, locks, keysRevealed }: HotAnswer,
+  { store, windowMs, windowComplete, nextAtMs, attempts, locks, keysRevealed, isPartial }: HotAnswer,
   nowMs: number,
   width?: number,
 ): string {
@@ -72,6 +72,7 @@ function hotText(
   const hints = [
     locks.some((one) => one.contendedRatio === null) &&
       'Refusals are known from the lock client, and from --trace auto while it traces all the time.',
+    isPartial === true && PARTIAL_HINT,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);
   return `${[head, '', ...tableLines(locks, store === null ? [STORE_COLUMN, ...COLUMNS] : COLUMNS, width), ...(hints.length > 0 ? ['', ...hints] : [])].join('\n')}\n`;

@@ -4,9 +4,9 @@ import { ABORT_REASONS } from '../../contract/wire/outcomes.js';
 export interface Count {
   /** Counters without their prefix, which are added up. */
   readonly metrics: readonly [string, ...string[]];
-  /** Only the series with this label value count, or only those with none of these values. */
+  /** Only the series with one of these label values count, or only those with none of these values. */
   readonly where?: { readonly label: string } & (
-    | { readonly is: string }
+    | { readonly is: string | readonly string[] }
     | { readonly isNot: readonly string[] }
   );
   /**
@@ -16,10 +16,24 @@ export interface Count {
   readonly from: 'client' | 'redis' | 'both';
 }
 
+/** A try that met a holder, and a call that load shedding turned away. */
+const REFUSED_AT_ONCE = ['contended', 'shed'] as const;
+
 /** The counts behind the figures and the verdict. The web UI, dashboards, alerts and the report all read them from here. */
 export const COUNTS = {
   calls: { metrics: ['acquire_total'], from: 'both' },
-  /** A contended try is a normal answer, and what the caller gave up itself is no failure of the lock. */
+  /** The first of the four numbers has two parts, which together are all calls that got no lock. */
+  refusedCalls: {
+    metrics: ['acquire_failures_total'],
+    where: { label: 'reason', is: REFUSED_AT_ONCE },
+    from: 'both',
+  },
+  gaveUpCalls: {
+    metrics: ['acquire_failures_total'],
+    where: { label: 'reason', isNot: REFUSED_AT_ONCE },
+    from: 'both',
+  },
+  /** For alerts and the verdict. A contended try is a normal answer, and an aborted call is no failure of the lock. */
   failedCalls: {
     metrics: ['acquire_failures_total'],
     where: { label: 'reason', isNot: ['contended', ...ABORT_REASONS] },
@@ -71,12 +85,18 @@ export type Counts = Partial<Record<CountName, number>>;
 export function isCounted({ where }: Count, labels: Readonly<Record<string, string | undefined>>): boolean {
   if (where === undefined) return true;
   const value = labels[where.label] ?? '';
-  return 'is' in where ? value === where.is : !where.isNot.includes(value);
+  if ('isNot' in where) return !where.isNot.includes(value);
+  return typeof where.is === 'string' ? value === where.is : where.is.includes(value);
 }
 
 /** {@link isCounted} as matchers of PromQL. */
 export function matchersOf({ where }: Count): string[] {
   if (where === undefined) return [];
-  if ('is' in where) return [`${where.label}="${where.is}"`];
+  if ('is' in where)
+    return [
+      typeof where.is === 'string'
+        ? `${where.label}="${where.is}"`
+        : `${where.label}=~"${where.is.join('|')}"`,
+    ];
   return [`${where.label}${where.isNot.length > 1 ? '!~' : '!='}"${where.isNot.join('|')}"`];
 }

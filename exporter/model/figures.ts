@@ -51,6 +51,8 @@ export interface CountedFigures {
   readonly followedMs: number;
   readonly calls: number | null;
   readonly failedCalls: number | null;
+  readonly refusedCalls: number | null;
+  readonly gaveUpCalls: number | null;
   readonly holds: number | null;
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
   readonly renewals: number | null;

@@ -146,6 +146,7 @@ export function createAnswers(
       return reveal({
         store,
         ...report,
+        ...(of.settings.sampleMode === 'held' && { isPartial: true as const }),
         endedAtMs: endedMonoMs === undefined ? null : wallOf(endedMonoMs),
         windowComplete: endedMonoMs !== undefined,
         nextAtMs: wallOf(nextMonoMs),

@@ -190,6 +190,8 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   return {
     calls,
     failedCalls: count('failedCalls', calls !== null),
+    refusedCalls: calls === null ? null : sumOf(steps, 'refusedCalls'),
+    gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
     holds: count('holds', followsHolds(sources)),
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),

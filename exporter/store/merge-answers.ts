@@ -40,6 +40,7 @@ export function mergeHot(answers: readonly HotAnswer[], limit: number): HotAnswe
   return {
     ...commonFields(answers),
     windowMs: Math.max(...answers.map(({ windowMs }) => windowMs)),
+    ...(answers.some(({ isPartial }) => isPartial) && { isPartial: true }),
     windowComplete: ends.length > 0,
     endedAtMs: ends.length > 0 ? Math.max(...ends) : null,
     nextAtMs: Math.min(...answers.map(({ nextAtMs }) => nextAtMs)),

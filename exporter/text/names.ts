@@ -12,6 +12,10 @@ const OWNER_DIGITS = 8;
 export const REVEAL_HINT =
   'Keys and holders are shown as digests. An exporter with --reveal-keys shows them in full.';
 
+/** The line below the figures of a sidecar or shard. */
+export const PARTIAL_HINT =
+  'A sidecar or shard knows only the calls that are reported to it, so these figures are lower bounds. The dashboards and `report --prometheus` add up all of them.';
+
 /** A revealed key, ready to print; empty if it is not revealed. */
 export function revealedKeyText(shown: ShownKey): string {
   const name = unwrapped(commandKey(shown)?.toString('latin1') ?? '');

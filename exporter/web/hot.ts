@@ -3,7 +3,7 @@ import { chooseHot } from '../model/hot-choice.js';
 import { blocksWork } from '../model/verdict.js';
 import type { HotAnswer } from '../store/answers.js';
 import type { LocksAnswer } from '../store/locks-answer.js';
-import { revealedKeyText } from '../text/names.js';
+import { PARTIAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText } from '../text/plain.js';
 import { html, type Part } from './html.js';
 import { lockLink, NOT_KNOWN, placeLink, type Scene, storesOf, type View, withCode } from './parts.js';
@@ -15,7 +15,11 @@ const ROWS = { short: 5, all: 50 } as const;
 const NAMED_SATURATED = 3;
 
 /** The busiest and the most used locks of the last full minute. @param view makes the table sortable */
-export function hotSection({ locks, windowComplete, nextAtMs }: HotAnswer, scene: Scene, view?: View): Part {
+export function hotSection(
+  { locks, windowComplete, nextAtMs, isPartial }: HotAnswer,
+  scene: Scene,
+  view?: View,
+): Part {
   if (!windowComplete)
     return html`<section><h2>Hot locks <small>shown after the first full minute, in ${shortTime(nextAtMs - scene.nowMs)}</small></h2></section>`;
   if (locks.length === 0) return undefined;
@@ -64,7 +68,7 @@ export function hotSection({ locks, windowComplete, nextAtMs }: HotAnswer, scene
   );
   const isTraced = scene.stores.every(({ trace }) => trace.setting !== 'off');
   const needs = isTraced ? 'the trace to run all the time' : '--trace auto';
-  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}
+  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${isPartial && html`<p class="note">${withCode(PARTIAL_HINT)}</p>`}
 ${!hasAttempts && html`<p class="note">Not measured: “Attempts refused” needs ${withCode(needs)}.</p>`}</section>`;
 }
 

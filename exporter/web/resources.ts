@@ -59,7 +59,7 @@ const NUMBERS: readonly NumberColumn[] = [
   {
     title: 'Failed acquires',
     cell: failedCell,
-    by: ({ calls, failedCalls }) => calls && (failedCalls ?? 0) / calls,
+    by: ({ calls, refusedCalls, gaveUpCalls }) => calls && ((refusedCalls ?? 0) + (gaveUpCalls ?? 0)) / calls,
   },
   { title: 'Lease used, P99', cell: leaseCell, by: ({ leaseUseP99 }) => leaseUseP99?.above },
   { title: 'Unlock returned 0', cell: notOwnedCell, by: ({ notOwned }) => notOwned },
@@ -225,11 +225,21 @@ function renewalsCell({ renewals, periodMs, reportsElsewhere }: ResourceFigures)
   return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'), renewals > 0 && 'per minute');
 }
 
-function failedCell({ calls, failedCalls, sources, reportsElsewhere }: ResourceFigures): Html | Unmeasured {
+function failedCell({
+  calls,
+  refusedCalls,
+  gaveUpCalls,
+  sources,
+  reportsElsewhere,
+}: ResourceFigures): Html | Unmeasured {
   if (calls === null && reportsElsewhere) return REPORTS;
   if (calls === null) return sources.includes('trace_always') ? CLIENT : FULL_TRACE;
   if (calls === 0) return dash('no calls');
-  return figure(percentText((failedCalls ?? 0) / calls), `of ${amount(calls, 'call')}`);
+  const [refused, gaveUp] = [(refusedCalls ?? 0) / calls, (gaveUpCalls ?? 0) / calls];
+  const parts =
+    refused + gaveUp > 0 &&
+    html`<small>${percentText(refused)} refused at once</small><small>${percentText(gaveUp)} gave up or failed</small>`;
+  return html`${figure(percentText(refused + gaveUp), `of ${amount(calls, 'call')}`)}${parts}`;
 }
 
 function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html | Unmeasured {

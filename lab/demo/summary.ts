@@ -2,7 +2,7 @@ import { shortTime } from '../../exporter/model/durations.js';
 import type { ResourceFigures } from '../../exporter/model/figures.js';
 import { percentText } from '../../exporter/text/plain.js';
 
-type Count = 'calls' | 'failedCalls' | 'renewals' | 'notOwned' | 'lost';
+type Count = 'calls' | 'refusedCalls' | 'gaveUpCalls' | 'renewals' | 'notOwned' | 'lost';
 export type Figures = Pick<ResourceFigures, Count | 'periodMs' | 'leaseUseP99'>;
 
 /** Reads the figures that the page shows. Empty if the exporter does not answer. */
@@ -24,7 +24,8 @@ export function summarise(resources: readonly Figures[]): string | undefined {
   const rate = (name: Count) => ((sum(name) * 1000) / periodMs).toFixed(1);
   const figures = [
     `${rate('calls')} acquires/s`,
-    `${percentText(sum('failedCalls') / sum('calls'))} failed`,
+    `${percentText(sum('refusedCalls') / sum('calls'))} refused`,
+    `${percentText(sum('gaveUpCalls') / sum('calls'))} failed`,
     `worst lease use P99 ${leaseUseText(resources)}`,
     `${rate('renewals')} renewals/s`,
     `unlock returned 0: ${sum('notOwned')}`,

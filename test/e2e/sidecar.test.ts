@@ -40,6 +40,7 @@ beforeAll(async () => {
       server.url,
       '--sample-mode',
       'held',
+      '--first-increment-hold=0s',
       '--local-listen',
       `unix:${join(dir.path, 'a.sock')}`,
     ]),
@@ -108,4 +109,9 @@ it('is named by the exporter beside Redis, which denies no overlap, also without
 it('has the only finding in a list of both exporters', async () => {
   const { out } = await findings(`${central.localUrl},${sidecar.localUrl}`, '--json');
   expect(JSON.parse(out).findings).toMatchObject([{ kind: 'overlap' }]);
+});
+
+it('says that its own figures are only a part', async () => {
+  const { out } = await runCli(['report', '--exporter', sidecar.localUrl], { ask: askExporter });
+  expect(out).toContain('these figures are lower bounds');
 });

@@ -1,4 +1,4 @@
-import { COUNTS, LEASE_USE } from '../../model/counts.js';
+import { COUNTS, type CountName, LEASE_USE } from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
 import { type Quantiles, quantilesOf } from './quantiles.js';
 import { type CountedSeries, LATER_CALLS } from './series.js';
@@ -13,6 +13,9 @@ export interface ResourceNumbers extends Quantiles {
   readonly calls: number | null;
   /** Share of the calls that ended without the lock, excluding contended tries and aborted calls. */
   readonly failedRatio: number | null;
+  /** Share of the calls that were refused at once, and of all others that got no lock. */
+  readonly refusedRatio: number | null;
+  readonly gaveUpRatio: number | null;
   readonly holds: number | null;
   readonly holdsBeyondLease: number | null;
   /** Locks held at a time, on average. For a resource with one lock, this is its busy share. */
@@ -82,17 +85,20 @@ export function numbersOf(
 function callNumbers(
   counted: CountedSeries,
   sources: readonly ReportSource[],
-): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'growth'> {
+): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio' | 'growth'> {
   const isKnown = (name: string) =>
     sources.includes('client') ||
     counted.has(name, { mode: 'unknown' }) ||
     counted.has(name, { source: 'application' });
   const calls = counted.largest('calls');
-  const failures = counted.largest('failedCalls');
+  const share = (name: CountName) =>
+    calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, counted.largest(name) / calls) : null;
   const later = counted.sum(LATER_CALLS);
   return {
     calls: countIf(isKnown('acquire_total'), calls),
-    failedRatio: calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, failures / calls) : null,
+    failedRatio: share('failedCalls'),
+    refusedRatio: share('refusedCalls'),
+    gaveUpRatio: share('gaveUpCalls'),
     growth: counted.has(LATER_CALLS) && calls - later >= 1 ? later / (calls - later) - 1 : null,
   };
 }

@@ -18,13 +18,17 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\
 /** Reads one exporter's counts since its start. @throws CommandError */
 export async function readFromExporter(exporter: ExporterClient): Promise<ReportNumbers> {
   const { uptimeS, listeners } = (await exporter.ask('/api/v1/status')) as Status;
-  const { locks } = (await exporter.ask('/api/v1/hot')) as { locks: readonly ReportedHotLock[] };
+  const { locks, isPartial } = (await exporter.ask('/api/v1/hot')) as {
+    locks: readonly ReportedHotLock[];
+    isPartial?: true;
+  };
   const page = await exporter.readPage(metricsUrl(listeners.metrics, exporter.address));
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
     samples: parseMetrics(page),
     hotLocks: locks,
+    isPartial,
   };
 }
 

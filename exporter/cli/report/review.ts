@@ -61,7 +61,8 @@ function resourceReport(
   });
   // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
   const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
-  const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, ...first } = rest;
+  const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, refusedRatio, gaveUpRatio, ...first } =
+    rest;
   return {
     store: labels.store ?? '',
     resource: labels.resource ?? '',
@@ -75,6 +76,8 @@ function resourceReport(
     lateReleases,
     lostWhileAlive,
     ...{ waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases },
+    refusedRatio,
+    gaveUpRatio,
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

@@ -69,6 +69,8 @@ export interface ReportNumbers {
   readonly warnings?: readonly string[];
   readonly infos?: readonly string[];
   readonly hotLocks: readonly ReportedHotLock[];
+  /** From one sidecar or shard. */
+  readonly isPartial?: true | undefined;
   /** Only from a running exporter. */
   readonly fixedNames?: FixedNames | undefined;
 }

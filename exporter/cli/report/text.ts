@@ -4,7 +4,7 @@ import { leaseTime, measuredTime, shortTime } from '../../model/durations.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import { type FixedNames, namingAdvice, USE_WORDS } from '../../text/fixed-names.js';
-import { revealedKeyText } from '../../text/names.js';
+import { PARTIAL_HINT, revealedKeyText } from '../../text/names.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import type { ResourceReport } from './review.js';
@@ -24,7 +24,8 @@ const HOT_LOCKS = 10;
 const DEMAND: readonly Column<ResourceReport>[] = [
   NAME,
   number('CALLS', ({ calls }) => calls),
-  percent('FAILED', ({ failedRatio }) => failedRatio),
+  percent('REFUSED', ({ refusedRatio }) => refusedRatio),
+  percent('FAILED', ({ gaveUpRatio }) => gaveUpRatio),
   orBound(
     time('WAIT P99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
     'waitP99AtMostMs',
@@ -58,6 +59,7 @@ const LEASES: readonly Column<ResourceReport>[] = [
 ];
 
 const MEANINGS: Readonly<Record<string, string>> = {
+  REFUSED: 'REFUSED calls were turned away at once. FAILED calls gave up waiting, or had an error.',
   'HOLD P99':
     'A P99 with ≤ is only the bound of a histogram bucket. Any other is within a quarter of the truth.',
   'USED P99': 'USED is the share of the lease.',
@@ -112,10 +114,13 @@ export function reportText(
   };
   const lines = [
     `${head}\n${remarksText(numbers)}`.trimEnd(),
+    ...(numbers.isPartial ? [PARTIAL_HINT] : []),
     ...section('How much they are used', tableLines(reports, [...places, ...DEMAND], width)),
     ...section('Whether the leases fit', tableLines(reports, [...places, ...LEASES], width)),
     '',
-    ...LEASES.filter(({ text }) => reports.some(text)).flatMap(({ title }) => MEANINGS[title] ?? []),
+    ...[...DEMAND, ...LEASES]
+      .filter(({ text }) => reports.some(text))
+      .flatMap(({ title }) => MEANINGS[title] ?? []),
     'A dash or a missing column means not known, or no suggestion.',
     ...section(
       'Lease advice',

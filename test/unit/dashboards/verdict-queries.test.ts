@@ -127,6 +127,15 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     },
     { 'Lost locks': 1, Lost: { stock: 2 } },
   ],
+  'calls get no lock for every kind of reason': [
+    Object.assign(
+      { ...WATCHED, ...one('acquire_total', lock(), '0+100x20') },
+      ...Object.entries({ contended: 40, shed: 10, wait_limit: 4, signal: 2, connection: 1 }).map(
+        ([reason, calls]) => one('acquire_failures_total', `${lock()}, reason="${reason}"`, `0+${calls}x20`),
+      ),
+    ),
+    { 'Resources / Refused': { stock: 0.5 }, 'Resources / Failed': { stock: 0.07 } },
+  ],
   'no exporter': [{}, { [TILE]: {}, [ROWS]: {} }],
   'an application without an exporter': [source('application', lock('app')), { [TILE]: {} }],
   'no trace': [

@@ -28,7 +28,16 @@ const UNREAD: StoreStatus = { ...STORE, sampler: { mode: 'sweep', status: 'faile
 const WATCHED: ResourceFigures = {
   ...{ store: 'orders', resource: 'stock', sources: ['watch', 'sweep'], reportsElsewhere: false },
   ...{ periodMs: 600_000, followedMs: 300_000, holds: 1200, renewals: 0, expired: 0, unknownEnds: 0 },
-  ...{ calls: null, failedCalls: null, notOwned: null, lost: null, overruns: null, duplicates: null },
+  ...{
+    calls: null,
+    refusedCalls: null,
+    gaveUpCalls: null,
+    failedCalls: null,
+    notOwned: null,
+    lost: null,
+    overruns: null,
+    duplicates: null,
+  },
   leaseUseP99: { above: 0.1, atMost: 0.25 },
   traceProblem: null,
   library: null,

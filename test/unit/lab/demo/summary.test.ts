@@ -2,17 +2,25 @@ import { expect, it } from 'vitest';
 import { type Figures, summarise } from '../../../../lab/demo/summary.js';
 
 const STOCK: Figures = {
-  ...{ periodMs: 10_000, calls: 200, failedCalls: 10, renewals: 20, notOwned: 3, lost: 4 },
+  ...{ periodMs: 10_000, calls: 200, refusedCalls: 40, gaveUpCalls: 10, renewals: 20, notOwned: 3, lost: 4 },
   leaseUseP99: { above: 0.25, atMost: 0.5 },
 };
 const WATCHED: Figures = {
-  ...{ periodMs: 10_000, calls: null, failedCalls: null, renewals: 10, notOwned: null, lost: null },
+  ...{
+    periodMs: 10_000,
+    calls: null,
+    refusedCalls: null,
+    gaveUpCalls: null,
+    renewals: 10,
+    notOwned: null,
+    lost: null,
+  },
   leaseUseP99: { above: 2, atMost: 3 },
 };
 
 it('adds up the resources, and shows the worst use of a lease', () => {
   expect(summarise([STOCK, WATCHED])).toBe(
-    'last 10s: 20.0 acquires/s, 5% failed, worst lease use P99 > 200%, 3.0 renewals/s, unlock returned 0: 3, locks lost: 4',
+    'last 10s: 20.0 acquires/s, 20% refused, 5% failed, worst lease use P99 > 200%, 3.0 renewals/s, unlock returned 0: 3, locks lost: 4',
   );
   expect(summarise([STOCK])).toContain('P99 ≤ 50%');
 });

@@ -106,7 +106,7 @@ describe('a report of one exporter', () => {
     const { out } = await runCli(['report', '--resource', 'stock'], { ...tools, width: 100 });
     expect(out).toContain('Based on 1000 holds in less than a day (1h); the longest took over 2.5s');
     expect(out).toContain('nobody: the work must end within the lease. 2 holds did not');
-    expect(out).toMatch(/^stock +1,100 +5% +≤1s/m);
+    expect(out).toMatch(/^stock +1,100 +0% +9\.1% +≤1s/m);
     expect(out).toMatch(/^stock +≤2.5s +10s +≤25%/m);
     expect(out).not.toContain('=a');
   });
