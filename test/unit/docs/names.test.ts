@@ -51,6 +51,8 @@ const OTHERS = [
   '--max-tasks-per-child',
   '--alertmanager',
   '--annotation',
+  '--pack-destination',
+  '--output',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
