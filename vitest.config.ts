@@ -9,11 +9,26 @@ const LONG = [
   'test/redis/**/{client-certificate,tls}.test.ts',
 ];
 
+/** Unit tests that take more than a second or so, mostly because they play hours or many random cases. */
+const SLOW_UNITS = [
+  'test/**/*.property.test.ts',
+  'test/simulation/footprint.test.ts',
+  'test/unit/alerts/lints.test.ts',
+  'test/unit/client/**/{invariants,mutants,overflow}.test.ts',
+  'test/unit/exporter/cli/audit/{excerpts,saved-files}.test.ts',
+  'test/unit/exporter/discovery/discovered-locks.test.ts',
+  'test/unit/exporter/findings/state-file.test.ts',
+  'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',
+  'test/unit/exporter/sources/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
+  'test/unit/exporter/store/{evicted-resources,evidence,limits,long-holds,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
+];
+
 const SHORT_E2E = ['exporter-in-process', 'http-api'];
 
 /**
  * A file belongs to the first project that includes it. scripts/testing/stages.mjs runs the projects; those named
- * `short:` need only Node.js and redis-server. Without `isolate` a worker serves many files, because loading the
+ * `short:` need only Node.js and redis-server, and `npm test` runs `short:pass` and `short:unit`.
+ * Without `isolate` a worker serves many files, because loading the
  * modules for each file takes longer than most tests.
  */
 const PROJECTS: readonly Project[] = [
@@ -59,6 +74,7 @@ const PROJECTS: readonly Project[] = [
     maxWorkers: 1,
     isolate: false,
   },
+  { name: 'short:pass', include: ['test/e2e/readme.test.ts'] },
   // Most of these wait for servers and leases, so more of them run than there are cores.
   {
     name: 'long',
@@ -69,7 +85,7 @@ const PROJECTS: readonly Project[] = [
   {
     name: 'short:servers',
     include: [
-      'test/{behaviour,e2e,redis}/**/*.test.ts',
+      'test/{behaviour,compatibility,e2e,redis}/**/*.test.ts',
       'test/simulation/real-redis.test.ts',
       // These set the umask or the time zone, which a thread cannot, or start processes.
       'test/unit/exporter/**/{local-app,listen,schedule}.test.ts',
@@ -79,6 +95,7 @@ const PROJECTS: readonly Project[] = [
     isolate: false,
   },
   // Threads start faster than processes.
+  { name: 'short:slow-unit', include: SLOW_UNITS, pool: 'threads', maxWorkers: 2, isolate: false },
   { name: 'short:unit', include: ['test/**/*.test.ts'], pool: 'threads', maxWorkers: 2, isolate: false },
 ];
 

@@ -1,16 +1,16 @@
-// `npm test`: the checks, and the tests that need only Node.js and redis-server. `-- --all`: every stage, as in CI.
+// `npm test`: the checks, the quick unit tests, and one pass on a real Redis. `-- --all`: every stage, as in CI.
 // `-- --stage NAME`: one stage. `-- FILE…`: the checks, then these files. The last line reads "N passed, N failed".
 import { constants } from 'node:os';
 import { fail, requireNode } from './setup.mjs';
 import { provide } from './testing/needs.mjs';
-import { ALL_STAGES, SHORT_STAGES, stagesFor } from './testing/stages.mjs';
+import { ALL_STAGES, QUICK_STAGES, stagesFor } from './testing/stages.mjs';
 
 /** @typedef {import('./testing/stages.mjs').Stage} Stage */
 /** @typedef {import('./testing/runners.mjs').Result & { name: string, ms: number, versions: string[], inBackground: boolean }} StageResult */
 
 const MAX_REPEATED = 20;
 const WHAT_ALL_ADDS =
-  '`npm test -- --all` adds the long tests, those with Prometheus, a browser and Helm, the lab, and other versions.';
+  '`npm test -- --all` adds the slow unit tests, those with Redis, Prometheus, a browser and Helm, the simulation, the lab, and other versions.';
 
 requireNode();
 const stages = chooseStages(process.argv.slice(2));
@@ -38,7 +38,7 @@ process.exit(results.some(({ failures }) => failures.length > 0) ? 1 : 0);
 /** @type {(args: string[]) => readonly Stage[]} */
 function chooseStages(args) {
   const [first, ...rest] = args.flatMap((arg) => (arg.startsWith('--stage=') ? arg.split('=') : [arg]));
-  if (first === undefined) return SHORT_STAGES;
+  if (first === undefined) return QUICK_STAGES;
   if (['--all', '--all-versions'].includes(first) && rest.length === 0) return ALL_STAGES;
   if (!args.some((arg) => /^--(all|stage)\b/.test(arg))) return stagesFor(args);
   const stage = ALL_STAGES.find(({ name }) => first === '--stage' && rest.length === 1 && name === rest[0]);
@@ -84,7 +84,7 @@ function printSummary() {
     row(name, ms, `${outcome.padEnd(10)}${notes.join(', ')}`);
   }
   row('total', performance.now());
-  if (stages === SHORT_STAGES) console.log(WHAT_ALL_ADDS);
+  if (stages === QUICK_STAGES) console.log(WHAT_ALL_ADDS);
   for (const name of skipped) console.log(`Skipped: ${name}`);
   for (const failure of failures.slice(0, MAX_REPEATED)) console.log(`FAILED: ${failure}`);
   console.log(`${countPassed()} passed, ${failures.length} failed`);

@@ -80,9 +80,9 @@ export const ALL_STAGES = [
 ];
 
 /** @type {readonly Stage[]} */
-export const SHORT_STAGES = [
+export const QUICK_STAGES = [
   QUICK_CHECKS,
-  vitest('short', REDIS, ['--project=short:*'], {
+  vitest('quick', REDIS, ['--project=short:unit', '--project=short:pass'], {
     PROPERTY_RUNS_FACTOR: process.env.PROPERTY_RUNS_FACTOR ?? '0.1',
   }),
 ];
