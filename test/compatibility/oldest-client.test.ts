@@ -1,0 +1,83 @@
+// Applications upgrade one process at a time, so the first released client shares its locks with today's.
+import { execFileSync } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import * as today from '../../client/index.js';
+import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { makeTempDir } from '../support/temp-dir.js';
+
+const LONG = { leaseMs: 600_000 };
+const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+const dir = makeTempDir('oldest-client');
+let server: RedisServer;
+let exporter: ExporterProcess;
+let clients: Record<'old' | 'new', today.LockClient>;
+
+const counted = (metric: string, resource?: string) =>
+  expect.poll(() => exporter.value(`redis_lock_${metric}`, resource ? { resource } : {}));
+
+function connect({ LockClient, createHttpEmitter }: typeof today): today.LockClient {
+  const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl });
+  return new LockClient({ redis: server.client(), emitter, commandTimeoutMs: 60_000, onWarning() {} });
+}
+
+beforeAll(async () => {
+  execFileSync('tar', ['-xzf', pathOf('client-0.1.0.tgz'), '-C', dir.path]);
+  symlinkSync(pathOf('../../node_modules'), join(dir.path, 'node_modules'));
+  server = await startRedis();
+  exporter = await startExporterProcess(['--redis-url', server.url, '--first-increment-hold', '0s']);
+  clients = {
+    old: connect(await import(join(dir.path, 'client-0.1.0/client/index.js'))),
+    new: connect(today),
+  };
+});
+
+afterAll(async () => {
+  await Promise.all(Object.values(clients ?? {}).map((client) => client.close()));
+  await exporter?.process.stop();
+  await server?.stop();
+  dir.remove();
+});
+
+describe.each([
+  ['old', 'new'],
+  ['new', 'old'],
+] as const)('the %s client, followed by the %s one', (first, second) => {
+  it('keeps it out, and hands on a rising fence', async () => {
+    const key = `lock:turn-${first}:1`;
+    const lease = await clients[first].acquire(key, LONG);
+    expect(await clients[second].tryAcquire(key, LONG)).toMatchObject({ outcome: 'contended' });
+    expect([await lease.renew(), await lease.release()]).toMatchObject([
+      { outcome: 'renewed' },
+      { outcome: 'released' },
+    ]);
+    expect(await clients[second].withLock(key, LONG, ({ fence }) => fence)).toBeGreaterThan(
+      Number(lease.fence),
+    );
+    await counted('renewals_total', `turn-${first}`).toBe(1);
+    await counted('acquire_failures_total', `turn-${first}`).toBe(1);
+  });
+
+  it('learns of an overlap, which the exporter counts', async () => {
+    const key = `lock:late-${first}:1`;
+    const late = await clients[first].acquire(key, LONG);
+    await server.client().del(key);
+    const next = await clients[second].acquire(key, LONG);
+    await counted('acquire_total', `late-${first}`).toBe(2);
+    expect(await late.release()).toMatchObject({ outcome: 'stolen', latestFence: next.fence });
+    expect(await next.release()).toMatchObject({ outcome: 'released' });
+    await counted('overlaps_total', `late-${first}`).toBe(1);
+  });
+});
+
+it('the exporter accepts every event of the old client, also of joint commands', async () => {
+  await Promise.all(
+    Array.from({ length: 200 }, (_, n) => clients.old.withLock(`lock:many:${n}`, LONG, () => {})),
+  );
+  await counted('release_total', 'many').toBe(200);
+  await counted('exporter_events_rejected_total').toBe(0);
+  await counted('exporter_seq_gaps_total').toBe(0);
+});
