@@ -1,8 +1,10 @@
 // A score is only worth something if a wrong exporter gets a worse one.
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import * as discovery from '../../exporter/discovery/judge.js';
 import { ConnectionWatch } from '../../exporter/sources/connections/connection-watch.js';
 import { NodeTracing } from '../../exporter/sources/trace/node-tracing.js';
 import { LiveRuns } from '../../exporter/store/live-runs.js';
+import * as troubles from '../../exporter/store/troubles.js';
 import { UnreleasedHolds } from '../../exporter/store/unreleased-holds.js';
 import { requireBinary } from '../support/require-binary.js';
 import { alertsOf, STARTER_RULES } from './alerts.js';
@@ -32,7 +34,9 @@ function rulesWith(right: string, wrong: string): string {
 describe('the score gets worse if', () => {
   it('a holder that comes back with its token is ignored', async () => {
     vi.spyOn(UnreleasedHolds.prototype, 'traced').mockImplementation(() => {});
-    expect(await newFailures('cache-evicts-control')).toContain('missed loss');
+    expect(await newFailures('cache-evicts-control')).toEqual(
+      expect.arrayContaining(['missed loss', 'false Yes']),
+    );
   });
 
   it('no window of the trace opens on a busy Redis', async () => {
@@ -49,6 +53,16 @@ describe('the score gets worse if', () => {
   it('a killed holder counts as connected', async () => {
     vi.spyOn(ConnectionWatch.prototype, 'ask').mockImplementation((_lastWrite, answer) => answer('open'));
     expect(await newFailures('workers-killed-control')).toContain('false page RedisLockOverrun');
+  });
+
+  it('every candidate of discovery is a lock', async () => {
+    vi.spyOn(discovery, 'judge').mockReturnValue({ is: 'lock', reason: '' });
+    expect(await newFailures('look-alikes-quiet')).toContain('sessions taken for locks');
+  });
+
+  it('the verdict overlooks a hang', async () => {
+    vi.spyOn(troubles, 'findTroubles').mockReturnValue([]);
+    expect(await newFailures('second-hang-control')).toContain('false Safe');
   });
 
   it('the rule for failing calls counts callers that did not wait', async () => {

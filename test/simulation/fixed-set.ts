@@ -28,6 +28,7 @@ const KILLED_THEN_LATE = [
 ];
 const CACHE = { redis: 'full-cache', hasNeighbour: true } as const;
 const PAGES = { redis: 'many-bytes', cache: { pagesPerS: 7 }, hasNeighbour: true } as const;
+const MUTEX = scenario(['mutex', 'token', 'per-process', 'none']);
 
 /** Faults that were seen on a real Redis. Each has a control, which differs in one point and was healthy there. */
 const SEEN_ON_REDIS: readonly World[] = [
@@ -52,6 +53,34 @@ const SEEN_ON_REDIS: readonly World[] = [
 
   world('workers-killed', 22, KILLED_THEN_LATE, PAGES),
   world('workers-killed-control', 22, KILLED_THEN_LATE, { ...PAGES, cache: { pagesPerS: 4 } }),
+
+  world('lease-beside-locks', 9, [{ ...MUTEX, unreleasedLease: 'same-prefix' }]),
+  world('lease-beside-locks-control', 9, [{ ...MUTEX, unreleasedLease: 'own-prefix' }]),
+
+  world('checked-write', 8, [{ ...MUTEX, checksToken: 'with-pttl' }]),
+  world('checked-write-control', 8, [{ ...MUTEX, checksToken: 'plain' }]),
+
+  world('counter', 6, [MUTEX], { lookAlikes: ['counter-with-limit-1'] }),
+  world('counter-control', 6, [MUTEX], { lookAlikes: ['counter'] }),
+
+  world('killed-behind-proxy', 8, [scenario(['mutex', 'token', 'proxy', 'killed'], 4 * MINUTE)]),
+  world('killed-behind-proxy-control', 8, [
+    scenario(['mutex', 'token', 'per-process', 'killed'], 4 * MINUTE),
+  ]),
+];
+
+/** Nothing goes wrong in these. */
+const HEALTHY: readonly World[] = [
+  ...(['quiet', 'no-monitor'] as const).map((redis) =>
+    world(`look-alikes-${redis}`, 10, [MUTEX], {
+      redis,
+      lookAlikes: ['sessions', 'one-time-tokens', 'idempotency-keys', 'counter'],
+    }),
+  ),
+  world('rare-long-holds', 16, [
+    { ...MUTEX, longEvery: 40 },
+    { ...scenario(['varied', 'watchdog', 'pool', 'none']), longEvery: 40 },
+  ]),
 ];
 
 /** Long enough for the rules that wait an hour, and for incidents that come again after their pages have closed. */
@@ -94,6 +123,7 @@ const UNHEARD = (['quiet', 'many-commands', 'no-monitor'] as const).map((redis) 
 export const FIXED_SET: readonly World[] = [
   ...PAIR_WORLDS,
   ...SEEN_ON_REDIS,
+  ...HEALTHY,
   ...HAND_WRITTEN,
   ...UNHEARD,
   HOURS_LATER,

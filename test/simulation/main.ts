@@ -30,7 +30,7 @@ export async function main(args: readonly string[], install: () => void): Promis
     return 0;
   }
   install();
-  if (options.draw || options.world) for (const world of worlds) process.stderr.write(worldText(world));
+  if (worlds.length === 1) for (const world of worlds) process.stderr.write(worldText(world));
   const onDone = ({ name }: World, { failures }: Score) =>
     process.stderr.write(`${name}: done; failed checks: ${new Set(failures.map(idOf)).size}\n`);
   const score = sumOf(await simulateAll(worlds, { showsLog: options.log, onDone }));
@@ -39,13 +39,19 @@ export async function main(args: readonly string[], install: () => void): Promis
       score.failures,
       readKnownFailures().filter((id) => !isOfPlayed(id, options)),
     );
-  const commandOf = (world: string) =>
-    `${COMMAND} ${options.draw || options.emitter ? args.join(' ') : `--world ${world}`}`;
-  return report(score, options, commandOf);
+  return report(score, options, (world) => `${COMMAND} ${argumentsOf(world, options)}`);
 }
 
-function worldsOf({ world, draw }: Options): readonly World[] {
-  if (draw) return [drawWorld(draw)];
+/** The arguments that play one world again. */
+function argumentsOf(world: string, { draws, emitter }: Options): string {
+  const draw = draws?.find((one) => drawWorld(one).name === world);
+  return Object.entries({ ...(draw ?? { world }), emitter })
+    .flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${value}`))
+    .join(' ');
+}
+
+function worldsOf({ world, draws }: Options): readonly World[] {
+  if (draws) return draws.map(drawWorld);
   if (world === undefined) return FIXED_SET;
   const all = [...FIXED_SET, ...LONG_WORLDS];
   const chosen = all.filter(({ name }) => name === world);
@@ -61,7 +67,7 @@ function withEmitter(world: World, { emitter }: Options): World {
   return { ...world, scenarios };
 }
 
-function worldText({ name, redis, cache, hasNeighbour, scenarios }: World): string {
+function worldText({ name, redis, cache, hasNeighbour, lookAlikes = [], scenarios }: World): string {
   const neighbour = hasNeighbour ? ', beside a neighbour that connects for each request' : '';
   const settings = (values: object = {}) =>
     Object.entries(values)
@@ -75,7 +81,7 @@ function worldText({ name, redis, cache, hasNeighbour, scenarios }: World): stri
         : ` ${times ? `from ${times}` : 'never happens, because the world ends too early'}`;
     return `    ${use}, recipe ${recipe}, connections ${connections}${settings(habits)}, incident ${incident}${when}\n`;
   });
-  return `${name}: Redis ${redis}${settings(cache)}${neighbour}\n${lines.join('')}`;
+  return `${name}: Redis ${redis}${settings(cache)}${neighbour}${lookAlikes.map((one) => `, with ${one}`).join('')}\n${lines.join('')}`;
 }
 
 function isOfPlayed(id: string, { world }: Options): boolean {
@@ -83,11 +89,11 @@ function isOfPlayed(id: string, { world }: Options): boolean {
 }
 
 function report({ tally, failures }: Score, options: Options, commandOf: (world: string) => string): number {
-  const { world, draw, json } = options;
-  const known = draw ? [] : readKnownFailures().filter((id) => isOfPlayed(id, options));
+  const { world, draws, json } = options;
+  const known = draws ? [] : readKnownFailures().filter((id) => isOfPlayed(id, options));
   const { added, fixed } = compareWithKnown(failures, known);
   const update = (id: string) => `${commandOf(id.split(' ')[0] ?? '')} --update`;
-  const differences = draw
+  const differences = draws
     ? []
     : [
         ...new Set(
@@ -95,7 +101,7 @@ function report({ tally, failures }: Score, options: Options, commandOf: (world:
         ),
         ...fixed.map((id) => `${id}: passes now. Take it off the list with ${update(id)}`),
       ];
-  const summary = draw
+  const summary = draws
     ? []
     : [...differences, `Known failures: ${known.length - fixed.length}. Differences: ${differences.length}.`];
   const stories = failuresText(world ? failures : added, commandOf);

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import type { Draw } from './drawn-world.js';
+import { type Draw, SURVEY } from './drawn-world.js';
 import { FIXED_SET, LONG_WORLDS } from './fixed-set.js';
 import { conflictOf, EMITTER_STATES, type EmitterState, LISTS, RESOURCES } from './scenario.js';
 
@@ -8,6 +8,7 @@ export const HELP = `Plays the real exporter and the shipped rules against a mod
 npm run simulate                          the fixed set, compared with its list of known failures
 npm run simulate -- --world NAME          one world of it, with the story of each failure
 npm run simulate -- --seed N --hours H    a random world, drawn from the seed
+npm run simulate -- --survey              the seeds 1 to ${SURVEY.length}, whose score the manual gives
 
   --update      rewrites the list of known failures, for the worlds that were played
   --emitter E   of our client in all scenarios: ${EMITTER_STATES.join(', ')}
@@ -16,7 +17,7 @@ npm run simulate -- --seed N --hours H    a random world, drawn from the seed
 
 A drawn world has these options too. What is not given is drawn.
   --seed N      default 1
-  --hours H     default 1; incidents begin after 12 to 20 minutes
+  --hours H     default 1; incidents begin after 5 to 9 minutes, and come every few minutes
   --locks N     scenarios, 1 to ${RESOURCES.length}; default 3
 ${Object.entries(LISTS)
   .map(([list, entries]) => `  ${`--${list}`.padEnd(14)}${entries.join(', ')}`)
@@ -29,7 +30,8 @@ ${LONG_WORLDS.map(({ name }) => `  ${name}\n`).join('')}`;
 
 export interface Options {
   readonly world: string | undefined;
-  readonly draw: Draw | undefined;
+  /** Undefined for the fixed set. */
+  readonly draws: readonly Draw[] | undefined;
   readonly emitter: EmitterState | undefined;
   readonly update: boolean;
   readonly log: boolean;
@@ -54,22 +56,26 @@ export function readOptions(args: readonly string[]): Options {
       ...DRAW_OPTIONS,
       world: TEXT,
       emitter: TEXT,
+      survey: SWITCH,
       update: SWITCH,
       log: SWITCH,
       json: SWITCH,
       help: { ...SWITCH, short: 'h' },
     },
   });
-  const { world, update, log, json, help, emitter: state, ...drawn } = values;
+  const { world, survey, update, log, json, help, emitter: state, ...drawn } = values;
   const emitter = EMITTER_STATES.find((one) => one === state);
   if (emitter !== state) throw new Error(`--emitter must be one of ${EMITTER_STATES.join(', ')}`);
   if (update && emitter) throw new Error('--update is for the fixed set as it is, without --emitter');
   const isDrawn = Object.keys(drawn).length > 0;
   if (world !== undefined && isDrawn)
     throw new Error('--world plays a world of the fixed set, which cannot be changed');
-  if (update && isDrawn)
+  if (survey && (isDrawn || world !== undefined))
+    throw new Error('--survey plays a fixed list of seeds, which cannot be changed');
+  if (update && (isDrawn || survey))
     throw new Error('--update is for the fixed set; a drawn world has no known failures');
-  return { world, emitter, update, log, json, help, draw: isDrawn ? readDraw(drawn) : undefined };
+  const one = isDrawn ? [readDraw(drawn)] : undefined;
+  return { world, emitter, update, log, json, help, draws: survey ? SURVEY : one };
 }
 
 function readDraw(given: Readonly<Partial<Record<keyof typeof DRAW_OPTIONS, string>>>): Draw {

@@ -1,24 +1,30 @@
 import { lockId } from '../../contract/lock-id.js';
 import type { Answers } from '../../exporter/http/answers.js';
 import { RECENT_MS } from '../../exporter/model/figures.js';
+import type { Verdict } from '../../exporter/store/verdict.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { metricsIn, STARTER_RULES } from './alerts.js';
 import { Application } from './apps/application.js';
+import { startLookAlike } from './apps/look-alikes.js';
 import { RECIPE_SCRIPTS } from './apps/recipes.js';
 import type { Hold } from './apps/truth.js';
 import { Chance } from './chance.js';
-import { HOUR, SECOND, START_MS, VirtualClock } from './clock.js';
+import { HOUR, START_MS, VirtualClock } from './clock.js';
 import { SimulatedExporter } from './exporter.js';
-import { type Account, isResourceOf, PAGE_DUE_MS, type Recording, type Span } from './recording.js';
+import {
+  type Account,
+  isResourceOf,
+  PAGE_DUE_MS,
+  type Recording,
+  type Span,
+  type VerdictSample,
+} from './recording.js';
 import { setUpRedis } from './redis/kinds.js';
 import { EXPORTER_HOST, Network } from './redis/network.js';
 import { ModelRedis } from './redis/server.js';
 import type { World } from './scenario.js';
 import { NUMBER_METRICS } from './score/numbers.js';
 import { SCRAPE_MS, Scrapes } from './scrapes.js';
-
-/** The exporter needs a moment to see that a lock has ended. */
-const NOTICE_MS = 5 * SECOND;
 
 export interface Observer {
   /** Gets each line of the exporter's log. */
@@ -45,6 +51,7 @@ class Play {
   readonly #network = new Network(this.#server);
   readonly #scrapes = new Scrapes([...metricsIn(STARTER_RULES), ...NUMBER_METRICS]);
   readonly #accounts = new Map<Hold, Account>();
+  readonly #verdicts = new Map<Application, VerdictSample[]>();
   readonly #downtimes: Span[] = [];
   readonly #errors: unknown[] = [];
   readonly #apps: readonly Application[];
@@ -66,6 +73,7 @@ class Play {
     this.#apps = world.scenarios.map(
       (scenario, index) => new Application(scenario, index, { server: this.#server, chance, report }),
     );
+    for (const app of this.#apps) this.#verdicts.set(app, []);
     this.#newExporter = () =>
       new SimulatedExporter({ ...options, onInternalError: (error) => this.#errors.push(error) });
   }
@@ -78,6 +86,8 @@ class Play {
     };
     setUpRedis(server, world);
     for (const app of apps) app.start();
+    for (const name of world.lookAlikes ?? [])
+      startLookAlike(name, server, new Chance(`${world.seed} ${name}`));
     const restarts = world.scenarios.flatMap(({ incident, timesMs }) =>
       incident === 'restart' ? timesMs : [],
     );
@@ -98,6 +108,7 @@ class Play {
       cost,
       scrapes: this.#scrapes,
       accounts: this.#accounts,
+      verdicts: this.#verdicts,
       downtimes: this.#downtimes,
     };
   }
@@ -119,26 +130,19 @@ class Play {
     this.#scrapes.add(await this.#exporter?.scrape());
     const answers = this.#exporter?.answers();
     if (answers === undefined) return;
-    for (const app of this.#apps) this.#askAboutLosses(answers, app);
-  }
-
-  #askAboutLosses(answers: Answers, app: Application): void {
     const nowMs = this.#clock.monoMs();
-    let safeMs: number | undefined;
-    for (const hold of app.truth.losses) {
-      const account = this.#accounts.get(hold) ?? {};
-      const endMs = hold.end?.atMs ?? nowMs;
-      this.#accounts.set(hold, account);
-      if (hold.done && nowMs >= hold.done.atMs + PAGE_DUE_MS) account.findings ??= findingsOf(answers, hold);
-      if (nowMs < endMs + NOTICE_MS || nowMs >= endMs + RECENT_MS - NOTICE_MS) continue;
-      safeMs ??= safeSinceMs(answers, app);
-      if (safeMs < endMs) account.calledSafeMs ??= nowMs;
+    const whole = answers.verdict();
+    for (const [app, verdicts] of this.#verdicts) {
+      verdicts.push(sampleOf(app, { answers, whole, nowMs }));
+      for (const hold of app.truth.losses)
+        if (hold.done && nowMs >= hold.done.atMs + PAGE_DUE_MS && !this.#accounts.has(hold))
+          this.#accounts.set(hold, { findings: findingsOf(answers, hold) });
     }
   }
 }
 
 /** A finding belongs to a hold by its key, and by the time of the grant or, without that, of the finding. */
-function findingsOf(answers: Answers, { key, grantedMs, end }: Hold): NonNullable<Account['findings']> {
+function findingsOf(answers: Answers, { key, grantedMs, end }: Hold): Account['findings'] {
   const endMs = end?.atMs ?? Number.POSITIVE_INFINITY;
   return answers.findings().findings.flatMap(({ id, kind, store, lock, hold, holder, foundAtMs }) => {
     const sinceUs = hold?.sinceUs ?? holder.grantUs;
@@ -149,9 +153,19 @@ function findingsOf(answers: Answers, { key, grantedMs, end }: Hold): NonNullabl
   });
 }
 
-/** The beginning of the time for which the verdict calls the locks of an application safe; Infinity if it does not. */
-function safeSinceMs(answers: Answers, app: Application): number {
-  const resource = answers.verdict().resources.find((one) => isResourceOf(app, one.resource))?.resource;
-  const { answer, sinceAtMs } = answers.verdict(resource);
-  return answer === 'safe' ? sinceAtMs - START_MS : Number.POSITIVE_INFINITY;
+/** The verdict on a single resource may cover a longer time. That matters only after a loss, so it is asked for only then. */
+function sampleOf(
+  app: Application,
+  { answers, whole, nowMs }: { answers: Answers; whole: Verdict; nowMs: number },
+): VerdictSample {
+  const own = whole.resources.find((one) => isResourceOf(app, one.resource));
+  if (own?.answer !== 'safe') return { atMs: nowMs, safeSinceMs: Infinity, warnings: [] };
+  const hasLoss = nowMs - (app.truth.losses.at(-1)?.end?.atMs ?? -Infinity) < RECENT_MS;
+  const { sinceAtMs, warnings } = hasLoss ? answers.verdict(own.resource) : whole;
+  const beside = warnings.filter(({ resource = own.resource }) => resource === own.resource);
+  return {
+    atMs: nowMs,
+    safeSinceMs: sinceAtMs - START_MS,
+    warnings: beside.map(({ statement }) => statement),
+  };
 }

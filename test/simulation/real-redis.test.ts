@@ -10,7 +10,9 @@ import { LiveMonitor } from '../support/live-monitor.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { Application } from './apps/application.js';
+import { COUNT } from './apps/look-alikes.js';
 import { RECIPE_SCRIPTS } from './apps/recipes.js';
+import { SAVE } from './apps/string-recipes.js';
 import type { Held, Worker } from './apps/worker.js';
 import { Chance } from './chance.js';
 import { VirtualClock } from './clock.js';
@@ -181,6 +183,21 @@ describe('the replies and the lines of MONITOR are those of Redis', () => {
       ['EVAL', step, '0', '0', 'none\\*', '1000', '', '30'],
     ])
       model.execute(client, words);
+    await expectSameOnRedis(model);
+  });
+
+  it('for the scripts of a counter, and of a holder that checks its token', async () => {
+    const model = new RecordedRedis();
+    const client = model.connect('app');
+    for (const direction of ['up', 'up', 'down', 'down'])
+      model.execute(client, ['EVAL', COUNT.source, '1', 'total', direction, '1']);
+    model.execute(client, ['SET', 'lock', 'mine']);
+    for (const args of [
+      ['mine', 'plain'],
+      ['mine', 'with-pttl'],
+      ['other', 'plain'],
+    ])
+      model.execute(client, ['EVAL', SAVE.source, '2', 'lock', 'state', ...args, '3600']);
     await expectSameOnRedis(model);
   });
 

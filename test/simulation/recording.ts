@@ -7,12 +7,18 @@ import type { Scrapes } from './scrapes.js';
 /** A loss must page within this time after its work has ended. A new counter shows 0 for the first minute. */
 export const PAGE_DUE_MS = 2 * MINUTE;
 
-/** What the exporter's API said about one lost lock. */
+/** What the exporter's API said about one lost lock, when its page was due. */
 export interface Account {
-  /** Its findings when the page was due. Undefined if the world ended before. */
-  findings?: readonly { readonly kind: string; readonly pages: boolean; readonly why: string }[];
-  /** The first time at which the verdict was "Safe" for a period with this loss. */
-  calledSafeMs?: number;
+  readonly findings: readonly { readonly kind: string; readonly pages: boolean; readonly why: string }[];
+}
+
+/** The verdict on one application at one scrape. */
+export interface VerdictSample {
+  readonly atMs: number;
+  /** The beginning of the time that it calls safe; Infinity for any other answer. */
+  readonly safeSinceMs: number;
+  /** The statements of the warnings beside it. */
+  readonly warnings: readonly string[];
 }
 
 export interface Span {
@@ -26,6 +32,7 @@ export interface Recording {
   readonly apps: readonly Application[];
   readonly scrapes: Scrapes;
   readonly accounts: ReadonlyMap<Hold, Account>;
+  readonly verdicts: ReadonlyMap<Application, readonly VerdictSample[]>;
   readonly downtimes: readonly Span[];
   /** The times at which a connection closed that was not the exporter's. */
   readonly closings: readonly number[];

@@ -14,6 +14,16 @@ export const LISTS = {
 export const EMITTER_STATES = ['heard', 'unheard', 'none'] as const;
 export type EmitterState = (typeof EMITTER_STATES)[number];
 
+/** Data that looks like locks. `apps/look-alikes.ts` defines it. */
+export const LOOK_ALIKE_NAMES = [
+  'sessions',
+  'one-time-tokens',
+  'idempotency-keys',
+  'counter',
+  'counter-with-limit-1',
+] as const;
+export type LookAlike = (typeof LOOK_ALIKE_NAMES)[number];
+
 export type ListName = keyof typeof LISTS;
 export type EntryOf<List extends ListName> = (typeof LISTS)[List][number];
 type Entry = EntryOf<ListName>;
@@ -34,6 +44,12 @@ export interface Scenario {
   readonly failsEvery?: number;
   /** `our-client`: default `heard`. */
   readonly emitter?: EmitterState;
+  /** Every so many holds take three minutes, and are healthy. The lease allows for that. */
+  readonly longEvery?: number;
+  /** A job takes a lease every minute and never releases it, under the prefix of the other locks or under its own. */
+  readonly unreleasedLease?: 'same-prefix' | 'own-prefix';
+  /** `token`, `retries`: the holder writes by a script that checks its token, and may return the time that is left. */
+  readonly checksToken?: 'plain' | 'with-pttl';
 }
 
 /** Scenarios that share one Redis and one exporter. */
@@ -50,6 +66,7 @@ export interface World {
   };
   /** Another service opens a connection for each of its five requests a second. */
   readonly hasNeighbour?: boolean;
+  readonly lookAlikes?: readonly LookAlike[];
   readonly scenarios: readonly Scenario[];
 }
 

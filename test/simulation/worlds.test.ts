@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR } from './clock.js';
-import { drawWorld } from './drawn-world.js';
+import { drawWorld, JUDGING_MS, SURVEY } from './drawn-world.js';
 import { FIXED_SET } from './fixed-set.js';
 import { readOptions } from './options.js';
 import { PAIR_WORLDS } from './pair-worlds.js';
-import { conflictOf, LISTS, nameOf, RESOURCES, type World } from './scenario.js';
+import { conflictOf, LISTS, LOOK_ALIKE_NAMES, nameOf, RESOURCES, type World } from './scenario.js';
 import { compareWithKnown, readKnownFailures } from './score/known-failures.js';
 import { failuresText } from './score/report.js';
 
@@ -91,10 +91,22 @@ describe('a drawn world', () => {
 
   it('begins the same whatever its length, and has its incidents again', () => {
     const [day, week] = [24, 168].map((hours) => drawWorld({ seed: 7, hours, locks: 3 }).scenarios);
-    const firstDay = week?.map((one) => ({ ...one, timesMs: one.timesMs.filter((ms) => ms < 24 * HOUR) }));
+    const firstDay = week?.map((one) => ({
+      ...one,
+      timesMs: one.timesMs.filter((ms) => ms < 24 * HOUR - JUDGING_MS),
+    }));
     expect(firstDay).toEqual(day);
-    expect(day?.every(({ timesMs }) => timesMs.length >= 3)).toBe(true);
+    expect(day?.every(({ use, timesMs }) => use === 'nightly' || timesMs.length >= 60)).toBe(true);
   });
+});
+
+it('the survey has every entry of each list, all data that looks like locks, and every habit', () => {
+  const worlds = SURVEY.map(drawWorld);
+  expect(new Set(worlds.flatMap(entriesOf).flat())).toEqual(new Set(Object.values(LISTS).flat()));
+  expect(new Set(worlds.flatMap(({ lookAlikes }) => lookAlikes))).toEqual(new Set(LOOK_ALIKE_NAMES));
+  expect(worlds.flatMap(({ scenarios }) => scenarios.flatMap(Object.keys))).toEqual(
+    expect.arrayContaining(['longEvery', 'unreleasedLease', 'checksToken']),
+  );
 });
 
 it.each([
@@ -106,6 +118,8 @@ it.each([
   ['--use leader --incident hang', 'leader and hang do not go together: a leader has a short lease'],
   ['--world hours-later --seed 2', '--world plays a world of the fixed set'],
   ['--update --seed 2', '--update is for the fixed set'],
+  ['--survey --redis quiet', '--survey plays a fixed list of seeds'],
+  ['--survey --update', '--update is for the fixed set'],
   ['--days 7', "Unknown option '--days'"],
 ])('%s is refused with the reason', (args, message) => {
   expect(() => readOptions(args.split(' '))).toThrow(message);

@@ -1,6 +1,6 @@
 import { sleep } from '../../../exporter/model/sleep.js';
 import type { Chance } from '../chance.js';
-import { SECOND } from '../clock.js';
+import { MINUTE, SECOND } from '../clock.js';
 import type { Client } from '../redis/client.js';
 import type { ModelRedis } from '../redis/server.js';
 import { RESOURCES, type Scenario } from '../scenario.js';
@@ -16,6 +16,9 @@ import { Worker } from './worker.js';
 const PROCESSES = 3;
 const THREADS = 2;
 const RESTART_MS = 5 * SECOND;
+const LONG_HOLD = { workMs: 3 * MINUTE, leaseMs: 5 * MINUTE };
+/** It begins when the other locks have a history. */
+const UNRELEASED = { firstMs: 4 * MINUTE, everyMs: MINUTE, leaseMs: 15 * SECOND, ownPrefix: 'window' };
 
 export interface Surroundings {
   readonly server: ModelRedis;
@@ -38,6 +41,8 @@ export class Application {
   #proxy: readonly Client[] | undefined;
   #started = 0;
   #strikes = 0;
+  #healthyHolds = 0;
+  #leaseDueMs = UNRELEASED.firstMs;
   #isIncidentDue = false;
   #run: (worker: Worker) => Promise<void> = () => Promise.resolve();
 
@@ -47,7 +52,9 @@ export class Application {
     this.resource = RESOURCES[index] as string;
     this.recipe = recipeOf(scenario);
     this.leaseMs =
-      this.recipe.watchdogLeaseMs ?? INCIDENTS[scenario.incident].leaseMs ?? USES[scenario.use].leaseMs;
+      this.recipe.watchdogLeaseMs ??
+      INCIDENTS[scenario.incident].leaseMs ??
+      (scenario.longEvery ? LONG_HOLD : USES[scenario.use]).leaseMs;
     this.truth = new Truth(server);
     this.server = server;
     this.chance = chance.of(index);
@@ -81,6 +88,12 @@ export class Application {
     this.#strikes += 1;
     hold.incident = incident;
     return strike(worker, hold, workMs);
+  }
+
+  /** The length of the next healthy work. */
+  healthyWorkMs(usualMs: number): number {
+    this.#healthyHolds += 1;
+    return this.#healthyHolds % (this.scenario.longEvery ?? Infinity) === 0 ? LONG_HOLD.workMs : usualMs;
   }
 
   kill(process: AppProcess): void {
@@ -120,8 +133,19 @@ export class Application {
       else
         void worker.serve(
           () => worker.chance.between(10 * SECOND, 20 * SECOND),
-          () => worker.send('GET', 'settings'),
+          () => this.#doOtherWork(worker),
         );
+  }
+
+  #doOtherWork(worker: Worker): Promise<unknown> {
+    const { unreleasedLease } = this.scenario;
+    const nowMs = worker.process.monoMs();
+    if (unreleasedLease === undefined || nowMs < this.#leaseDueMs) return worker.send('GET', 'settings');
+    this.#leaseDueMs = nowMs + UNRELEASED.everyMs;
+    return worker.takeLease(
+      unreleasedLease === 'same-prefix' ? this.resource : UNRELEASED.ownPrefix,
+      UNRELEASED.leaseMs,
+    );
   }
 
   #end(process: AppProcess): void {

@@ -14,7 +14,7 @@ interface Incident {
 }
 
 const OPERATOR_HOST = '10.0.0.4';
-const BLOCKED_MS = 9 * MINUTE;
+export const BLOCKED_MS = 9 * MINUTE;
 
 export const INCIDENTS: Readonly<Record<EntryOf<'incident'>, Incident>> = {
   none: {},

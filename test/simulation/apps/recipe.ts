@@ -1,6 +1,7 @@
 import type { Chance } from '../chance.js';
 import type { Reply, Words } from '../redis/protocol.js';
 import type { ModelScript } from '../redis/script.js';
+import type { Scenario } from '../scenario.js';
 import type { AppProcess } from './process.js';
 
 export type Send = (...words: Words) => Promise<Reply>;
@@ -34,6 +35,8 @@ export interface Lock {
   keep(): Promise<boolean>;
   /** @param by another caller than the holder releases a marker */
   release(by: Caller): Promise<unknown>;
+  /** Writes the result of the work, if the lock still has its token. */
+  save?(by: Caller, check: NonNullable<Scenario['checksToken']>): Promise<unknown>;
   /** The work has ended, and the key stays. Most libraries need no call for that. */
   leave?(): Promise<unknown>;
 }
@@ -49,7 +52,7 @@ export interface Locker {
 /** The commands by which a library takes and releases a lock, and what they reveal of a late holder. */
 export interface Recipe {
   /** The key of a lock, as users of the library name it. */
-  readonly keyOf: (resource: string, id: number) => string;
+  readonly keyOf: (resource: string, id: number | string) => string;
   /** What a late holder sends: `report`, a report to the exporter; `command`, one without a random token. */
   readonly lateSign: 'report' | 'token' | 'command' | 'nothing';
   /** Many calls write the same value, so retries cannot be told from new calls. */

@@ -1,4 +1,5 @@
 import type { EntryOf, Scenario } from '../scenario.js';
+import { COUNT } from './look-alikes.js';
 import { ourClient } from './our-client.js';
 import type { Recipe } from './recipe.js';
 import { REDISSON_RECIPES } from './redisson.js';
@@ -14,4 +15,4 @@ export function recipeOf({ recipe, emitter }: Scenario): Recipe {
   return recipe === 'our-client' && emitter ? ourClient(emitter) : RECIPES[recipe];
 }
 
-export const RECIPE_SCRIPTS = Object.values(RECIPES).flatMap(({ scripts }) => scripts);
+export const RECIPE_SCRIPTS = [...Object.values(RECIPES).flatMap(({ scripts }) => scripts), COUNT];

@@ -16,6 +16,17 @@ const RENEW = modelScript(
     call('get', key) === token ? call('pexpire', key, leaseMs) : 0,
 );
 
+export const SAVE = modelScript(
+  `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
+   redis.call('set', KEYS[2], '{"saved":true}', 'EX', ARGV[3])
+   return ARGV[2] == 'with-pttl' and redis.call('pttl', KEYS[1]) or 1`,
+  (call, [key = '', state = ''], [token, check, seconds = '']) => {
+    if (call('get', key) !== token) return 0;
+    call('set', state, '{"saved":true}', 'EX', seconds);
+    return check === 'with-pttl' ? call('pttl', key) : 1;
+  },
+);
+
 interface Grant extends LockRequest {
   readonly value: string;
   readonly atMs: number;
@@ -53,11 +64,12 @@ function stringRecipe(recipe: StringRecipe): Recipe {
     const grant = { ...request, value, atMs: process.monoMs() };
     return {
       keep: async () => (await evalScript(send, RENEW, [key], [value, String(leaseMs)])) === 1,
+      save: (by, check) => evalScript(by.send, SAVE, [key, 'state:latest'], [value, check, '3600']),
       release: (by) => release(by, grant),
     };
   };
   return {
-    ...{ keyOf, lateSign, repeatsValue, scripts: [RELEASE, RENEW] },
+    ...{ keyOf, lateSign, repeatsValue, scripts: [RELEASE, RENEW, SAVE] },
     open: (caller) => ({ acquire: (request) => acquire(caller, request) }),
   };
 }

@@ -14,9 +14,7 @@ export interface Hold {
   /** The last grant or renewal. */
   renewedMs: number;
   leaseEndMs: number;
-  /** Releases of its resource before the grant. */
-  readonly earlierReleases: number;
-  /** The longest of those holds, apart from the ones that an incident struck. */
+  /** The longest healthy hold of its resource that was released before the grant; 0 without one. */
   readonly usualMs: number;
   incident?: EntryOf<'incident'>;
   /** When the key ended. `deleted`: by somebody else than its holder. */
@@ -49,7 +47,6 @@ export class Truth {
   readonly #server: ModelRedis;
   readonly #open = new Map<string, Hold>();
   #acting: { readonly call: Call | undefined; readonly client: Client } | undefined;
-  #releases = 0;
   #usualMs = 0;
 
   constructor(server: ModelRedis) {
@@ -93,7 +90,6 @@ export class Truth {
       process,
       grantedOn,
       ...times,
-      earlierReleases: this.#releases,
       usualMs: this.#usualMs,
     };
     this.#open.set(key, call.hold);
@@ -105,7 +101,6 @@ export class Truth {
     this.#open.delete(hold.key);
     if (isLost(hold)) this.losses.push(hold);
     if (end.how !== 'released') return;
-    this.#releases += 1;
     if (hold.incident === undefined) this.#usualMs = Math.max(this.#usualMs, end.atMs - hold.grantedMs);
   }
 }

@@ -9,7 +9,7 @@ interface Use {
   readonly start: () => (worker: Worker) => Promise<void>;
 }
 
-const NIGHTLY_AT_MS = 14 * MINUTE;
+export const NIGHTLY_AT_MS = 14 * MINUTE;
 
 export const USES: Readonly<Record<EntryOf<'use'>, Use>> = {
   // Callers wait for one of two keys.

@@ -81,6 +81,19 @@ export class Worker implements Caller {
     return undefined;
   }
 
+  /** Takes a lease that says "done for now", and leaves it to expire. Under another resource it is not part of the truth. */
+  async takeLease(resource: string, leaseMs: number): Promise<void> {
+    const { recipe, truth } = this.app;
+    const key = recipe.keyOf(resource, 'health_check');
+    const isOwn = resource === this.app.resource;
+    this.#call = isOwn ? { key, process: this.process } : undefined;
+    const lock = await this.locker.acquire({ key, leaseMs, waitMs: 0, isLeftToExpire: true });
+    if (isOwn) truth.times.calls.push(this.process.monoMs());
+    if (isOwn && lock === undefined) truth.times.failedCalls.push(this.process.monoMs());
+    this.endWork('left');
+    await lock?.leave?.();
+  }
+
   /** Takes a lock, works for this time, and releases it. Returns false if it is refused. */
   async withLock(id: number, workMs: number, waitMs = 0): Promise<boolean> {
     const held = await this.take(id, { waitMs });
@@ -94,11 +107,13 @@ export class Worker implements Caller {
   work({ call, hold }: Held, workMs: number): Promise<void> {
     this.#call = call;
     hold.process = this.process;
-    return this.app.strike(this, hold, workMs) ?? this.process.sleep(workMs);
+    return this.app.strike(this, hold, workMs) ?? this.process.sleep(this.app.healthyWorkMs(workMs));
   }
 
   async release({ lock }: Held): Promise<void> {
     this.endWork('finished');
+    const { checksToken } = this.app.scenario;
+    if (checksToken) await lock.save?.(this, checksToken);
     await lock.release(this);
   }
 

@@ -1,5 +1,5 @@
-// What the exporter owes for a lost lock and for a hang. It follows from the truth and from what Redis can show, by
-// docs/operations/paging.md and docs/hangs.md, and never from what the exporter does.
+// What the exporter owes for a lost lock and for a hang. It follows from the truth and from what Redis can show, and
+// never from what the exporter does. A rule or a budget of the exporter excuses nothing, however good its reason.
 import type { Application } from '../apps/application.js';
 import { CONNECTION_KINDS } from '../apps/connections.js';
 import type { Hold } from '../apps/truth.js';
@@ -12,11 +12,12 @@ export type Due<Owed> =
   | { readonly owed: Owed; readonly because: string; readonly apart?: undefined }
   | { readonly apart: string };
 
-/** Releases after which a resource is known as a mutex, with a few for the time until it is discovered. */
-const HISTORY = 25;
-/** Every living host sends something within this time, which shows that its connections are not merely left open. */
+/** A process that takes a lock again within this time after the work has shown that it lives. */
 const SIGN_OF_LIFE_MS = 30 * SECOND;
-const HANG = { leastMs: MINUTE, timesUsual: 10, alertMs: 150 * SECOND };
+/** A connection that closes this soon after an expiry may be that of a holder who died just before. */
+const CLOSING_MS = 2 * SECOND;
+/** No healthy hold of any world takes `mostMs`. */
+const HANG = { leastMs: MINUTE, timesUsual: 10, mostMs: 6 * MINUTE, alertMs: 150 * SECOND };
 
 export function dueForLoss(
   recording: Recording,
@@ -24,31 +25,19 @@ export function dueForLoss(
   hold: Hold,
 ): Due<'page' | 'page or ticket'> {
   const { lateSign } = app.recipe;
-  const { use, connections } = app.scenario;
+  const { connections } = app.scenario;
   const trace = dueTraceOf(recording.world);
-  const { renewedMs, end, done } = hold;
+  const { end, done } = hold;
   if (lateSign === 'report') return { owed: 'page', because: 'the lock client reports it' };
-  if (
-    recording.downtimes.some(
-      ({ fromMs, untilMs }) => untilMs >= renewedMs && fromMs <= (done?.atMs ?? Infinity),
-    )
-  )
-    return { apart: 'the exporter was not running' };
-  if (end?.how === 'evicted' && trace !== 'always')
-    return { apart: 'an eviction looks like a release, unless the trace runs all the time' };
-  if (end?.how === 'deleted' && trace !== 'always')
-    return { apart: 'a DEL by somebody else looks like a release, unless the trace runs all the time' };
-  if (done?.how === 'killed' && hold.back === undefined)
-    return { apart: 'the holder was killed before it came back' };
-  if (lateSign === 'token' && trace !== 'never')
+  if (end?.how !== 'expired' && trace === 'never')
+    return { apart: 'Redis refuses MONITOR, so a deletion or an eviction looks like a release' };
+  if (lateSign === 'token' && hold.back !== undefined && trace !== 'never')
     return { owed: 'page', because: 'the holder came back with its token' };
-  if (use === 'leader' || use === 'marker')
-    return { apart: 'no token was seen, and other signs count only for a mutex' };
-  if (hold.earlierReleases < HISTORY)
-    return { apart: 'no token was seen, and too few releases to know that the key is a mutex' };
   const because = end?.how === 'expired' ? signOfLife(recording, app, hold) : undefined;
   if (because) return { owed: 'page', because };
-  if (trace === 'never') return { apart: 'without MONITOR, and the holder could have exited' };
+  if (trace === 'never') return { apart: 'Redis refuses MONITOR, and the holder could have exited' };
+  if (done?.how === 'killed' && hold.back === undefined)
+    return { apart: 'the holder was killed before it came back' };
   if (hold.back === undefined) return { apart: 'the late holder sent nothing' };
   if (hold.back.on !== hold.grantedOn)
     return { apart: 'the release had no token, and came on another connection' };
@@ -71,7 +60,7 @@ function signOfLife(
   if (recipe.namesProcess && truth.holds.some(isLater)) return 'the holder’s process took a lock again';
   // A proxy keeps the connections of a dead holder open.
   if (scenario.connections === 'proxy') return undefined;
-  const hasAnyClosed = closings.some((atMs) => atMs >= renewedMs - SECOND && atMs <= endMs + SIGN_OF_LIFE_MS);
+  const hasAnyClosed = closings.some((atMs) => atMs >= renewedMs - SECOND && atMs <= endMs + CLOSING_MS);
   return hasAnyClosed ? undefined : 'no connection closed, so the holder cannot have exited';
 }
 
@@ -80,12 +69,17 @@ export function isHang({ incident }: Hold): boolean {
   return incident === 'hang' || incident === 'left-over';
 }
 
+/** The time from which a hold is far longer than the healthy ones. */
+export function obviousHangMs({ grantedMs, usualMs }: Hold): number {
+  const limitMs = usualMs > 0 ? Math.max(HANG.leastMs, HANG.timesUsual * usualMs) : Infinity;
+  return grantedMs + Math.min(HANG.mostMs, limitMs);
+}
+
 /** The time by which its ticket must be open. */
-export function dueForHang({ grantedMs, earlierReleases, usualMs }: Hold): Due<number> {
-  if (earlierReleases < HISTORY) return { apart: 'too few releases to know the usual length of a hold' };
-  const limitMs = Math.max(HANG.leastMs, HANG.timesUsual * usualMs);
+export function dueForHang(hold: Hold): Due<number> {
+  if (hold.usualMs === 0) return { apart: 'no healthy hold has shown how long the work takes' };
   return {
-    owed: grantedMs + limitMs + HANG.alertMs,
-    because: `healthy holds took at most ${usualMs / SECOND} s`,
+    owed: obviousHangMs(hold) + HANG.alertMs,
+    because: `healthy holds took at most ${hold.usualMs / SECOND} s`,
   };
 }

@@ -1,13 +1,16 @@
 import { sumBy } from '../../../exporter/model/basics.js';
 import type { Firing } from '../alerts.js';
 import type { Application } from '../apps/application.js';
-import type { Hold } from '../apps/truth.js';
+import { LOOK_ALIKES } from '../apps/look-alikes.js';
+import { type Hold, isLost } from '../apps/truth.js';
 import { MINUTE, timeText } from '../clock.js';
 import { isResourceOf, PAGE_DUE_MS, type Recording } from '../recording.js';
-import { nameOf } from '../scenario.js';
+import { type LookAlike, nameOf } from '../scenario.js';
+import { SCRAPE_MS, type Series } from '../scrapes.js';
 import { alertsForLoss, hasCause } from './causes.js';
 import { dueForHang, dueForLoss, isHang } from './due.js';
 import { measure } from './numbers.js';
+import { healthyVerdicts, isSafe, safeAfterLoss, safeDuringHang } from './safety.js';
 import { linesOf, type Step, storyOf, suspectOf } from './story.js';
 import { add, type Failure, NUMBER_NAMES, type NumberName, type Score, type Tally } from './tally.js';
 
@@ -45,7 +48,9 @@ class Judge {
       for (const hold of app.truth.losses) this.#judgeLoss(app, hold);
       for (const hold of app.truth.holds.filter(isHang)) this.#judgeHang(app, hold);
       for (const name of NUMBER_NAMES) this.#judgeNumber(app, name);
+      this.#judgeVerdicts(app);
     }
+    for (const name of this.#recording.world.lookAlikes ?? []) this.#judgeData(name);
     return { tally: this.#tally, failures: this.#failures };
   }
 
@@ -66,38 +71,94 @@ class Judge {
   /** An open page may be that of an earlier loss, so the hold must also have a finding of its own. */
   #judgeLoss(app: Application, hold: Hold): void {
     const account = this.#recording.accounts.get(hold);
-    const due = dueForLoss(this.#recording, app, hold);
-    const isEndVisible = due.apart === undefined || hold.end?.how !== 'deleted';
-    if (account?.calledSafeMs !== undefined && isEndVisible) {
-      add(this.#tally, 'false Safe');
-      this.#fail(app, 'false Safe', storyOf(app, hold, [], account));
-    }
-    if (account?.findings === undefined) return;
-    if (due.apart !== undefined) {
-      add(this.#tally, `losses apart: ${due.apart}`);
+    add(this.#tally, 'losses');
+    if (account === undefined) {
+      add(this.#tally, 'losses unjudged');
       return;
     }
     const span = [Number(hold.end?.atMs), Number(hold.done?.atMs) + PAGE_DUE_MS] as const;
-    const isPaged =
-      account.findings.some(({ pages }) => pages) && this.#fires(app, alertsForLoss('page'), span, 'page');
+    if (
+      account.findings.some(({ pages }) => pages) &&
+      this.#fires(app, alertsForLoss('page'), span, 'page')
+    ) {
+      add(this.#tally, 'losses reported');
+      return;
+    }
+    this.#judgePromise(app, hold);
+    const due = dueForLoss(this.#recording, app, hold);
     const hasTicket =
       account.findings.some(({ kind }) => kind === 'likely_lost') &&
       this.#fires(app, alertsForLoss('ticket'), span);
+    if (hasTicket) add(this.#tally, 'losses with a ticket');
+    else add(this.#tally, due.apart === undefined ? 'losses missed' : `losses apart: ${due.apart}`);
+    if (due.apart !== undefined || (due.owed === 'page or ticket' && hasTicket)) return;
     const missed: Step = [span[1], `no ${due.owed} has come, although ${due.because}`];
-    add(this.#tally, 'losses due');
-    if (isPaged || (due.owed === 'page or ticket' && hasTicket)) add(this.#tally, 'losses reported');
-    else this.#fail(app, 'missed loss', storyOf(app, hold, [missed], account));
+    this.#fail(app, 'missed loss', storyOf(app, hold, [missed], account));
+  }
+
+  /** Checks the answer to "Would a loss page?" at the last scrape before a loss that did not. */
+  #judgePromise(app: Application, hold: Hold): void {
+    const at = Math.ceil(Number(hold.end?.atMs) / SCRAPE_MS) - 1;
+    const answers = this.#seriesOf('redis_lock_loss_would_page');
+    if (!answers.some(({ labels, values }) => isResourceOf(app, labels.resource) && values[at] === 1)) return;
+    add(this.#tally, 'false Yes');
+    this.#fail(app, 'false Yes', storyOf(app, hold, [[at * SCRAPE_MS, '"Would a loss page?" says "Yes"']]));
   }
 
   #judgeHang(app: Application, hold: Hold): void {
+    const { lengthMs } = this.#recording.world;
     const due = dueForHang(hold);
-    if (due.apart !== undefined) add(this.#tally, `hangs apart: ${due.apart}`);
-    if (due.apart !== undefined || due.owed > this.#recording.world.lengthMs) return;
-    const missed: Step = [due.owed, `${HANG_ALERT} has not fired, although ${due.because}`];
-    add(this.#tally, 'hangs due');
-    if (this.#fires(app, [HANG_ALERT], [hold.grantedMs + MINUTE, due.owed]))
+    const untilMs = due.apart === undefined ? due.owed : (hold.end?.atMs ?? lengthMs);
+    add(this.#tally, 'hangs');
+    if (this.#fires(app, [HANG_ALERT], [hold.grantedMs + MINUTE, untilMs])) {
       add(this.#tally, 'hangs reported');
-    else this.#fail(app, 'missed hang', storyOf(app, hold, [missed]));
+      return;
+    }
+    if (due.apart !== undefined) {
+      add(this.#tally, `hangs apart: ${due.apart}`);
+      return;
+    }
+    if (due.owed > lengthMs) {
+      add(this.#tally, 'hangs unjudged');
+      return;
+    }
+    add(this.#tally, 'hangs missed');
+    this.#fail(
+      app,
+      'missed hang',
+      storyOf(app, hold, [[due.owed, `${HANG_ALERT} has not fired, although ${due.because}`]]),
+    );
+  }
+
+  #judgeVerdicts(app: Application): void {
+    const verdicts = this.#recording.verdicts.get(app) ?? [];
+    for (const hold of app.truth.holds) {
+      const wrong =
+        (isLost(hold) && safeAfterLoss(hold, verdicts)) || (isHang(hold) && safeDuringHang(hold, verdicts));
+      if (wrong) add(this.#tally, wrong.isExcused ? 'excused Safe' : 'false Safe');
+      if (wrong && !wrong.isExcused)
+        this.#fail(app, 'false Safe', storyOf(app, hold, [[wrong.atMs, 'the verdict is "Safe"']]));
+    }
+    const healthy = healthyVerdicts(app, this.#recording);
+    add(this.#tally, 'healthy verdicts', healthy.length);
+    add(this.#tally, 'healthy verdicts not Safe', healthy.filter((one) => !isSafe(one)).length);
+  }
+
+  #judgeData(name: LookAlike): void {
+    const [info] = this.#seriesOf('redis_lock_resource_info').filter(({ labels }) =>
+      labels.resource?.includes(LOOK_ALIKES[name].prefix),
+    );
+    if (info === undefined) return;
+    const found: Step = [
+      info.values.indexOf(1) * SCRAPE_MS,
+      `${info.labels.resource} is a resource of the kind ${info.labels.kind}`,
+    ];
+    add(this.#tally, 'data taken for locks');
+    this.#fail(undefined, `${name} taken for locks`, linesOf([found]));
+  }
+
+  #seriesOf(metric: string): Series[] {
+    return this.#recording.scrapes.all().filter((one) => one.metric === metric);
   }
 
   #judgeNumber(app: Application, name: NumberName): void {

@@ -11,7 +11,7 @@ export function scoreText(tally: Tally): string {
       .sort(([, a = 0], [, b = 0]) => b - a)
       .map(([count, amount]) => [
         '',
-        `${amount} more cannot be seen: ${count.slice(`${subject} apart: `.length)}`,
+        `${amount} cannot be seen: ${count.slice(`${subject} apart: `.length)}`,
       ]);
   const numbers = NUMBER_NAMES.map((name) => {
     const [compared, dueMs] = [of(`${name}: compared`), of(`${name}: due ms`)];
@@ -28,15 +28,31 @@ export function scoreText(tally: Tally): string {
     ];
   });
   const simulatedMs = of('simulated ms');
-  const unstruck = of('incidents that struck no hold');
+  const ifAny = (count: Count, text: string) => (of(count) > 0 ? [['', `${of(count)} ${text}`]] : []);
+  const rest = (subject: 'losses' | 'hangs') => [
+    ...ifAny(`${subject} missed`, 'reached nobody, although Redis can show them'),
+    ...apart(subject),
+    ...ifAny(`${subject} unjudged`, 'came too near the end to be judged'),
+  ];
+  const healthy = of('healthy verdicts');
   const rows = [
     ['scenarios', `${of('scenarios')}, in ${(simulatedMs / HOUR).toFixed(1)} simulated hours`],
-    ...(unstruck > 0 ? [['', `incidents that struck no hold before the end: ${unstruck}`]] : []),
+    ...ifAny('incidents that struck no hold', 'incidents struck no hold before the end'),
+    ['losses paged', `${of('losses reported')} of all ${of('losses')} true losses`],
+    ...ifAny('losses with a ticket', 'opened only a ticket'),
+    ...rest('losses'),
+    ['hangs reported', `${of('hangs reported')} of all ${of('hangs')} true hangs`],
+    ...rest('hangs'),
     ...(['false pages', 'needless tickets', 'false Safe'] as const).map((count) => [count, of(count)]),
-    ['losses reported', `${of('losses reported')} of ${of('losses due')}`],
-    ...apart('losses'),
-    ['hangs reported', `${of('hangs reported')} of ${of('hangs due')}`],
-    ...apart('hangs'),
+    ...ifAny('excused Safe', 'more named what they cannot see'),
+    ['false Yes', `${of('false Yes')} losses did not page after a "Yes" to "Would a loss page?"`],
+    [
+      'not Safe',
+      healthy > 0
+        ? `${percent(of('healthy verdicts not Safe'), healthy)} of the healthy time`
+        : 'no healthy time',
+    ],
+    ['data as locks', of('data taken for locks')],
     ...numbers,
     ['cost for Redis', `${Math.round(of('commands') / (simulatedMs / SECOND))} commands a second`],
     ['', `${percent(of('MONITOR CPU ms'), simulatedMs)} of a core for MONITOR`],

@@ -22,7 +22,10 @@ export function storyOf(app: Application, hold: Hold, more: readonly Step[], acc
   const { key, grantedMs, grantedOn, renewedMs, incident, end, done, back } = hold;
   const struck = incident ? `; incident: ${incident}` : '';
   const steps: (Step | false | undefined)[] = [
-    [grantedMs, `${key} is granted to ${grantedOn.address} for ${app.leaseMs / 1000} s${struck}`],
+    [
+      grantedMs,
+      `${key} is granted to ${grantedOn.address} for ${Math.round((hold.leaseEndMs - renewedMs) / 1000)} s${struck}`,
+    ],
     renewedMs > grantedMs && [
       renewedMs,
       end ? 'the last renewal' : 'it is still renewed when the world ends',
@@ -30,9 +33,8 @@ export function storyOf(app: Application, hold: Hold, more: readonly Step[], acc
     done && [done.atMs, WORK_ENDS[done.how]],
     end && [end.atMs, ENDS[end.how]],
     back && [back.atMs, `the holder comes back on ${back.on.address}`],
-    account?.calledSafeMs !== undefined && [account.calledSafeMs, 'the verdict is "Safe"'],
   ];
-  const findings = account?.findings?.map(
+  const findings = account?.findings.map(
     ({ kind, pages, why }) => `${kind} (${pages ? 'pages as' : 'no page:'} ${why})`,
   );
   return [

@@ -14,7 +14,13 @@ export type Count =
   | 'false pages'
   | 'needless tickets'
   | 'false Safe'
-  | `${'losses' | 'hangs'} ${'due' | 'reported' | `apart: ${string}`}`
+  | 'excused Safe'
+  | 'false Yes'
+  | 'data taken for locks'
+  | 'healthy verdicts'
+  | 'healthy verdicts not Safe'
+  | 'losses with a ticket'
+  | `${'losses' | 'hangs'}${'' | ' reported' | ' missed' | ' unjudged' | ` apart: ${string}`}`
   | `${NumberName}: ${'due ms' | 'absent ms' | 'compared' | 'wrong' | 'sum of errors'}`
   | 'commands'
   | 'MONITOR CPU ms';
