@@ -72,7 +72,7 @@ describe('the fields of the JSON pages', () => {
 
   it('findings', async () => {
     expectFields([await get('findings')], FINDINGS_FIELDS);
-    const shown = await findings();
+    const [shown, traced] = [await findings(), await tracedLoss()];
     const { expire, answers, store } = makeStore();
     for (const key of ['order:1', 'order:2']) await expire(key, HOLDER);
     store.reportedLosses.add({ key: 'order:2', holder: 'web-7', holdMs: 1050, leaseMs: 1000 });
@@ -82,9 +82,9 @@ describe('the fields of the JSON pages', () => {
     // These fields need servers or histories of their own, and have their own tests.
     const { connections: _, failover: _failover, isLibraryGuessed: _guess, ...others } = FINDING_FIELDS;
     const { usualHoldMs: _usual, shortenedToMs: _shortened, ...fields } = others;
-    expectFields([...shown, ...overruns, tracedLoss()], fields);
+    expectFields([...shown, ...overruns, traced], fields);
     expectFields(
-      [...shown, tracedLoss()].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
+      [...shown, traced].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
       PARTY_FIELDS,
     );
     expectFields(
@@ -101,7 +101,9 @@ describe('the fields of the JSON pages', () => {
     const timelines = await Promise.all((await findings()).map(({ lock }) => get(`timeline?lock=${lock}`)));
     expectFields(timelines, TIMELINE_FIELDS);
     expectFields(
-      [...timelines, { entries: tracedLoss('entries').entries }].flatMap(({ entries }) => entries as Json[]),
+      [...timelines, { entries: (await tracedLoss('entries')).entries }].flatMap(
+        ({ entries }) => entries as Json[],
+      ),
       ENTRY_FIELDS,
     );
   });
@@ -120,7 +122,9 @@ describe('the fields of the JSON pages', () => {
 
   it('hot', async () => {
     const first = await get('hot');
-    expectFields([first], HOT_FIELDS);
+    const sidecar = makeStore({ argv: [redis.url, '--sample-mode', 'held'] });
+    expectFields([first, { ...sidecar.answers.hot(2) }], HOT_FIELDS);
+    expect(first).not.toHaveProperty('isPartial');
     expect(first).toMatchObject({ windowComplete: false, endedAtMs: null, nextAtMs: expect.any(Number) });
     // A window lasts a minute: of its locks the part that makes them is asked.
     const { store, answers, clock } = makeStore({ argv: [redis.url, '--discover=false'] });
@@ -188,9 +192,9 @@ function reasonsBesideOtherDatabase(status: StoreStatus): Json[] {
   return reasons.map((reason) => ({ ...reason }));
 }
 
-/** The finding of a late holder that the trace has seen. */
-function tracedLoss(form: 'listed' | 'entries' = 'listed'): Json {
-  const { conclude, answers } = makeStore();
+/** The finding of a late holder that the trace has seen, and whose client reports elsewhere. */
+async function tracedLoss(form: 'listed' | 'entries' = 'listed'): Promise<Json> {
+  const { conclude, answers, clock, store } = makeStore();
   const lock = { db: 0, key: 'order:1', resource: 'order', library: undefined, ownerInfo: undefined };
   const hold = {
     ...lock,
@@ -200,9 +204,12 @@ function tracedLoss(form: 'listed' | 'entries' = 'listed'): Json {
     leaseMs: 1,
     renewals: 0,
     peakUse: 2,
+    isMarked: true as const,
   };
   const lapse = { by: 'expired', atUs: 1000 } as const;
   conclude({ kind: 'lost', by: 'check', proof: 'token', hold, lapse, next: undefined, atUs: 2000 }, 'always');
+  await clock.advance(60_000);
+  store.tick();
   const [listed] = answers.findings().findings;
   return { ...(form === 'listed' ? listed : answers.finding(listed?.id ?? '')) };
 }
