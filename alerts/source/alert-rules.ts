@@ -7,7 +7,7 @@ import { redisAlerts } from './alerts-redis.js';
 import { lastGrantRule } from './not-acquired.js';
 import { duration, indent, policy } from './promql.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleOptions, Scope } from './rule.js';
-import { seenBy, seenBySidecars, shellWord, sidecarCommand } from './seen-by.js';
+import { seenBy, shellWord, sidecarCommand, whomToAsk } from './seen-by.js';
 import type { Thresholds } from './thresholds.js';
 
 /** The name that every alert begins with. */
@@ -100,7 +100,7 @@ function toRule(
     labels: { severity, page, subject, signal, ...spec.labels },
     annotations: {
       summary: spec.summary,
-      description: `${SUBJECTS[scope]}: ${spec.says}${library}${seen.sentence}${command}`,
+      description: `${SUBJECTS[scope]}: ${spec.says}${library}${seen.ending ?? command}`,
       ...seen.annotations,
       ...found,
       ...(links.runbooks && { runbook_url: `${links.runbooks}/${PREFIX}${runbook}.md` }),
@@ -166,14 +166,14 @@ function witnesses(
   { seenBy: counter, scope }: AlertSpec,
   page: 'true' | 'false',
   window: number,
-): { sentence: string; annotations: Record<string, string> } {
-  if (counter === undefined) return { sentence: '', annotations: {} };
+): { ending?: string; annotations: Record<string, string> } {
+  if (counter === undefined) return { annotations: {} };
   const own = ownMatchers(scope);
   const annotations = { seen_by: own + seenBy(counter, window) };
-  if (page === 'false') return { sentence: '', annotations };
+  if (page === 'false') return { annotations };
   const { command = '' } = findings(scope, undefined);
   return {
-    sentence: own + seenBySidecars(counter, window),
+    ending: own + whomToAsk(counter, window, command),
     annotations: { ...annotations, sidecar_command: own + sidecarCommand(counter, window, command) },
   };
 }

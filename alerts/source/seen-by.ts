@@ -19,21 +19,23 @@ export function seenBy(counter: string, window: number): string {
   return `{{ with ${counters(counter, window, `unless on (instance) (${reading})`)} }}${NAMES}{{ end }}`;
 }
 
-/** A sentence that names the sidecars or shards among them; empty without any. */
-export function seenBySidecars(counter: string, window: number): string {
-  return `{{ with ${sidecars(counter, window)} }} Seen by: ${NAMES}.{{ end }}`;
+/** The end of a description: the sidecars or shards among them and how to ask one, or else the command as it is. */
+export function whomToAsk(counter: string, window: number, command: string): string {
+  return `{{ with ${sidecars(counter, window)} }} Seen by: ${NAMES}. Run: ${askFirst(command)}{{ else }} Run: ${command}{{ end }}`;
 }
 
-/**
- * A command that asks the first of those sidecars; empty without any. Only its own pod or host can reach a sidecar. There,
- * the address of its metrics leads the command to it.
- */
+/** A command that asks the first of those sidecars; empty without any. */
 export function sidecarCommand(counter: string, window: number, command: string): string {
+  return `{{ with ${sidecars(counter, window)} }}${askFirst(command)}{{ end }}`;
+}
+
+/** Only its own pod or host can reach a sidecar. There, the address of its metrics leads the command to it. */
+function askFirst(command: string): string {
   const exec = `kubectl exec --namespace=${shellWord('$labels.namespace')} ${shellWord('$s.pod')} -c ${CONTAINER} -- `;
   return [
-    `{{ with ${sidecars(counter, window)} }}{{ $s := (first .).Labels }}{{ $inPod := and $s.pod $labels.namespace }}`,
+    '{{ $s := (first .).Labels }}{{ $inPod := and $s.pod $labels.namespace }}',
     `{{ if $inPod }}${exec}{{ end }}${command}`,
-    `{{ if not $inPod }} --exporter=${shellWord('$s.instance')}{{ end }}{{ end }}`,
+    `{{ if not $inPod }} --exporter=${shellWord('$s.instance')}{{ end }}`,
   ].join('');
 }
 

@@ -44,10 +44,10 @@ const LOST = alert(
   'A lock was lost',
   { signal: 'event', cluster: 'eu1', namespace: 'shop', store: 'main', resource: 'stock' },
   {
-    description: `Its holder worked on. Seen by: sidecar pod-1. Run: ${COMMAND}`,
+    description: `Its holder worked on. Seen by: sidecar pod-1. Run: kubectl exec pod-1 -- ${COMMAND}`,
     command: COMMAND,
     seen_by: 'sidecar pod-1',
-    sidecar_command: 'kubectl exec pod-1',
+    sidecar_command: `kubectl exec pod-1 -- ${COMMAND}`,
     ...LINKS,
   },
 );
@@ -113,8 +113,7 @@ describe('Slack', () => {
     const notify = await install('slack');
     const text = `Its holder worked on.
 Seen by: sidecar pod-1
-Ask the sidecar: kubectl exec pod-1
-Run: ${COMMAND}
+Run: kubectl exec pod-1 -- ${COMMAND}
 <https://locks.example.com/?store=main&amp;resource=stock|Keys and holders> · <${LINKS.runbook_url}|Runbook> · <${LINKS.dashboard_url}|Dashboard> · RedisLockLost, ${SINCE}
 `;
     expect(await notify(LOST_TITLE, [LOST])).toMatchObject({
@@ -163,8 +162,7 @@ describe('PagerDuty', () => {
     const notify = await install('pagerduty');
     const firing = `Its holder worked on.
 Seen by: sidecar pod-1
-Ask the sidecar: kubectl exec pod-1
-Run: ${COMMAND}
+Run: kubectl exec pod-1 -- ${COMMAND}
 RedisLockLost, ${SINCE}
 
 Resolve this incident by hand. While it is open, the same alert cannot notify you again.`;

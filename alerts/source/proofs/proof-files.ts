@@ -133,7 +133,7 @@ function annotationsOf(proof: Proof, summary: string): object {
   const command = proof.labels.signal === 'event' ? FINDINGS[proof.scope]?.command : undefined;
   return {
     summary,
-    description: `${says}: ${proof.says}${command ? ` Run: ${command}` : ''}`,
+    description: `${says}: ${proof.says}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
     ...(proof.seenBy !== undefined &&
       proof.labels.page === 'true' && { sidecar_command: proof.sidecarCommand ?? '' }),
