@@ -22,7 +22,9 @@ async function expectSameRules(values: object, flags: readonly string[]): Promis
   const rules = objects.filter(({ kind }) => kind === 'PrometheusRule');
   expect(groupsOf(rules.map(({ spec }) => spec))).toEqual(printed);
   const files = objects.find(({ data }) => data?.['alert-rules.yml'])?.data ?? {};
-  expect(groupsOf(Object.values(files).map((text) => parse(text)))).toEqual(printed);
+  const read = (text: string) =>
+    parse(text, (key, value) => (key === 'expr' ? String(value).replace(/\n */g, ' ') : value));
+  expect(groupsOf(Object.values(files).map(read))).toEqual(groupsOf([read(out)]));
 }
 
 const labelFlags = (labels: object) => Object.entries(labels).map((label) => `--label=${label.join('=')}`);
