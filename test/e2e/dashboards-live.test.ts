@@ -96,6 +96,12 @@ describe('every dashboard under load', () => {
 
   it('is drawn at 1280 pixels with data in every panel, without an error, and with every column in sight', async () => {
     const mustHaveData = new Set(due('alive', 'load').map(({ where }) => where.replace(/ \/ \w+$/, '')));
+    // The panels of hot locks have a point only at each half minute.
+    const nextPointS = 30 * Math.ceil(Date.now() / 30_000);
+    await waitFor(async () => (await prometheus.query(`timestamp(up) > ${nextPointS}`)).length > 0, {
+      what: 'a scrape after the next half minute',
+      everyMs: 500,
+    });
     const pictures = await drawDashboards(prometheus.url);
     expect(pictures.map(({ dashboard }) => dashboard)).toEqual(shippedDashboards().map(({ uid }) => uid));
     const faults = pictures.flatMap(({ dashboard, panels }) =>
