@@ -7,7 +7,7 @@ import { redisAlerts } from './alerts-redis.js';
 import { lastGrantRule } from './not-acquired.js';
 import { duration, indent, policy } from './promql.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleOptions, Scope } from './rule.js';
-import { seenBy, shellWord, sidecarCommand, whomToAsk } from './seen-by.js';
+import { seenBy, shellWord, whomToAsk } from './seen-by.js';
 import type { Thresholds } from './thresholds.js';
 
 /** The name that every alert begins with. */
@@ -174,6 +174,6 @@ function witnesses(
   const { command = '' } = findings(scope, undefined);
   return {
     ending: own + whomToAsk(counter, window, command),
-    annotations: { ...annotations, sidecar_command: own + sidecarCommand(counter, window, command) },
+    annotations,
   };
 }

@@ -24,11 +24,6 @@ export function whomToAsk(counter: string, window: number, command: string): str
   return `{{ with ${sidecars(counter, window)} }} Seen by: ${NAMES}. Run: ${askFirst(command)}{{ else }} Run: ${command}{{ end }}`;
 }
 
-/** A command that asks the first of those sidecars; empty without any. */
-export function sidecarCommand(counter: string, window: number, command: string): string {
-  return `{{ with ${sidecars(counter, window)} }}${askFirst(command)}{{ end }}`;
-}
-
 /** Only its own pod or host can reach a sidecar. There, the address of its metrics leads the command to it. */
 function askFirst(command: string): string {
   const exec = `kubectl exec --namespace=${shellWord('$labels.namespace')} ${shellWord('$s.pod')} -c ${CONTAINER} -- `;

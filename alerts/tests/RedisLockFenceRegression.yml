@@ -33,7 +33,6 @@ tests:
               summary: Fencing numbers of a Redis lock went backwards
               description: "Lock resource stock in store main (job redis-lock): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.0.1:9722
-              sidecar_command: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md

@@ -55,7 +55,6 @@ tests:
               summary: A Redis lock was lost while its work went on
               description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.2:9722, exporter 10.0.2.3:9722. Run: redis-lock-exporter findings --store='main' --resource='stock' --exporter='10.0.2.2:9722'"
               seen_by: exporter 10.0.2.2:9722, exporter 10.0.2.3:9722
-              sidecar_command: redis-lock-exporter findings --store='main' --resource='stock' --exporter='10.0.2.2:9722'
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md

@@ -55,7 +55,6 @@ tests:
               summary: A Redis lock was lost while its work went on
               description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.2:9722 in pod shop-2, exporter 10.0.2.3:9722 in pod shop-3. Run: kubectl exec --namespace='shop' 'shop-2' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.2.2:9722 in pod shop-2, exporter 10.0.2.3:9722 in pod shop-3
-              sidecar_command: kubectl exec --namespace='shop' 'shop-2' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md

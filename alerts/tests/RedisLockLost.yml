@@ -33,7 +33,6 @@ tests:
               summary: A Redis lock was lost while its work went on
               description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.0.1:9722
-              sidecar_command: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md

@@ -40,7 +40,6 @@ tests:
               summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
               description: "Store main (job redis-lock): 5 resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted. Run: redis-lock-exporter findings --store='main'"
               seen_by: exporter 10.0.0.1:9722
-              sidecar_command: ""
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md

@@ -32,7 +32,6 @@ tests:
               summary: "Two Redis masters grant the same lock: an old master still answers clients"
               description: "Store main (job redis-lock): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook). Run: redis-lock-exporter findings --store='main'"
               seen_by: exporter 10.0.0.1:9722
-              sidecar_command: ""
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md

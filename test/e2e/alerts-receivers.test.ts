@@ -44,10 +44,9 @@ const LOST = alert(
   'A lock was lost',
   { signal: 'event', cluster: 'eu1', namespace: 'shop', store: 'main', resource: 'stock' },
   {
-    description: `Its holder worked on. Seen by: sidecar pod-1. Run: kubectl exec pod-1 -- ${COMMAND}`,
+    description: `Its holder worked on. Run: ${COMMAND}`,
     command: COMMAND,
     seen_by: 'sidecar pod-1',
-    sidecar_command: `kubectl exec pod-1 -- ${COMMAND}`,
     ...LINKS,
   },
 );
@@ -113,7 +112,7 @@ describe('Slack', () => {
     const notify = await install('slack');
     const text = `Its holder worked on.
 Seen by: sidecar pod-1
-Run: kubectl exec pod-1 -- ${COMMAND}
+Run: ${COMMAND}
 <https://locks.example.com/?store=main&amp;resource=stock|Keys and holders> · <${LINKS.runbook_url}|Runbook> · <${LINKS.dashboard_url}|Dashboard> · RedisLockLost, ${SINCE}
 `;
     expect(await notify(LOST_TITLE, [LOST])).toMatchObject({
@@ -162,7 +161,7 @@ describe('PagerDuty', () => {
     const notify = await install('pagerduty');
     const firing = `Its holder worked on.
 Seen by: sidecar pod-1
-Run: kubectl exec pod-1 -- ${COMMAND}
+Run: ${COMMAND}
 RedisLockLost, ${SINCE}
 
 Resolve this incident by hand. While it is open, the same alert cannot notify you again.`;
@@ -200,3 +199,19 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
     });
   });
 });
+
+it.each(['slack', 'pagerduty'] as const)(
+  '%s gets only the command that asks the sidecar',
+  async (receiver) => {
+    const notify = await install(receiver);
+    const lines = [
+      'Its holder worked on.',
+      'Seen by: sidecar pod-1.',
+      `Run: kubectl exec pod-1 -- ${COMMAND}`,
+    ];
+    const annotations = { ...LOST.annotations, description: lines.join(' ') };
+    const sent = JSON.stringify(await notify(LOST_TITLE, [{ ...LOST, annotations }]));
+    expect(sent).toContain(`"${lines.join('\\n')}\\n`);
+    expect(sent).not.toContain(`Run: ${COMMAND}`);
+  },
+);

@@ -135,8 +135,6 @@ function annotationsOf(proof: Proof, summary: string): object {
     summary,
     description: `${says}: ${proof.says}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
-    ...(proof.seenBy !== undefined &&
-      proof.labels.page === 'true' && { sidecar_command: proof.sidecarCommand ?? '' }),
     ...FINDINGS[proof.scope],
     runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,

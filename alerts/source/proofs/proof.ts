@@ -32,7 +32,7 @@ export interface Proof {
   readonly beside?: Pick<Proof, 'labels' | 'says'>;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
-  /** The annotation `sidecar_command` of a page with `seenBy`. Default: empty. */
+  /** The command in the description, if it asks a sidecar. */
   readonly sidecarCommand?: string;
   /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */
   readonly silent: Readonly<Record<string, readonly Line[]>>;
