@@ -7,7 +7,7 @@ import type { Scrapes } from './scrapes.js';
 /** A loss must page within this time after its work has ended. A new counter shows 0 for the first minute. */
 export const PAGE_DUE_MS = 2 * MINUTE;
 
-/** What the exporter's API said about one lost lock, when its page was due. */
+/** The API's answer for a lost lock at the deadline of its page. */
 export interface Account {
   readonly findings: readonly { readonly kind: string; readonly pages: boolean; readonly why: string }[];
 }
