@@ -11,6 +11,7 @@ import { createWebConfigSource, type WebConfig } from './config/web.js';
 import { StrayFiles } from './findings/stray-files.js';
 import { createTokenSource } from './http/access.js';
 import { answersFrom } from './http/answers.js';
+import { reachable } from './http/api-pointer.js';
 import { Connections, type ListenerName } from './http/connections.js';
 import { type Listener, listen } from './http/listen.js';
 import { createLocalApp } from './http/local-app.js';
@@ -161,9 +162,11 @@ class Exporter implements RunningExporter {
     // After listening, so that a second exporter with the same settings ends before it touches the file.
     await this.#applyStores(this.#settings, storesOf(this.#settings));
     this.#phase = 'serving';
-    const { metricsAddress: metrics, localAddress: local } = this;
+    const [metrics, local] = [reachable(this.metricsAddress), reachable(this.localAddress)];
+    const open = [metrics !== this.metricsAddress && 'metrics', local !== this.localAddress && 'local'];
+    const onAllInterfaces = open.filter(Boolean).join(' ') || undefined;
     const names = stores.length > 0 ? { stores: stores.length } : { store };
-    this.#context.log.info(MESSAGES.listening, { metrics, local, ...names });
+    this.#context.log.info(MESSAGES.listening, { metrics, local, ...names, onAllInterfaces });
     const watched = storesOf(this.#settings).filter(({ sampleMode }) => sampleMode === 'watch');
     if (watched.length > 0 && watched.every(({ trace }) => trace === 'off'))
       this.#context.log.info(MESSAGES.notTracing, { hint: WHAT_THE_TRACE_ADDS });

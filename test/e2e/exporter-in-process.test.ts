@@ -268,3 +268,19 @@ describe('life', () => {
     });
   });
 });
+
+it('logs an address that can be opened, and which listener is open to other hosts', async () => {
+  const { log } = await start([], {
+    argv: [
+      '--sample-mode=off',
+      '--metrics-listen=0.0.0.0:0',
+      '--local-listen=127.0.0.1:0',
+      '--shutdown-grace=0s',
+    ],
+  });
+  const { metrics, onAllInterfaces } = log
+    .map((line) => JSON.parse(line))
+    .find(({ msg }) => msg === 'listening');
+  expect([new URL(metrics).hostname, onAllInterfaces]).toEqual(['localhost', 'metrics']);
+  expect((await httpGet(`${metrics}/metrics`)).status).toBe(200);
+});
