@@ -22,10 +22,10 @@ export function differences(expected: Answer, actual: Answer): string[] {
     if (hasBars && total(want) !== total(got))
       return `${labels}: the bars add up to ${total(got)}, not ${total(want)}`;
     const wrong = Array.from({ length: STEPS }, (_, at) => at)
-      .filter((at) => at >= FIRST_STEP && !(tolerance > 0 && isRoughEstimate(expr + labels, at)))
+      .filter((at) => at >= FIRST_STEP)
       .filter(
         (at) =>
-          !fits(got[at], around(want, at), tolerance) ||
+          !fits(got[at], around(want, at), tolerance, slackOf(expr + labels, at)) ||
           (tolerance === 0 && !around(got, at).includes(want[at])),
       )
       .map((at) => `${got[at]?.toPrecision(3)} for ${want[at]?.toPrecision(3)} at ${timeText(at * STEP_MS)}`);
@@ -36,27 +36,36 @@ export function differences(expected: Answer, actual: Answer): string[] {
 }
 
 /**
- * Right after a deploy, an old pod's last minute is estimated, and a new pod holds back its first few calls. The hot key
- * must not show that, but other hot locks may, and so may figures that a single call moves.
+ * Right after a deploy, an old pod's last minute is estimated, and a new pod holds back its first few calls. A figure
+ * may then be off by this much more, which is about one or two calls of the workload. The hot key gets no such slack.
  */
-function isRoughEstimate(series: string, step: number): boolean {
+const SLACK: readonly (readonly [RegExp, number])[] = [
+  [/hot_busy_ratio/, 2 / 60],
+  [/hot_contended_ratio/, 0.1],
+  [/hot_holds/, 1],
+  [/hot_attempts/, 10],
+  [/acquire_wait_seconds/, 0.1],
+  [/\[1m\]/, 2 / 60],
+];
+
+function slackOf(series: string, step: number): number {
   const isAfterEnd = PODS.some(
     ({ untilMs }) => step * STEP_MS > untilMs && step * STEP_MS < untilMs + 2 * MINUTE,
   );
-  return (
-    isAfterEnd && /redis_lock_hot_|acquire_wait_seconds|\[1m\]/.test(series) && !series.includes('"sale"')
-  );
+  if (!isAfterEnd || series.includes('"sale"')) return 0;
+  return SLACK.find(([figure]) => figure.test(series))?.[1] ?? 0;
 }
 
 function around(line: Line, step: number): Line {
   return NEIGHBOURS.map((by) => line[Math.min(STEPS - 1, step + by)]);
 }
 
-function fits(value: number | undefined, near: Line, tolerance: number): boolean {
+function fits(value: number | undefined, near: Line, tolerance: number, slack: number): boolean {
   if (near.includes(value)) return true;
   const known = near.filter((one): one is number => Number.isFinite(one));
   if (value === undefined || tolerance === 0) return false;
-  return value >= Math.min(...known) * (1 - tolerance) && value <= Math.max(...known) * (1 + tolerance);
+  const [least, most] = [Math.min(...known), Math.max(...known)];
+  return value >= least * (1 - tolerance) - slack && value <= most * (1 + tolerance) + slack;
 }
 
 function total(line: Line): number {
