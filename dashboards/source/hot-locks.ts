@@ -17,7 +17,8 @@ export const HOT = {
 /** The least step of a graph of these figures. It does what {@link settled} does for a table, without a subquery over days. */
 export const HOT_STEP = '30s';
 
-export const LOWER_BOUND = 'A lower bound with sidecars: a pod adds its part only to its ten hottest locks.';
+export const LOWER_BOUND =
+  'A lower bound with sidecars: a pod adds its part only to its ten hottest locks. Readers that share a lock count in each pod.';
 
 /** The busy share of each resource's hottest lock. */
 export function busiest(): string {

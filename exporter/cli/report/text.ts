@@ -146,7 +146,7 @@ function hotLines(
 ): string[] {
   const notes = [
     locks.some(({ meanBusyRatio }) => meanBusyRatio !== undefined) &&
-      'MEAN BUSY is the share of the whole period in which the lock was held. It decides the order. Here REFUSED counts attempts, also those of calls that wait.\nThese figures are lower bounds, because each exporter publishes only its ten hottest locks of a minute, once that minute is over.',
+      'MEAN BUSY is the share of the whole period in which the lock was held. It decides the order. Here REFUSED counts attempts, also those of calls that wait.\nThese figures are lower bounds, because each exporter publishes only its ten hottest locks of a minute, once that minute is over. Readers that share a lock count at each sidecar.',
     locks.some(({ isSaturated }) => isSaturated) &&
       'A saturated lock is nearly always held, while callers fail or wait. Unless its holder hung, split it or shorten its work.',
     locks.some((hot) => revealedKeyText(hot) === '') &&
