@@ -16,10 +16,10 @@ const SLOW_UNITS = [
   'test/unit/alerts/lints.test.ts',
   'test/unit/client/**/{invariants,mutants,overflow}.test.ts',
   'test/unit/exporter/cli/audit/{excerpts,saved-files}.test.ts',
-  'test/unit/exporter/discovery/discovered-locks.test.ts',
+  'test/unit/exporter/inference/discovery/discovered-locks.test.ts',
   'test/unit/exporter/findings/state-file.test.ts',
   'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',
-  'test/unit/exporter/sources/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
+  'test/unit/exporter/inference/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
   'test/unit/exporter/store/{evicted-resources,evidence,limits,long-holds,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
 ];
 
@@ -67,9 +67,9 @@ const PROJECTS: readonly Project[] = [
     include: [
       'test/behaviour/watch-and-trace.test.ts',
       'test/e2e/{saved-findings,watched-libraries}.test.ts',
-      'test/redis/exporter/sources/watch/watch.test.ts',
+      'test/redis/exporter/inference/watch/watch.test.ts',
       // Beside other tests, Redis answers so slowly that `auto` closes its stream.
-      'test/redis/exporter/sources/trace/busy-cache.test.ts',
+      'test/redis/exporter/inference/trace/busy-cache.test.ts',
     ],
     maxWorkers: 1,
     isolate: false,

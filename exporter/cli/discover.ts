@@ -1,8 +1,8 @@
 import type { Settings } from '../config/settings.js';
 import { duration } from '../config/values.js';
-import { databaseOpener, KeyspaceScan } from '../discovery/keyspace-scan.js';
-import { planSettings, withoutIgnored } from '../discovery/plan.js';
-import { type Discovery, settingsText } from '../discovery/settings-text.js';
+import { databaseOpener, KeyspaceScan } from '../inference/discovery/keyspace-scan.js';
+import { planSettings, withoutIgnored } from '../inference/discovery/plan.js';
+import { type Discovery, settingsText } from '../inference/discovery/settings-text.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { NodeSet } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';

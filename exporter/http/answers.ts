@@ -2,7 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import { writeRedisTarget } from '../config/redis-url.js';
 import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
-import type { StoreDiscovery } from '../discovery/store-discovery.js';
+import type { StoreDiscovery } from '../inference/discovery/store-discovery.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
 import type { ResourceFigures } from '../model/figures.js';
 import {

@@ -1,8 +1,8 @@
+import type { WatchPort } from '../inference/watch/watch.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { Refusal } from '../model/refusals.js';
 import type { HolderCount } from '../sources/client/ledger.js';
 import type { SamplePort } from '../sources/sweep/sample.js';
-import type { WatchPort } from '../sources/watch/watch.js';
 import type { SAMPLE_FAMILIES } from './catalogue/sample.js';
 import type { BlockedLocks, GaugeValue, HotLockValues, KeyStandings, ValueInputs } from './catalogue/spec.js';
 import type { FamiliesOf, GaugeFamily, GaugeRow, ResourceNames } from './families.js';

@@ -1,4 +1,13 @@
 import { discovers, type Settings, selectionOf } from '../config/settings.js';
+import { ConnectionWatch } from '../inference/connections/connection-watch.js';
+import type { TimingNeed } from '../inference/connections/node-connections.js';
+import { nameWithWork } from '../inference/connections/other-exporters.js';
+import { DeposedMaster } from '../inference/failover/deposed-master.js';
+import type { StartDrain } from '../inference/trace/drain-worker.js';
+import type { KeyUses, TracePort, Tracing } from '../inference/trace/events.js';
+import { makeTracing } from '../inference/trace/tracing.js';
+import { makeWatch } from '../inference/watch/setup.js';
+import type { LiveWatch, WatchPort } from '../inference/watch/watch.js';
 import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
 import type { Observation } from '../model/events.js';
@@ -6,11 +15,7 @@ import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
-import { ConnectionWatch } from './connections/connection-watch.js';
-import { HolderNames } from './connections/holder-names.js';
-import type { TimingNeed } from './connections/node-connections.js';
-import { nameWithWork } from './connections/other-exporters.js';
-import { DeposedMaster } from './failover/deposed-master.js';
+import { HolderNames } from './holder-names.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
 import type { cronSchedule } from './schedule.js';
@@ -21,11 +26,6 @@ import type { SamplePort } from './sweep/sample.js';
 import type { Sampler } from './sweep/sampler.js';
 import { makeSweep, type Sweeping } from './sweep/setup.js';
 import { UnusedKeys } from './sweep/unused-keys.js';
-import type { StartDrain } from './trace/drain-worker.js';
-import type { KeyUses, TracePort, Tracing } from './trace/events.js';
-import { makeTracing } from './trace/tracing.js';
-import { makeWatch } from './watch/setup.js';
-import type { LiveWatch, WatchPort } from './watch/watch.js';
 
 /** Mode `held` does not select keys by pattern. */
 const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };

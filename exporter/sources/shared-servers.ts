@@ -1,9 +1,9 @@
 import type { Clock } from '../../contract/clock.js';
 import { serverKey } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
+import { ChangeStream } from '../inference/watch/change-stream.js';
+import type { NodeWatchOptions } from '../inference/watch/node-watch.js';
 import { DutyBudget } from '../redis/duty-budget.js';
-import { ChangeStream } from './watch/change-stream.js';
-import type { NodeWatchOptions } from './watch/node-watch.js';
 
 /** Bounds the memory for unread changes in the process. */
 const MAX_UNREAD = 200_000;

@@ -1,8 +1,8 @@
+import { TWIN } from '../inference/connections/other-exporters.js';
 import { worksWithoutExpiry } from '../libraries/all.js';
 import { groupBy } from '../model/basics.js';
 import { RECENT_MS } from '../model/figures.js';
 import { TROUBLES } from '../model/verdict.js';
-import { TWIN } from '../sources/connections/other-exporters.js';
 import type { KnownKey } from '../sources/keys/known-key.js';
 import { type SampledStore, showLock } from './troubles.js';
 import type { Warning } from './verdict.js';

@@ -1,8 +1,8 @@
 import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { serverKey } from '../config/redis-url.js';
 import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
-import { DiscoveryManager } from '../discovery/discovery-manager.js';
-import { storeOfDatabase } from '../discovery/settings-text.js';
+import { DiscoveryManager } from '../inference/discovery/discovery-manager.js';
+import { storeOfDatabase } from '../inference/discovery/settings-text.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';

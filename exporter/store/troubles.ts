@@ -1,5 +1,6 @@
 import { lockId } from '../../contract/lock-id.js';
 import type { ResourcePolicy } from '../config/policy.js';
+import type { WrongTokens } from '../inference/holds/wrong-tokens.js';
 import { TRACED_MODE } from '../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
@@ -15,7 +16,6 @@ import { leaseUseOf, type RecentCounts, sumOf } from './figures.js';
 import { heldMsOf, type LockParties, partiesOf } from './held-locks.js';
 import { usualHoldMs } from './hold-limits.js';
 import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';
-import type { WrongTokens } from './wrong-tokens.js';
 
 /** A problem that needs attention but is not a lost lock. `docs/reference/http-api.md` describes the fields. */
 export interface Trouble {

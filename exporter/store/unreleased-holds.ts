@@ -6,6 +6,15 @@ import type { FindingLog } from '../findings/log.js';
 import { observedParty, type ShownFinding, showFinding } from '../findings/shown-finding.js';
 import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
 import type { TraceFacts } from '../findings/trace-facts.js';
+import { CLOSING_MS, type ConnectionWatch } from '../inference/connections/connection-watch.js';
+import { LiveRuns, type RunLimits, runOf } from '../inference/holds/live-runs.js';
+import { TRACE_LAG_MS } from '../inference/holds/unknown-ends.js';
+import type {
+  LateCommand,
+  TraceAnswer,
+  TracedEvent,
+  UnreleasedEvent,
+} from '../inference/trace/hold-events.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { US_PER_MS } from '../model/basics.js';
 import {
@@ -21,11 +30,7 @@ import {
   type ObservedEvent,
 } from '../model/events.js';
 import { withoutNames } from '../model/revealed.js';
-import type { LateCommand, TraceAnswer, TracedEvent, UnreleasedEvent } from '../model/traced-events.js';
-import { CLOSING_MS, type ConnectionWatch } from '../sources/connections/connection-watch.js';
 import type { LeaseUseLog } from './lease-use.js';
-import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
-import { TRACE_LAG_MS } from './unknown-ends.js';
 import type { ExpiryMeaning } from './uses/expiry-meaning.js';
 
 const DEFAULT_UNRELEASED_LIMITS = {

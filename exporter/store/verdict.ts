@@ -1,8 +1,8 @@
 import type { ResourcePolicy } from '../config/policy.js';
-import type { DiscoveryView } from '../discovery/store-discovery.js';
 import { CAUSES } from '../findings/causes.js';
 import { isGivenUp, judgeFinding, kindRank } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
+import type { DiscoveryView } from '../inference/discovery/store-discovery.js';
 import { WHOLE_STORE } from '../metrics/totals.js';
 import { groupBy } from '../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../model/figures.js';

@@ -1,9 +1,9 @@
-import type { LockCandidate } from '../discovery/candidate.js';
-import type { DiscoveredResource } from '../discovery/discovered-locks.js';
-import { keysText } from '../discovery/settings-text.js';
-import type { DiscoveryView } from '../discovery/store-discovery.js';
 import type { Answers } from '../http/answers.js';
 import { RequestRefused } from '../http/refusals.js';
+import type { LockCandidate } from '../inference/discovery/candidate.js';
+import type { DiscoveredResource } from '../inference/discovery/discovered-locks.js';
+import { keysText } from '../inference/discovery/settings-text.js';
+import type { DiscoveryView } from '../inference/discovery/store-discovery.js';
 import { sumBy } from '../model/basics.js';
 import { plainText } from '../text/plain.js';
 import { frame, type Html, html, type Part } from './html.js';

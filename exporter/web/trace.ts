@@ -1,6 +1,6 @@
+import { MAX_CPU } from '../inference/trace/auto-mode.js';
+import { coreText, sizeText } from '../inference/trace/stopped.js';
 import { groupBy } from '../model/basics.js';
-import { MAX_CPU } from '../sources/trace/auto-mode.js';
-import { coreText, sizeText } from '../sources/trace/stopped.js';
 import type { StoreStatus } from '../store/status.js';
 import { type Html, html } from './html.js';
 

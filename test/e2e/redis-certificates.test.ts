@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { MonitorSocket } from '../../exporter/sources/trace/monitor-socket.js';
+import { MonitorSocket } from '../../exporter/inference/trace/monitor-socket.js';
 import {
   type Authority,
   type CertificateFiles,

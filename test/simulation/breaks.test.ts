@@ -1,9 +1,9 @@
 // A score is only worth something if a wrong exporter gets a worse one.
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import * as discovery from '../../exporter/discovery/judge.js';
-import { ConnectionWatch } from '../../exporter/sources/connections/connection-watch.js';
-import { NodeTracing } from '../../exporter/sources/trace/node-tracing.js';
-import { LiveRuns } from '../../exporter/store/live-runs.js';
+import { ConnectionWatch } from '../../exporter/inference/connections/connection-watch.js';
+import * as discovery from '../../exporter/inference/discovery/judge.js';
+import { LiveRuns } from '../../exporter/inference/holds/live-runs.js';
+import { NodeTracing } from '../../exporter/inference/trace/node-tracing.js';
 import * as troubles from '../../exporter/store/troubles.js';
 import { UnreleasedHolds } from '../../exporter/store/unreleased-holds.js';
 import { requireBinary } from '../support/require-binary.js';

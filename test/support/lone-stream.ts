@@ -1,5 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import { ChangeStream } from '../../exporter/sources/watch/change-stream.js';
+import { ChangeStream } from '../../exporter/inference/watch/change-stream.js';
 import { Quota } from '../../exporter/store/limits.js';
 
 /** A stream that no other store shares. */

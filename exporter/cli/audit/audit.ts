@@ -1,11 +1,11 @@
 import type { Clock } from '../../../contract/clock.js';
+import type { ClientCommand, TraceEvent, Tracer, TraceSelection } from '../../inference/trace/events.js';
+import { LeaseProbe } from '../../inference/trace/lease-probe.js';
+import { openMonitor } from '../../inference/trace/monitor.js';
+import { createTracer } from '../../inference/trace/rules/tracer.js';
+import type { Stopped } from '../../inference/trace/stopped.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import type { ClientCommand, TraceEvent, Tracer, TraceSelection } from '../../sources/trace/events.js';
-import { LeaseProbe } from '../../sources/trace/lease-probe.js';
-import { openMonitor } from '../../sources/trace/monitor.js';
-import { createTracer } from '../../sources/trace/rules/tracer.js';
-import type { Stopped } from '../../sources/trace/stopped.js';
 import type { Omission } from './omissions.js';
 
 /** The receiver of one audit. */

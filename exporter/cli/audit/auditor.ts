@@ -1,4 +1,9 @@
 import type { Settings } from '../../config/settings.js';
+import type { TraceSelection } from '../../inference/trace/events.js';
+import { LeaseProbe } from '../../inference/trace/lease-probe.js';
+import { checkServer } from '../../inference/trace/monitor.js';
+import { inferResource } from '../../inference/trace/rules/key-groups.js';
+import type { Stopped } from '../../inference/trace/stopped.js';
 import { lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
@@ -7,11 +12,6 @@ import { hasMaskOf } from '../../model/session-ids.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
-import type { TraceSelection } from '../../sources/trace/events.js';
-import { LeaseProbe } from '../../sources/trace/lease-probe.js';
-import { checkServer } from '../../sources/trace/monitor.js';
-import { inferResource } from '../../sources/trace/rules/key-groups.js';
-import type { Stopped } from '../../sources/trace/stopped.js';
 import {
   type AuditOptions,
   type Auditor,

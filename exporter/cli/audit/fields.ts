@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { NO_CLIENT, type TracedHold, type TracedKey } from '../../sources/trace/events.js';
+import { NO_CLIENT, type TracedHold, type TracedKey } from '../../inference/trace/events.js';
 import { holderText, showHolder } from '../locks/rows.js';
 
 /** A key as `--json` prints it. */

@@ -1,5 +1,5 @@
+import type { BlindSpot, Lapse } from '../../inference/trace/events.js';
 import { measuredTime } from '../../model/durations.js';
-import type { BlindSpot, Lapse } from '../../sources/trace/events.js';
 import { countText } from '../../text/plain.js';
 import { placeText, whoText } from './lines.js';
 import type { AuditReport, LostLock } from './report.js';

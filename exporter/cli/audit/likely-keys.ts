@@ -1,9 +1,9 @@
+import type { ClientCommand } from '../../inference/trace/events.js';
+import { operationsOf } from '../../inference/trace/rules/operations.js';
+import { copyOf } from '../../inference/trace/rules/state.js';
+import { isRandom } from '../../inference/trace/rules/tokens.js';
 import { dataWordOf, hasRandomId, saysLock, shapeOf } from '../../libraries/key-shape.js';
 import { maskedKeyOf } from '../../model/session-ids.js';
-import type { ClientCommand } from '../../sources/trace/events.js';
-import { operationsOf } from '../../sources/trace/rules/operations.js';
-import { copyOf } from '../../sources/trace/rules/state.js';
-import { isRandom } from '../../sources/trace/rules/tokens.js';
 import { isCall } from './script-grouping.js';
 
 const MAX_KEYS = 2000;

@@ -1,9 +1,9 @@
 import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
+import type { TracedKey } from '../../inference/trace/events.js';
+import type { Stopped } from '../../inference/trace/stopped.js';
 import { shapeOf } from '../../libraries/key-shape.js';
 import { lockKeys } from '../../libraries/patterns.js';
 import { type KeySelection, selectedPatterns } from '../../libraries/selection.js';
-import type { TracedKey } from '../../sources/trace/events.js';
-import type { Stopped } from '../../sources/trace/stopped.js';
 import { plainText, shellWord } from '../../text/plain.js';
 import { type Line, listText } from './lines.js';
 

@@ -1,7 +1,7 @@
+import { type ClientCommand, type Command, NO_CLIENT } from '../../inference/trace/events.js';
+import { operationsOf } from '../../inference/trace/rules/operations.js';
+import { isRandom } from '../../inference/trace/rules/tokens.js';
 import { UUID } from '../../libraries/holder-names.js';
-import { type ClientCommand, type Command, NO_CLIENT } from '../../sources/trace/events.js';
-import { operationsOf } from '../../sources/trace/rules/operations.js';
-import { isRandom } from '../../sources/trace/rules/tokens.js';
 import { isCall } from './script-grouping.js';
 
 const BY_KEY = 'Filter by the key alone, or not at all';

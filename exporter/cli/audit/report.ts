@@ -1,5 +1,5 @@
+import type { Mistake } from '../../inference/trace/events.js';
 import { libraryAdvice } from '../../libraries/advice.js';
-import type { Mistake } from '../../sources/trace/events.js';
 import type { TrafficRead } from './audit.js';
 import { holderOf, keyOf, knownTime, timeOf } from './fields.js';
 import type { LikelyKey } from './likely-keys.js';

@@ -1,5 +1,5 @@
-import type { ClientCommand } from '../../sources/trace/events.js';
-import { LineSplitter, readCommand, readHeader } from '../../sources/trace/parser.js';
+import type { ClientCommand } from '../../inference/trace/events.js';
+import { LineSplitter, readCommand, readHeader } from '../../inference/trace/parser.js';
 import { lastOfEachKey, mayLackWrites, type Omission, omissionsOf } from './omissions.js';
 import { IN_SCRIPT, type SavedLine, ScriptGrouping } from './script-grouping.js';
 

@@ -1,5 +1,5 @@
-import { type ClientCommand, type Command, NO_CLIENT } from '../../sources/trace/events.js';
-import { operationsOf, RUNS_SCRIPT } from '../../sources/trace/rules/operations.js';
+import { type ClientCommand, type Command, NO_CLIENT } from '../../inference/trace/events.js';
+import { operationsOf, RUNS_SCRIPT } from '../../inference/trace/rules/operations.js';
 
 export const IN_SCRIPT = 'lua';
 

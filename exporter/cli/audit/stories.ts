@@ -1,4 +1,4 @@
-import type { BlindSpot, Comeback, Lapse, TracedHold, TraceEvent } from '../../sources/trace/events.js';
+import type { BlindSpot, Comeback, Lapse, TracedHold, TraceEvent } from '../../inference/trace/events.js';
 
 /** Everything that was seen of one hold. */
 export interface HoldStory {

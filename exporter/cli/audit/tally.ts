@@ -1,4 +1,3 @@
-import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type {
   BlindSpot,
   Comeback,
@@ -6,7 +5,8 @@ import type {
   TracedHold,
   TracedKey,
   TraceEvent,
-} from '../../sources/trace/events.js';
+} from '../../inference/trace/events.js';
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
 
 /** Further resources are counted together. */
 const MAX_RESOURCES = 1000;

@@ -1,7 +1,7 @@
+import type { BlindSpot } from '../../inference/trace/events.js';
 import { worksWithoutExpiry } from '../../libraries/all.js';
 import { measuredTime } from '../../model/durations.js';
 import { TROUBLE_LIMITS, TROUBLES, type Wording } from '../../model/verdict.js';
-import type { BlindSpot } from '../../sources/trace/events.js';
 import { countText, percentText, plainText, shellWord } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import { lossSections, storySections } from './hold-text.js';

@@ -1,4 +1,4 @@
-import type { UnselectedLocks } from '../../discovery/discovered-locks.js';
+import type { UnselectedLocks } from '../../inference/discovery/discovered-locks.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { Reports, Source } from '../../model/events.js';
 import { followsHolds, RECENT_MS } from '../../model/figures.js';

@@ -1,14 +1,14 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
+import type { Evidence } from '../../inference/holds/evidence.js';
+import type { TraceReach } from '../../inference/holds/trace-reach.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { sumBy } from '../../model/basics.js';
 import { type Log, MESSAGES } from '../../model/log.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { CountHistory } from '../figures.js';
 import type { Coverage } from './coverage.js';
-import type { Evidence } from './evidence.js';
 import { judgePaging, type PolicyFacts } from './paging.js';
-import type { TraceReach } from './trace-reach.js';
 
 /**
  * Interval for updating the gauge that says whether a lost lock would page. It is not updated every second, because

@@ -1,9 +1,6 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import { isGivenUp } from '../../findings/kinds.js';
 import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
-import { libraryById } from '../../libraries/all.js';
-import { lateHolderSigns } from '../../libraries/late-holder.js';
-import { LOSS_ALERTS, type LossAlert, OBSTACLES } from '../../model/paging.js';
 import {
   type Evidence,
   FEW_RELEASES,
@@ -12,7 +9,10 @@ import {
   type StoreFacts,
   tokenEvidence,
   yes,
-} from './evidence.js';
+} from '../../inference/holds/evidence.js';
+import { libraryById } from '../../libraries/all.js';
+import { lateHolderSigns } from '../../libraries/late-holder.js';
+import { LOSS_ALERTS, type LossAlert, OBSTACLES } from '../../model/paging.js';
 import type { ResourceRecord } from './record.js';
 
 /** The policy of a resource, and whether it comes from the settings, from `--discover` or from the defaults. */

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type * as Net from 'node:net';
 import type { Clock } from '../../../contract/clock.js';
-import { type DrainTime, drain, type StartDrain } from '../../../exporter/sources/trace/drain-worker.js';
+import { type DrainTime, drain, type StartDrain } from '../../../exporter/inference/trace/drain-worker.js';
 import { RespRequestParser } from '../../support/resp-request.js';
 import type { Client } from './client.js';
 import type { Network } from './network.js';

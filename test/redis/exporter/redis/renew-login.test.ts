@@ -2,13 +2,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
+import { QUEUED_STEPS } from '../../../../exporter/inference/trace/lease.js';
 import { SampleRedis } from '../../../../exporter/redis/connection.js';
-import { QUEUED_STEPS } from '../../../../exporter/sources/trace/lease.js';
 import { startExporterProcess } from '../../../support/exporter-process.js';
 import { startRedis } from '../../../support/redis-server.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
 import { PATIENCE_MS, waitFor } from '../../../support/wait-for.js';
-import { callsOf } from '../sources/trace/start-monitor.js';
+import { callsOf } from '../inference/trace/start-monitor.js';
 
 it.each([
   ['tracking', ['-wait']],

@@ -2,15 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { QUEUED_STEPS } from '../../../../exporter/sources/trace/lease.js';
-import { openMonitor } from '../../../../exporter/sources/trace/monitor.js';
+import { QUEUED_STEPS } from '../../../../exporter/inference/trace/lease.js';
+import { openMonitor } from '../../../../exporter/inference/trace/monitor.js';
 import { freePort } from '../../../support/free-port.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { requireBinary } from '../../../support/require-binary.js';
 import { makeTempDir } from '../../../support/temp-dir.js';
 import { waitFor } from '../../../support/wait-for.js';
+import { callsOf, monitorOptions, startMonitor, testNode } from '../inference/trace/start-monitor.js';
 import { makeSampler } from '../sources/sweep/start-sampler.js';
-import { callsOf, monitorOptions, startMonitor, testNode } from '../sources/trace/start-monitor.js';
 
 const dir = makeTempDir('tls');
 const certificate = join(dir.path, 'cert.pem');

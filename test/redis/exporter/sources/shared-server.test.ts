@@ -11,8 +11,8 @@ import { seededRandom } from '../../../support/ids.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { recordTrace } from '../../../support/trace-port.js';
 import { waitFor } from '../../../support/wait-for.js';
+import { Seen } from '../inference/watch/start-watch.js';
 import { RecordedSamples } from './sweep/recorded-samples.js';
-import { Seen } from './watch/start-watch.js';
 
 const LONG_MS = 600_000;
 const SHEDLOCK = 'ADDED:2026-12-24T13:00:00.000Z@host-1';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../../exporter/model/events.js';
 import type { BatchCommand } from '../../../../exporter/redis/connection.js';
 import type { NodeSet } from '../../../../exporter/redis/deployment.js';
-import { HolderNames } from '../../../../exporter/sources/connections/holder-names.js';
+import { HolderNames } from '../../../../exporter/sources/holder-names.js';
 
 const WORKER = '3dbe5863-2d92-4687-bcf6-8bce93ca9eba';
 const JOB = { kind: 'acquire', key: 'bull:mail:7:lock', library: 'bullmq', ownerInfo: { process: WORKER } };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { AutoMode } from '../../../../exporter/inference/trace/auto-mode.js';
+import { readTotals } from '../../../../exporter/inference/trace/server-load.js';
+import { StreamCost } from '../../../../exporter/inference/trace/stream-cost.js';
 import { dataSetReader } from '../../../../exporter/redis/data-set.js';
 import { continuityOf } from '../../../../exporter/sources/keys/interruption.js';
-import { AutoMode } from '../../../../exporter/sources/trace/auto-mode.js';
-import { readTotals } from '../../../../exporter/sources/trace/server-load.js';
-import { StreamCost } from '../../../../exporter/sources/trace/stream-cost.js';
 import { infoReaderOf } from '../../../support/sampled-keys.js';
 
 const WHOLE = ['maxmemory:0', 'maxmemory_policy:volatile-lru', 'evicted_keys:0', 'cmdstat_info:calls=1'];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_FINDING_LIMITS } from '../../../../exporter/findings/list.js';
 import { saveWatch } from '../../../../exporter/store/saved-watch.js';
-import { range, Story, UUID } from '../discovery/story.js';
+import { range, Story, UUID } from '../inference/discovery/story.js';
 import { readPage } from '../metrics/page-reader.js';
 import { makeStore, redisson } from './make-store.js';
 

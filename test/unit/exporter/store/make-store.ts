@@ -1,14 +1,14 @@
 import { loadConfig } from '../../../../exporter/config/load.js';
+import type { TraceEvent } from '../../../../exporter/inference/trace/events.js';
+import type { StreamMode } from '../../../../exporter/inference/trace/hold-events.js';
+import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
 import { createLog } from '../../../../exporter/model/log.js';
-import type { StreamMode } from '../../../../exporter/model/traced-events.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import { KeyspaceView } from '../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
 import type { RedisSources, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
-import type { TraceEvent } from '../../../../exporter/sources/trace/events.js';
-import { emitTraced } from '../../../../exporter/sources/trace/observations.js';
 import { createAnswers } from '../../../../exporter/store/answers.js';
 import { MemoryLimits } from '../../../../exporter/store/limits.js';
 import { Store } from '../../../../exporter/store/store.js';

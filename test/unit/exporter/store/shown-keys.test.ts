@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
+import { isRandom } from '../../../../exporter/inference/trace/rules/tokens.js';
 import { holderOf } from '../../../../exporter/libraries/holders.js';
 import { shapeOf } from '../../../../exporter/libraries/key-shape.js';
 import { keepKey } from '../../../../exporter/model/revealed.js';
 import { asJavaString } from '../../../../exporter/model/serialized.js';
 import { MASK, maskedKeyOf } from '../../../../exporter/model/session-ids.js';
-import { isRandom } from '../../../../exporter/sources/trace/rules/tokens.js';
 import { revealedKeyText } from '../../../../exporter/text/names.js';
 import { findingPage, lockPage } from '../../../../exporter/web/lock-page.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { searchPage } from '../../../../exporter/web/search.js';
-import { Story, settingsOf, UUID } from '../discovery/story.js';
+import { Story, settingsOf, UUID } from '../inference/discovery/story.js';
 import { simulatedStore } from './simulated-store.js';
 
 const ID = 'k3v9q0m1c7e2t5r8b4n6d0s1ha';

@@ -14,7 +14,7 @@ import type { Stores } from '../../../../exporter/store/stores.js';
 import { connectorOf } from '../../../simulation/redis/connector.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { ObservedEvents } from '../../../support/observed-events.js';
-import { Story } from '../discovery/story.js';
+import { Story } from '../inference/discovery/story.js';
 import { makeMetrics } from '../metrics/page-reader.js';
 import { START_MS } from './make-store.js';
 import { StagedRedis } from './staged-redis.js';

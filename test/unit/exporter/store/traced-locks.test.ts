@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
-import type { TracedHold, TraceEvent } from '../../../../exporter/sources/trace/events.js';
+import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trace/events.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { entriesText } from '../../../../exporter/text/timeline.js';
 import { labelOf, readSeries } from '../metrics/page-reader.js';

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuditor } from '../../../../../exporter/cli/audit/auditor.js';
 import type { AuditReport } from '../../../../../exporter/cli/audit/report.js';
+import { escaped } from '../../../../../exporter/inference/trace/parser.js';
 import { createLog } from '../../../../../exporter/model/log.js';
-import { escaped } from '../../../../../exporter/sources/trace/parser.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { seededRandom } from '../../../../support/ids.js';
 import { makeTempDir } from '../../../../support/temp-dir.js';
-import { unitOf } from '../../sources/trace/rules/stream.js';
+import { unitOf } from '../../inference/trace/rules/stream.js';
 import { runCli } from '../run-cli.js';
 
 /** Prints commands in the short form of {@link unitOf} as the lines of MONITOR. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../../support/properties.js';
-import { A, B } from '../../sources/trace/rules/stream.js';
+import { A, B } from '../../inference/trace/rules/stream.js';
 import { auditJson, monitorLines } from './audit-files.js';
 
 const C = `${A.slice(1)}c`;

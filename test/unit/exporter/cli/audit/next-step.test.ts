@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { loadConfig } from '../../../../../exporter/config/load.js';
 import { lockKeys } from '../../../../../exporter/libraries/patterns.js';
 import { selectedPatterns } from '../../../../../exporter/libraries/selection.js';
-import { A } from '../../sources/trace/rules/stream.js';
+import { A } from '../../inference/trace/rules/stream.js';
 import { auditFiles, monitorLines } from './audit-files.js';
 
 const holds = (keys: readonly string[]) =>

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '../../../../../exporter/cli/audit/report.js';
 import { runs } from '../../../../support/properties.js';
-import { A, B } from '../../sources/trace/rules/stream.js';
+import { A, B } from '../../inference/trace/rules/stream.js';
 import { auditFiles, auditJson, monitorLines } from './audit-files.js';
 
 const take = (key: string, token: string) => `set ${key} ${token} NX PX 1000`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { A, B } from '../../sources/trace/rules/stream.js';
+import { A, B } from '../../inference/trace/rules/stream.js';
 import { auditFiles, auditJson, monitorLines } from './audit-files.js';
 
 const KEY = 'lock:order:1';

@@ -1,0 +1,113 @@
+import { shapeOf } from '../../libraries/key-shape.js';
+import type { DeletedHold, KeyWrite, ProvenHold } from '../trace/events.js';
+import { Deletions } from './deletions.js';
+import { judge } from './judge.js';
+import type { TraceKnowledge } from './novelty.js';
+import { familyOfRelease, type KeyFamily } from './seen-keys.js';
+
+const MAX_SHAPES = { written: 5000, proven: 500 };
+/** A lock that only MONITOR has shown counts as sampled for this long after its last release. */
+const SAMPLED_MS = 86_400_000;
+/** Keys that are written less often than this may have escaped discovery so far. */
+const RARE_MS = 120_000;
+
+/**
+ * Evidence from MONITOR about the keys of each shape (a key name with `*` for each id). It is kept when discovery
+ * starts a new sample of keys.
+ */
+export class TracedShapes implements TraceKnowledge {
+  noveltyMs = Number.NEGATIVE_INFINITY;
+  readonly #lockLikeMs = new Map<string, number>();
+  /**
+   * How clients write the keys of each name pattern. One conditional write, such as SET NX, outweighs all unconditional
+   * ones, because a lock's holder may renew with a plain SET.
+   */
+  readonly #conditional = new Map<string, Deletions>();
+  readonly #unconditional = new Map<string, true>();
+  readonly #proven = new Map<string, { readonly family: KeyFamily; readonly untilMs: number }>();
+
+  knows(shape: string): boolean {
+    return this.#proven.has(shape) || this.#unconditional.has(shape);
+  }
+
+  mayBeLock(key: string, nowMs: number): void {
+    const shape = shapeOf(key);
+    if (this.#proven.has(shape)) return;
+    if (nowMs - (this.#lockLikeMs.get(shape) ?? -Infinity) > RARE_MS) this.noveltyMs = nowMs;
+    setLatest(this.#lockLikeMs, shape, nowMs, MAX_SHAPES.written);
+  }
+
+  written(key: string, how: KeyWrite): void {
+    const shape = shapeOf(key);
+    const deletions = this.#conditional.get(shape) ?? (how === 'if_missing' ? new Deletions() : undefined);
+    if (deletions) {
+      deletions.countWrite();
+      this.#unconditional.delete(shape);
+      setLatest(this.#conditional, shape, deletions, MAX_SHAPES.written);
+    } else setLatest(this.#unconditional, shape, true, MAX_SHAPES.written);
+  }
+
+  deleted(hold: DeletedHold, nowMs: number): void {
+    this.#conditional.get(shapeOf(hold.key))?.add(hold, nowMs);
+  }
+
+  /**
+   * Records that MONITOR showed a key being used as a lock. Returns true unless a key of its name pattern was recently
+   * recorded.
+   */
+  proven(hold: ProvenHold, nowMs: number): boolean {
+    const shape = shapeOf(hold.key);
+    const known = this.#proven.get(shape);
+    const family = known?.family ?? familyOfRelease(hold);
+    if (family === undefined) return false;
+    // Eviction is safe, because `DiscoveredLocks` keeps a lock while it is in use.
+    setLatest(this.#proven, shape, { family, untilMs: nowMs + SAMPLED_MS }, MAX_SHAPES.proven);
+    return known === undefined || known.untilMs <= nowMs;
+  }
+
+  /** Marks groups of sampled keys with the evidence from MONITOR, and adds the locks that only MONITOR has shown. */
+  addTo(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
+    return this.#withDeleted(this.#withProven(seen, nowMs), nowMs);
+  }
+
+  /** Adds the keys that their takers delete, unless other evidence shows that they are locks. */
+  #withDeleted(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
+    const added = new Map<string, KeyFamily>();
+    for (const [shape, deletions] of this.#conditional) {
+      const family = nowMs - deletions.lastMs < SAMPLED_MS && deletions.familyOf(shape);
+      if (family) added.set(shape, family);
+    }
+    const marked = seen.map((family) => {
+      const release = this.#conditional.get(family.shape)?.release;
+      if (release === undefined || judge(family).is !== 'lock') return family;
+      added.delete(family.shape);
+      return { ...family, release };
+    });
+    const isOther = ({ shape, category, hasKeyWithoutExpiry }: KeyFamily) =>
+      !added.has(shape) || (category === 'data' && hasKeyWithoutExpiry);
+    return [...marked.filter(isOther), ...added.values()];
+  }
+
+  #withProven(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
+    const missing = new Map(this.#proven);
+    const marked = seen.flatMap((family): KeyFamily[] => {
+      const { shape, category } = family;
+      const proven = this.#proven.get(shape)?.family;
+      if (proven === undefined)
+        return [this.#unconditional.has(shape) ? { ...family, traced: 'overwritten' } : family];
+      if (category === 'brief') return [];
+      if (category === 'data' && proven.category !== 'data') return [family];
+      missing.delete(shape);
+      return [{ ...family, traced: 'lock' }];
+    });
+    const recent = [...missing.values()].filter(({ untilMs }) => nowMs < untilMs);
+    return [...marked, ...recent.map(({ family }): KeyFamily => ({ ...family, traced: 'lock' }))];
+  }
+}
+
+/** Sets an entry. Beyond the limit, evicts the entry that was set least recently. */
+function setLatest<T>(entries: Map<string, T>, shape: string, value: T, limit: number): void {
+  entries.delete(shape);
+  entries.set(shape, value);
+  if (entries.size > limit) entries.delete(entries.keys().next().value ?? '');
+}

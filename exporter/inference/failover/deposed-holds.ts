@@ -1,0 +1,183 @@
+import type { Clock } from '../../../contract/clock.js';
+import { libraryById } from '../../libraries/all.js';
+import type { DroppedEvent, ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
+import type { DropCause, EmitEvent } from '../../sources/keys/hold-follower.js';
+import type { KeyspaceView } from '../../sources/keys/keyspace.js';
+import { isExclusive } from '../../sources/keys/known-key.js';
+import type { UnreadGrant } from '../watch/change-reader.js';
+import { DoubleGrants, type Master } from './double-grants.js';
+
+/** The table of holds that the new master has shown is emptied at this size. */
+const MAX_ON_NEW = 50_000;
+const NOT_REPLICATED: DropCause = { cause: 'failover', failover: 'not_replicated' };
+const OLD_MASTER: DropCause = { cause: 'failover', failover: 'old_master' };
+
+export interface DeposedHoldsOptions {
+  /** The locks of the new master. */
+  readonly view: KeyspaceView;
+  readonly emit: EmitEvent;
+  /** Called for a hold that only the old master has. Its end is emitted later. */
+  readonly onStranded: (hold: Observation) => void;
+  readonly clock: Pick<Clock, 'monoMs'>;
+}
+
+/**
+ * Joins the events of a new master and of the old one that still grants locks, so that each hold has one end.
+ *
+ * A hold is **stranded** if only the old master has it: because that granted it after the failover, or because the new
+ * master was found without it. It is dropped unless the old master gets its release, because its holder then works on, or
+ * has released it on the new master in vain. The other holds end as the new master shows.
+ */
+export class DeposedHolds {
+  /** The locks of the old master. */
+  readonly view: KeyspaceView;
+  readonly #newView: KeyspaceView;
+  readonly #emit: EmitEvent;
+  readonly #onStranded: DeposedHoldsOptions['onStranded'];
+  readonly #clock: Pick<Clock, 'monoMs'>;
+  readonly #doubles = new DoubleGrants();
+  /** These three are by {@link idOf}. */
+  readonly #stranded = new Map<string, DropCause>();
+  readonly #onNew = new Set<string>();
+  /** Releases of holds from before the failover, in case the new master is found without them later. */
+  readonly #released = new Map<string, ObservedEvent>();
+  #isEnded = false;
+
+  constructor({ view: newView, emit, onStranded, clock }: DeposedHoldsOptions) {
+    this.view = newView.forOldMaster((event) => this.#fromOld(event));
+    this.#newView = newView;
+    this.#emit = emit;
+    this.#onStranded = onStranded;
+    this.#clock = clock;
+    for (const { key } of this.view.interrupted())
+      if (key.owner !== null && isExclusive(key))
+        this.#doubles.inherit(key.name, key.owner, key.heldSince.serverUs);
+  }
+
+  /** Takes each event of the new master, and passes it on unless the old master decides how its hold ends. */
+  fromNew(event: ObservedEvent): void {
+    if (event.kind === 'acquire' && event.source === 'watch') this.#endIfTakenAgain(event);
+    const loss = this.#compare('new', event);
+    if (event.kind === 'dropped' && event.failover) this.#missingOnNew(event);
+    else this.#emit(event);
+    if (loss) this.#emit(loss);
+    if (this.#isEnded || event.kind === 'dropped') return;
+    if (this.#onNew.size >= MAX_ON_NEW) this.#onNew.clear();
+    this.#onNew.add(idOf(event));
+  }
+
+  /** The old master made these grants just before its stream ended. */
+  dropUnread(grants: Iterable<UnreadGrant>): void {
+    for (const { name, time } of grants) {
+      this.#stranded.set(idOf({ key: name, owner: undefined }), NOT_REPLICATED);
+      this.view.dropUnread(name, OLD_MASTER, time);
+    }
+  }
+
+  /** The old master is watched no more. Ends the stranded holds, as dropped if they wait for a stream and were open. */
+  end({ wasWatched }: { readonly wasWatched: boolean }): void {
+    for (const { key, wasOpen, interruption } of [...this.view.interrupted()]) {
+      const hold = { key: key.name, owner: key.owner ?? undefined };
+      const known = this.#stranded.get(idOf(hold));
+      if (known === undefined || !wasOpen || this.#isOnNew(hold)) continue;
+      const isDemoted = wasWatched && interruption.isSudden && known.failover === 'not_replicated';
+      this.view.drop(key.name, isDemoted ? OLD_MASTER : known, interruption.heardMs);
+    }
+    for (const { name } of [...this.view.all()]) this.view.vanish(name);
+    this.#isEnded = true;
+    this.#doubles.oldMasterGone();
+    this.#stranded.clear();
+    this.#onNew.clear();
+    this.#released.clear();
+  }
+
+  /** A reused token may find its earlier hold on the new master. */
+  #isOnNew(hold: Pick<Observation, 'key' | 'owner'>): boolean {
+    return this.#onNew.has(idOf(hold)) || this.#newView.get(hold.key)?.owner === (hold.owner ?? null);
+  }
+
+  /**
+   * A reused token that takes its lock on the new master has ended its stranded hold. It has released that in vain, or
+   * repeats a request whose grant it gave up.
+   */
+  #endIfTakenAgain(grant: Observation): void {
+    const id = idOf(grant);
+    const key = this.view.get(grant.key);
+    if (!this.#stranded.has(id) || this.#onNew.has(id) || !key?.facts.isOwnerReused) return;
+    this.view.drop(key.name, { ...OLD_MASTER, mayBeOrphan: true }, key.lastSeen.monoMs);
+  }
+
+  #strand(hold: Observation, why: DropCause): void {
+    this.#stranded.set(idOf(hold), why);
+    if (!this.#isOnNew(hold)) this.#onStranded(hold);
+  }
+
+  /** After a stall of the old master, the grant may have come when its caller had given up. */
+  #isLostAtExpiry(expiry: ExpiredEvent): boolean {
+    if (expiry.mayBeRelease || expiry.disturbedBy === 'stall' || this.#isOnNew(expiry)) return false;
+    return this.#stranded.get(idOf(expiry))?.failover === 'not_replicated';
+  }
+
+  #missingOnNew(event: DroppedEvent): void {
+    const { cause, failover, outageMs } = event;
+    const release = this.#released.get(idOf(event));
+    if (release) this.#emit(release);
+    else if (this.view.get(event.key)?.owner === (event.owner ?? null))
+      this.#strand(event, { cause, failover, outageMs });
+    else this.#emit(event);
+  }
+
+  #fromOld(change: ObservedEvent): void {
+    if (this.#isEnded) return;
+    const id = idOf(change);
+    if (change.kind === 'acquire') this.#strand(change, NOT_REPLICATED);
+    const event = change.kind === 'expired' && this.#isLostAtExpiry(change) ? dropOfExpiry(change) : change;
+    const rival = event.kind === 'dropped' ? this.#doubles.rivalOnNew(event) : undefined;
+    const loss = this.#compare('old', event);
+    const effect = this.#stranded.get(id)?.failover;
+    if (effect === undefined) {
+      if (event.kind === 'release') this.#released.set(id, event);
+    } else {
+      if (isEnd(event)) this.#stranded.delete(id);
+      if (event.kind === 'dropped') this.#emit(dropOf(event, effect, rival));
+      else if (event.kind === 'expired') this.#emit({ ...event, disturbedBy: 'failover', isUnseen: true });
+      else this.#emit(event);
+    }
+    if (loss) this.#emit(loss);
+  }
+
+  #compare(master: Master, event: ObservedEvent): DroppedEvent | undefined {
+    const nowMs = this.#clock.monoMs();
+    if (event.kind !== 'acquire') return this.#doubles.changed(master, event, nowMs);
+    const key = (master === 'old' ? this.view : this.#newView).get(event.key);
+    // A sweep also finds the keys that are left over.
+    if (event.source === 'watch' && key && isExclusive(key)) this.#doubles.granted(master, event, nowMs);
+    return undefined;
+  }
+}
+
+function idOf({ key, owner }: Pick<Observation, 'key' | 'owner'>): string {
+  return `${owner} ${key}`;
+}
+
+function isEnd(event: ObservedEvent): boolean {
+  return event.kind === 'unwatched' ? event.hasEnded : event.kind !== 'acquire' && event.kind !== 'renew';
+}
+
+function dropOfExpiry({ mayBeRelease: _, lastWrite: _lastWrite, ...end }: ExpiredEvent): DroppedEvent {
+  return { ...end, kind: 'dropped', ...OLD_MASTER };
+}
+
+/** A master that is made a replica also drops its locks by a flush. */
+function dropOf(
+  event: DroppedEvent,
+  effect: DroppedEvent['failover'],
+  rival: Observation | undefined,
+): DroppedEvent {
+  const failover = event.failover ?? effect;
+  if (failover === 'old_master' && libraryById(event.library)?.waitsForReplica && !event.renewals)
+    return { ...event, cause: 'failover', failover, mayBeOrphan: true };
+  // Otherwise the hold may have been over before the new master granted the key.
+  const isTwice = rival !== undefined && failover === 'old_master';
+  return { ...event, cause: 'failover', ...(isTwice ? { failover: 'granted_twice', rival } : { failover }) };
+}

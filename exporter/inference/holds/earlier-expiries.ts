@@ -1,0 +1,43 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { Findings } from '../../findings/findings.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import { libraryById } from '../../libraries/all.js';
+import type { ExpiredEvent } from '../../model/events.js';
+import { RECENT_MS } from '../../model/figures.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import type { UnreleasedHolds } from '../../store/unreleased-holds.js';
+
+/**
+ * After the exporter restarts, resumes looking in MONITOR for the holders of recently expired locks, in case they come
+ * back. Works only for saved findings that include the lock's key.
+ */
+export function awaitEarlierHolders(
+  { findings, sampling }: { readonly findings: Findings; readonly sampling: RedisSources | undefined },
+  unreleased: Pick<UnreleasedHolds, 'restore'>,
+  clock: Pick<Clock, 'wallMs'>,
+): void {
+  for (const finding of findings.shown()) {
+    const expiry = clock.wallMs() - finding.foundAtMs < RECENT_MS ? expiryOf(finding) : undefined;
+    if (expiry === undefined || !sampling?.selects(expiry.key)) continue;
+    unreleased.restore(finding, expiry);
+    sampling.tracing.awaitHolder(expiry);
+  }
+}
+
+/**
+ * Rebuilds the expiry event from a saved finding. Undefined if the finding is not an expiry, lacks the lock's key, or
+ * its holder was already seen alive.
+ */
+function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
+  const { kind, resource, key, keyBase64, holder, hold, suspectFromUs: serverUs } = finding;
+  const name = key === undefined ? keyBase64 && Buffer.from(keyBase64, 'base64') : Buffer.from(key);
+  if (kind !== 'expired' || finding.holderSeenAlive || !name || !hold || serverUs === null) return undefined;
+  const reports = libraryById(finding.library ?? undefined)?.isOwnClient ? 'yes' : 'no';
+  return {
+    ...{ kind, source: 'watch', reports, mayBeRelease: false, isUnseen: true },
+    ...{ resource, key: name.toString('latin1'), owner: holder.owner, ownerInfo: holder.ownerInfo },
+    ...{ library: finding.library ?? undefined, serverUs, serverId: finding.serverId ?? undefined },
+    ...{ sinceUs: hold.sinceUs, holdMs: hold.isGrantSeen ? hold.heldMs : undefined, peakUse: undefined },
+    ...{ leaseMs: hold.leaseMs ?? undefined, renewals: hold.renewals ?? undefined },
+  };
+}

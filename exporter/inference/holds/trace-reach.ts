@@ -1,0 +1,216 @@
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
+import { RECENT_MS } from '../../model/figures.js';
+import { PAGE_OPEN_MS } from '../../model/paging.js';
+import type { Coverage } from '../../store/records/coverage.js';
+import type { TraceRecord } from '../../store/records/record.js';
+
+/**
+ * If change notifications show this many acquisitions of a resource's locks in a row and MONITOR shows none, we
+ * conclude that our MONITOR parser does not recognise the commands of that lock library.
+ */
+const MAX_MISSED_GRANTS = 5;
+/** How much later than the change notification MONITOR may show the same acquisition, under load. */
+const MAX_LAG_MS = 3000;
+/**
+ * How long MONITOR is distrusted for a resource after it showed a release without a lock token, or a write that we
+ * cannot interpret. The distrust ends, because the cause may be a person who changed a key by hand.
+ */
+const BLIND_MS = 3_600_000;
+/**
+ * MONITOR must be disconnected for this long before the series that depend on it are removed, so that a reconnect does
+ * not reset those counters.
+ */
+const RECONNECT_MS = 5000;
+/** Limit of remembered server ids, because each restart of a server adds one. */
+const MAX_SERVERS = 1000;
+
+export interface TraceReachContext {
+  readonly coverage: Coverage;
+  readonly metrics: Pick<StoreMetrics, 'tracedCalls' | 'tracedLosses' | 'withdrawTracedHolds'>;
+  readonly monoMs: () => number;
+  readonly needsNoWindow: (resource: string) => boolean;
+}
+
+/**
+ * Tracks for each resource whether MONITOR reveals its acquire calls, its holds and its lost locks. Removes the series
+ * for those that it does not reveal, so that they do not show a false 0.
+ */
+export class TraceReach {
+  readonly #context: TraceReachContext;
+  /** Redis server time of the last event from continuous MONITOR, by server id. */
+  readonly #tracedUntilUs = new Map<string | undefined, number>();
+  #offSinceMs: number | undefined;
+  #isPartial = false;
+
+  constructor(context: TraceReachContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Whether some master is without continuous MONITOR. Acquire calls and releases are then not counted in the series
+   * that only MONITOR feeds, because the counts would be incomplete.
+   */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** Removes the series that MONITOR cannot measure in this mode. Call it when the mode changes, and every second. */
+  modeIs(mode: TraceMode): void {
+    const { metrics, monoMs, coverage } = this.#context;
+    this.#offSinceMs = mode === 'off' ? (this.#offSinceMs ?? monoMs()) : undefined;
+    const isLongOff = monoMs() - (this.#offSinceMs ?? Infinity) >= RECONNECT_MS;
+    if (mode !== 'off' || isLongOff) this.#isPartial = mode !== 'always';
+    if (!this.#isPartial) return;
+    for (const [resource, { trace, hasClient }] of coverage.all) {
+      if (trace === undefined || hasClient) continue;
+      metrics.tracedCalls.withdraw(resource);
+      metrics.withdrawTracedHolds(resource);
+      if (isLongOff && !this.#hasOpenPage(trace)) metrics.tracedLosses.withdraw(resource);
+    }
+  }
+
+  /**
+   * Whether MONITOR also shows this change, which came from a change notification or the periodic SCAN. If so, the
+   * caller must not count it again. Call it only once for each change, because it counts acquisitions.
+   * @param sinceUs Redis server time since which MONITOR has shown every command for the key
+   */
+  covers(event: ObservedEvent, sinceUs: number | undefined): boolean {
+    const { kind, source, resource, serverId, serverUs, notBeforeUs = serverUs } = event;
+    const trace = this.#of(resource);
+    const isTraced =
+      sinceUs === undefined
+        ? // MONITOR is off now, but may have shown this change before it stopped: notifications can lag.
+          trace.hasGrant && notBeforeUs <= (this.#tracedUntilUs.get(serverId) ?? 0)
+        : serverUs >= sinceUs;
+    if (!isTraced) return false;
+    if (kind === 'acquire' && source === 'watch' && ++trace.missedGrants === MAX_MISSED_GRANTS)
+      trace.missedSinceMs = this.#context.monoMs();
+    return !this.#isMissed(trace);
+  }
+
+  /** Records that continuous MONITOR has shown this server's commands up to `atUs`, in Redis server time. */
+  reached(serverId: string | undefined, atUs: number): void {
+    if (this.#tracedUntilUs.size >= MAX_SERVERS) this.#tracedUntilUs.clear();
+    this.#tracedUntilUs.set(serverId, Math.max(atUs, this.#tracedUntilUs.get(serverId) ?? 0));
+  }
+
+  /** @param isCounted false if the grant is left to its lock client, so that the trace is no source of its calls */
+  granted(resource: string, { isCounted = true } = {}): void {
+    const trace = this.#of(resource);
+    trace.hasGrant ||= isCounted;
+    trace.missedGrants = 0;
+  }
+
+  /** @param isKnownByConnection asked only where tokens do not suffice */
+  released(resource: string, isKnownByConnection: () => boolean): void {
+    const trace = this.#of(resource);
+    trace.isKnownByConnection = !this.#hasTokens(trace) && isKnownByConnection();
+  }
+
+  lostWithToken(resource: string): void {
+    this.#of(resource).hasTokenProof = true;
+  }
+
+  lost(resource: string): void {
+    this.#of(resource).lossMs = this.#context.monoMs();
+  }
+
+  /** Records that one of the resource's locks was used without a token that identifies its holder. */
+  tokenless(resource: string): void {
+    this.#of(resource).tokenlessUntilMs = this.#context.monoMs() + BLIND_MS;
+  }
+
+  /** Whether MONITOR would identify, by its lock token, a holder of this resource that comes back after an expiry. */
+  knowsTokens(resource: string): boolean {
+    const trace = this.#of(resource);
+    return !this.#isMissed(trace) && this.#hasTokens(trace);
+  }
+
+  /**
+   * Records that MONITOR showed a write to one of the resource's locks that we cannot interpret. For `BLIND_MS`, the
+   * resource's holds are then counted from change notifications instead.
+   */
+  misread(resource: string): void {
+    this.#of(resource).misreadUntilMs = this.#context.monoMs() + BLIND_MS;
+  }
+
+  isMisread(resource: string): boolean {
+    return this.#context.monoMs() < this.#of(resource).misreadUntilMs;
+  }
+
+  /**
+   * Records that one of the resource's locks expired, and MONITOR could not be kept open to see its holder come back.
+   */
+  unfollowed(resource: string): void {
+    this.#of(resource).unfollowedMs = this.#context.monoMs();
+  }
+
+  /**
+   * Whether a lost lock of this resource may have gone unnoticed in the last 15 minutes, because MONITOR could not be
+   * kept open after an expiry.
+   */
+  hasUnfollowed(resource: string): boolean {
+    const { coverage, monoMs } = this.#context;
+    return monoMs() - (coverage.all.get(resource)?.trace?.unfollowedMs ?? -Infinity) < RECENT_MS;
+  }
+
+  knowsCalls(resource: string): boolean {
+    const trace = this.#of(resource);
+    return !this.#isPartial && this.#context.monoMs() >= trace.callsUnknownUntilMs && !this.#isMissed(trace);
+  }
+
+  /** Ignores the resource's calls on all masters for a while. The trace repeats its report while the cause lasts. */
+  callsUnknown(resource: string): void {
+    const { coverage, metrics, monoMs } = this.#context;
+    this.#of(resource).callsUnknownUntilMs = monoMs() + RECENT_MS;
+    if (!coverage.hasClient(resource)) metrics.tracedCalls.withdraw(resource);
+  }
+
+  /**
+   * What MONITOR currently shows of a resource: `trace_always` for every hold, `trace` for holders that come back after
+   * an expiry. Also creates or removes the resource's MONITOR series to match, so call it regularly.
+   * @param isSpent no budget is left for a window, so that most losses are not seen
+   */
+  sourcesOf(
+    resource: string,
+    mode: TraceMode,
+    { isWatched, isSpent }: { readonly isWatched: boolean; readonly isSpent: boolean },
+  ): Source[] {
+    const { metrics, coverage, needsNoWindow } = this.#context;
+    const { trace, hasClient } = coverage.of(resource);
+    if (mode === 'off' || trace === undefined) return [];
+    // Remove the series of acquire calls if we do not recognise successful ones in MONITOR, because the series would
+    // count only failures.
+    if (this.#isMissed(trace) && !hasClient) metrics.tracedCalls.withdraw(resource);
+    const isAlways = mode === 'always' && trace.hasGrant && !this.#isMissed(trace);
+    const isLookedFor =
+      mode === 'always'
+        ? !this.#isMissed(trace)
+        : isWatched && !needsNoWindow(resource) && !this.isMisread(resource);
+    const seesLosses = isLookedFor && (this.#hasTokens(trace) || (isAlways && trace.isKnownByConnection));
+    if (seesLosses && !isSpent) metrics.tracedLosses.admit(resource);
+    else if (!this.#hasOpenPage(trace) && !hasClient) metrics.tracedLosses.withdraw(resource);
+    return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
+  }
+
+  #hasTokens({ hasTokenProof = false, tokenlessUntilMs }: TraceRecord): boolean {
+    return hasTokenProof || this.#context.monoMs() >= tokenlessUntilMs;
+  }
+
+  /** The series of a loss stay for as long as its alert needs them, even if no further loss could be seen. */
+  #hasOpenPage({ lossMs = Number.NEGATIVE_INFINITY }: TraceRecord): boolean {
+    return this.#context.monoMs() - lossMs < PAGE_OPEN_MS;
+  }
+
+  #isMissed({ missedGrants, missedSinceMs, misreadUntilMs }: TraceRecord): boolean {
+    const nowMs = this.#context.monoMs();
+    return (
+      nowMs < misreadUntilMs || (missedGrants >= MAX_MISSED_GRANTS && nowMs - missedSinceMs > MAX_LAG_MS)
+    );
+  }
+
+  #of(resource: string): TraceRecord {
+    return this.#context.coverage.of(resource).traced();
+  }
+}

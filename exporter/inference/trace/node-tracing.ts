@@ -1,0 +1,573 @@
+import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
+import type { SampledNode } from '../../redis/deployment.js';
+import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
+import { AwaitedHolds } from './awaited-holds.js';
+import type { WindowNeed } from './budget.js';
+import type {
+  TraceCost,
+  TracedParties,
+  TraceEvent,
+  TracePort,
+  Tracer,
+  TraceSelection,
+  TraceState,
+  UnfollowedReason,
+  WindowReach,
+} from './events.js';
+import type { StreamMode } from './hold-events.js';
+import { LastWindow } from './last-window.js';
+import { LeaseProbe } from './lease-probe.js';
+import { TraceLimits, type TraceLimitsOptions } from './limits.js';
+import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
+import { emitTraced } from './observations.js';
+import { createTracer } from './rules/tracer.js';
+import {
+  type HoldSources,
+  holdOfEnd,
+  holdOfKey,
+  holdOfStranded,
+  readHolders,
+  SeededStream,
+} from './seeding.js';
+import { internalError, type Stopped } from './stopped.js';
+import { WithheldEnds } from './withheld-ends.js';
+
+export interface NodeTracingOptions
+  extends HoldSources,
+    TraceLimitsOptions,
+    Pick<MonitorOptions, 'mustContain'> {
+  readonly needsServerLimit: boolean;
+  readonly selection: TraceSelection;
+  readonly server: TraceLimitsOptions['server'] & {
+    readonly open: typeof openMonitor;
+    readonly check: typeof checkServer;
+  };
+  readonly port: Omit<TracePort, 'countStream' | 'emit'>;
+  readonly emit: TracePort['emit'];
+  readonly countStream: TracePort['countStream'];
+  readonly onInternalError: (error: unknown) => void;
+}
+
+/** A state, and the line that explains it. */
+export interface NodeState extends TraceState {
+  readonly message?: string;
+}
+
+/** A stop, and the monotonic time of the next attempt. */
+interface Pause extends Stopped {
+  readonly untilMs: number;
+}
+
+interface Stream {
+  readonly mode: StreamMode;
+  readonly monitor: Monitor;
+  readonly seeded: SeededStream;
+  readonly openedMs: number;
+  /** Keys from before the stream that it has yet to read; the next to expire comes last. */
+  readonly unseeded: string[];
+  seededMs: number;
+  countedBytes: number;
+  /** Why a window was kept open at the last tick. */
+  need?: WindowNeed | undefined;
+  /** Since when a window delays the stream that stays open. */
+  delaysSinceMs?: number | undefined;
+}
+
+const RETRY_MS = {
+  connection: 1000,
+  internal_error: 1000,
+  low_memory: 1000,
+  no_server_limit: 5000,
+  refused: 15_000,
+};
+/** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
+const BACKOFF_MS = { first: 10_000, longest: 600_000 };
+/** Between its windows, `auto` checks this often that one could open, so that its state is true. */
+const RECHECK_MS = 5000;
+/** A stream that is open anyway can wait this long for a token at no cost to Redis. */
+const WAIT_FOR_TOKEN_MS = 3_600_000;
+/** Readings appear in the stream, so they may take only a quarter of its budget, at about 300 bytes for a key. */
+const BUDGET_BYTES_PER_SEED = 1200;
+const SEED_EVERY_MS = 1000;
+/** A large value can end a stream for any of these reasons. */
+const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'connection'];
+/** A master gets this command for each key that a cluster moves to it. */
+const MOVE_IN = 'restore-asking';
+
+/**
+ * Decides when MONITOR is open on one server. The state is the first that applies:
+ *
+ * - `off`: the server is not checked yet, a check or a window has failed, or `auto` finds it overloaded. It is checked
+ *   again after a pause.
+ * - `always`: one stream stays open. It pauses after an overload, and with `auto` while it costs too much.
+ * - `after-expiry`: a window is open while a holder is awaited, within the budgets.
+ */
+export class NodeTracing {
+  readonly node: SampledNode;
+  readonly #options: NodeTracingOptions;
+  readonly #isOwnKey: (key: string) => boolean;
+  readonly #tracer: Tracer;
+  readonly #awaited: AwaitedHolds;
+  readonly #doubted: WithheldEnds;
+  readonly #limits: TraceLimits;
+  readonly #lastWindow: LastWindow;
+  readonly #leaseProbe = new LeaseProbe();
+  readonly #overloads = { always: 0, 'after-expiry': 0 };
+  readonly #closing = new Set<Promise<void>>();
+  #stream: Stream | undefined;
+  /** A check or an opening that is in flight. */
+  #attempt: Promise<void> | undefined;
+  #pause: Pause | undefined;
+  #alwaysPause: Pause | undefined;
+  /** Why the stream is being ended. Undefined at all other times. */
+  #endsBy: UnfollowedReason | undefined;
+  /** Undefined until a check has passed. */
+  #checkedMs: number | undefined;
+  /** Windows were chosen, and no stream has stayed open since. */
+  #hasWindows = false;
+  #isCluster = false;
+  #connection: number;
+  #serverId: string | undefined;
+  #countedMs: number;
+  #isClosed = false;
+
+  constructor(node: SampledNode, isOwnKey: (key: string) => boolean, options: NodeTracingOptions) {
+    const { mode, clock, port, selection, windowMs } = options;
+    const onEvicted = () => port.countEvicted();
+    const waitForTokenMs = mode === 'after-expiry' ? windowMs : WAIT_FOR_TOKEN_MS;
+    this.node = node;
+    this.#options = options;
+    this.#isOwnKey = isOwnKey;
+    this.#connection = node.redis.connections();
+    this.#countedMs = clock.monoMs();
+    this.#limits = new TraceLimits(node, () => this.isOpen, options);
+    this.#lastWindow = new LastWindow({
+      ...{ clock, windowMs },
+      read: (keys) => readHolders(node, keys, options),
+      onVanished: (hold) => {
+        if (!port.needsNoWindow(hold.resource)) this.#awaited.evicted(hold, port.claimWindow(hold.resource));
+      },
+    });
+    this.#awaited = new AwaitedHolds({
+      ...{ clock, windowMs, waitForTokenMs, onEvicted },
+      emit: (event) => this.#emit(event),
+      onUnfollowed: (reason, resource) => port.countUnfollowed(reason, resource),
+    });
+    this.#doubted = new WithheldEnds({
+      pass: (event) => this.#route(event, this.#endsBy),
+      read: (key) => this.#stream?.seeded.seed([key]),
+      reinstate: (hold) => this.#tracer.reinstate(hold),
+      isCluster: () => this.#isCluster,
+      onMoved: (event) => {
+        this.#route(event, 'moved');
+        this.#tracer.forget(event.hold);
+        this.#awaited.interrupt('moved', event.hold.key);
+      },
+    });
+    const emit = (event: TraceEvent) => this.#doubted.take(event);
+    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, waitForTokenMs, onEvicted, emit });
+  }
+
+  get state(): NodeState {
+    if (this.#stream?.mode === 'always') return { mode: 'always', reason: 'ok' };
+    const stop = this.#pause ?? this.#limits.overload;
+    const mode = stop || this.#checkedMs === undefined ? 'off' : 'after-expiry';
+    const isAuto = this.#options.mode === 'auto';
+    const { reason, message } =
+      stop ?? this.#lastWindow.stop ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
+    if (reason && message) return { mode, reason, message };
+    const isChosen = this.#limits.isMeasured && this.#hasWindows;
+    return isChosen && mode !== 'off' ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
+  }
+
+  get isOpen(): boolean {
+    return this.#stream !== undefined;
+  }
+
+  get cost(): TraceCost | undefined {
+    return this.#limits.cost;
+  }
+
+  get reach(): WindowReach {
+    return this.#stream?.mode === 'always' ? 'whole' : this.#limits.reach;
+  }
+
+  /** Redis's clock since which all events are passed on. */
+  get tracedSinceUs(): number | undefined {
+    return this.#stream?.mode === 'always' ? this.#stream.monitor.sinceUs : undefined;
+  }
+
+  /** A window is too short to show who waits. */
+  partiesOf(key: string): TracedParties | undefined {
+    return this.#stream?.mode === 'always' ? this.#tracer.partiesOf({ db: this.node.db, key }) : undefined;
+  }
+
+  /** False for a deposed master, whose changes the stream does not show. */
+  isOn(serverId: string | undefined): boolean {
+    return serverId === undefined || serverId === (this.#serverId ?? serverId);
+  }
+
+  /** Whether a holder is awaited, whose slot may move meanwhile. */
+  get awaitsHolder(): boolean {
+    return this.#awaited.need !== undefined;
+  }
+
+  follows(expiry: ExpiredEvent): boolean {
+    const isInStream = this.isOn(expiry.serverId) && expiry.serverUs >= (this.tracedSinceUs ?? Infinity);
+    return isInStream || this.#awaited.follows(expiry);
+  }
+
+  leaseEnds(key: KnownKey): void {
+    const hold = holdOfKey(key, this.node.db);
+    if (hold === undefined) return;
+    if (this.tracedSinceUs === undefined) {
+      const claim = this.#whyNoStream() ? 'none' : this.#options.port.claimWindow(key.resource);
+      if (claim === 'none') return;
+      this.#awaited.expect(hold, claim);
+    }
+    this.#seedOrOpen(hold.key);
+  }
+
+  /** Also a stream that stays open may not know the hold, as when its key came from another master. */
+  expired(expiry: ExpiredEvent): void {
+    const { port } = this.#options;
+    if (this.#awaited.expired(expiry)) return;
+    const hold = holdOfEnd(expiry, this.node.db);
+    const claim = hold ? port.claimWindow(expiry.resource) : 'none';
+    if (hold && claim !== 'none') {
+      this.#awaited.expect(hold, claim);
+      this.#awaited.expired(expiry);
+      this.#seedOrOpen(hold.key);
+    }
+    // Without the right to read a lock, its token is not known.
+    else if (!this.follows(expiry) && !expiry.isUnseen && !expiry.disturbedBy)
+      port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
+  }
+
+  /** A key was gone within its lease at `goneUs`, while Redis was evicting keys. The stream shows whether it was released. */
+  mayBeEvicted(end: ObservedEvent, goneUs: number): void {
+    const hold = holdOfEnd({ ...end, serverUs: goneUs }, this.node.db);
+    if (hold && this.isOn(end.serverId))
+      this.#stream?.seeded.after(goneUs, () => this.#tracer.vanished(hold));
+  }
+
+  /** Only a deposed master has this hold, so for this server it is over. */
+  stranded(seen: Observation): void {
+    const hold = holdOfStranded(seen, this.node.db);
+    const claim = hold ? this.#options.port.claimWindow(hold.resource) : 'none';
+    if (hold === undefined || claim === 'none') return;
+    this.#awaited.stranded(hold, claim);
+    // Until the next tick the stream may still be that of the old master, where a release succeeds.
+    if (this.#connection === this.node.redis.connections()) this.#seedOrOpen(hold.key);
+  }
+
+  /** Takes the end of any hold. A release that the old master got may be repeated on this one, and proves nothing. */
+  endStranded({ key, owner }: Observation): void {
+    const hold = this.#awaited.takeStranded(key, owner);
+    if (hold) this.#tracer.unseed(hold);
+  }
+
+  /** Takes a renewal, or an end that is no expiry. */
+  observed(event: ObservedEvent): void {
+    this.#awaited.observed(event);
+  }
+
+  /** Passes each awaited holder whose key has another master now to the tracing of that master. */
+  handOver(tracingOf: (key: string) => NodeTracing | undefined): void {
+    for (const key of this.#awaited.keys()) {
+      const other = tracingOf(key);
+      if (other === undefined || other === this) continue;
+      this.#tracer.forget({ db: this.node.db, key });
+      this.#awaited.moveTo(other.#awaited, key);
+      other.#seedOrOpen(key);
+    }
+  }
+
+  tick(): void {
+    this.#count();
+    this.#awaited.tick(this.#whyNoStream());
+    const connection = this.node.redis.connections();
+    // The new connection may lead to another server, with other settings.
+    if (connection !== this.#connection && this.#connection > 0) {
+      this.#limits.restart();
+      this.#end('connection');
+      // Holders come back right after a failover, so the next attempt does not wait.
+      this.#pause = {
+        reason: 'connection',
+        message: 'The connection to Redis was lost.',
+        untilMs: -Infinity,
+      };
+    }
+    this.#connection = connection;
+    void this.#limits.sampleIfDue(() => this.awaitsHolder).catch(this.#options.onInternalError);
+    this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
+    this.#endLastWindowIfDue();
+    if (this.#stream) this.#endIfDue(this.#stream);
+    if (this.#stream) this.#seedMore(this.#stream);
+    this.#startIfDue();
+  }
+
+  /** Never rejects. @param reason why the awaited holders are given up */
+  async close(reason: UnfollowedReason): Promise<void> {
+    this.#isClosed = true;
+    this.#limits.close();
+    this.#end(reason);
+    this.#awaited.end();
+    await this.#attempt;
+    await Promise.all(this.#closing);
+  }
+
+  #route(event: TraceEvent, endsBy: UnfollowedReason | undefined): void {
+    const { port } = this.#options;
+    const stream = { sinceUs: this.#stream?.monitor.sinceUs ?? Infinity, endsBy };
+    if (this.#awaited.take(event, stream)) return;
+    const mayAwait = event.kind === 'lapsed' && !port.needsNoWindow(event.hold.resource);
+    const claim = mayAwait ? port.claimWindow(event.hold.resource) : 'none';
+    if (this.#stream?.mode === 'always') {
+      const isAwaited =
+        mayAwait && claim !== 'none' && this.#awaited.lapsed(event, 'confirmed', claim, stream);
+      if (!isAwaited) this.#emit(event);
+    } else if (event.kind === 'mistake' || event.kind === 'blind_spot') this.#emit(event);
+    else if (event.kind === 'released' && this.#stream?.monitor.mayEvict) this.#emit(event);
+    else if (mayAwait) this.#awaited.lapsed(event, 'suspected', claim, stream);
+  }
+
+  /** The watch has counted a hold that ended before the stream, so the stream adds to it only what a window would. */
+  #emit(event: TraceEvent): void {
+    const sinceUs = this.tracedSinceUs;
+    const isWhole = sinceUs !== undefined && (event.kind !== 'lapsed' || event.atUs >= sinceUs);
+    const streamMode = isWhole ? 'always' : 'after-expiry';
+    emitTraced(event, { streamMode, serverId: this.#serverId }, this.#options.emit);
+  }
+
+  /** Undefined if a stream is open, or could open now for a new expiry. */
+  #whyNoStream(): UnfollowedReason | undefined {
+    if (this.#stream) return undefined;
+    const stop = this.#pause ?? this.#limits.overload;
+    if (stop) return stop.reason;
+    if (!this.#limits.isMeasured) return 'starting';
+    return this.#isAlwaysDue() ? undefined : this.#limits.whyNotOpen('first');
+  }
+
+  #seedOrOpen(key: string): void {
+    if (this.#stream) this.#stream.seeded.seed([key]);
+    else this.#startIfDue();
+  }
+
+  async #examineEnd(): Promise<void> {
+    await this.#lastWindow.examine();
+    if (this.#lastWindow.stop) this.#pause = undefined;
+    this.#endLastWindowIfDue();
+  }
+
+  #endLastWindowIfDue(): void {
+    const { stop, isOver } = this.#lastWindow;
+    if (stop && (isOver || !this.#awaited.awaitsEvicted)) this.#fail(stop, 'after-expiry');
+  }
+
+  #isAlwaysDue(): boolean {
+    if (this.#lastWindow.stop) return false;
+    return (
+      this.#limits.wantsAlways && this.#options.clock.monoMs() >= (this.#alwaysPause?.untilMs ?? -Infinity)
+    );
+  }
+
+  #endIfDue(stream: Stream): void {
+    if (this.#limits.overload) this.#end('over_budget');
+    else if (stream.mode === 'after-expiry') this.#endWindowIfDue(stream);
+    else if (!this.#isAlwaysDue() && !this.#limits.mayLinger(this.#awaited.need)) this.#end('over_budget');
+  }
+
+  /** A change of the mode is a gap, so the awaited holders get one more window's time before it. */
+  #endWindowIfDue(stream: Stream): void {
+    const { clock, windowMs } = this.#options;
+    const nowMs = clock.monoMs();
+    stream.need = this.#awaited.need;
+    stream.delaysSinceMs = this.#isAlwaysDue() ? (stream.delaysSinceMs ?? nowMs) : undefined;
+    const shortage = stream.need && this.#limits.whyClose(stream.need);
+    if (stream.need === undefined) this.#end('time_share', { isCalm: true });
+    else if (shortage) this.#end(shortage);
+    else if (nowMs - (stream.delaysSinceMs ?? nowMs) >= windowMs) this.#end('over_budget');
+  }
+
+  #startIfDue(): void {
+    if (this.#isClosed || this.#stream || this.#attempt) return;
+    this.#attempt = this.#nextAttempt()
+      ?.catch(this.#options.onInternalError)
+      .finally(() => {
+        this.#attempt = undefined;
+      });
+  }
+
+  /** Undefined if none is due. */
+  #nextAttempt(): Promise<void> | undefined {
+    const { mode, clock } = this.#options;
+    const nowMs = clock.monoMs();
+    if (this.#lastWindow.isInQuestion) return this.#examineEnd();
+    if (this.#pause && nowMs < this.#pause.untilMs) return undefined;
+    // Even a check may open MONITOR for a moment.
+    if (!this.#limits.isMeasured || this.#limits.overload) return undefined;
+    const { need } = this.#awaited;
+    // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
+    const needsWindow = (need && !this.#limits.whyNotOpen(need)) || this.#pause?.reason === 'refused';
+    const isCheckDue =
+      this.#checkedMs === undefined || (mode === 'auto' && nowMs >= this.#checkedMs + RECHECK_MS);
+    if (this.#isAlwaysDue()) return this.#open('always');
+    if (needsWindow) return this.#open('after-expiry');
+    return this.#pause || isCheckDue ? this.#check() : undefined;
+  }
+
+  #serverOptions(mode: StreamMode): ServerOptions {
+    const { clock, budgetBytesPerS, needsServerLimit, port } = this.#options;
+    return {
+      ...{ node: this.node, clock, budgetBytesPerS, needsServerLimit },
+      leaseProbe: this.#leaseProbe,
+      mayExceedBudget: this.#limits.mayExceedBudget(mode),
+      largeValues: port.largeValues,
+      isLastWindow: this.#lastWindow.stop !== undefined,
+    };
+  }
+
+  async #check(): Promise<void> {
+    const { server, clock } = this.#options;
+    const stop = await server.check(this.#serverOptions('after-expiry'));
+    if (stop) return this.#fail(stop, 'after-expiry');
+    if (this.#pause === undefined) this.#overloads['after-expiry'] = 0;
+    this.#checkedMs = clock.monoMs();
+    this.#pause = undefined;
+  }
+
+  async #open(mode: StreamMode): Promise<void> {
+    const { server, clock, mustContain, selection, onInternalError } = this.#options;
+    const seeded = this.#seededStream(mode);
+    const { id, isCluster } = await this.node.readServerInfo();
+    const terms = this.#serverOptions(mode);
+    const monitor = await server.open({
+      ...terms,
+      // A window is for a busy server, and has no time for other keys.
+      mustContain: mode === 'always' && selection.uses ? undefined : mustContain,
+      onCommand: (command) => {
+        if (command.name === MOVE_IN) this.found(command.args[0] ?? '');
+        seeded.apply(command);
+      },
+      onProgress: (untilUs) => seeded.progress(untilUs),
+    });
+    if ('reason' in monitor) return this.#fail(monitor, mode);
+    // The last window may have ended while it was being opened.
+    if (this.#isClosed || (terms.isLastWindow && !this.#lastWindow.stop)) return monitor.close();
+    this.#count();
+    const { urgent, later } = this.#awaited.unreadKeys();
+    // To notice an eviction, a window too must know the locks that are held.
+    const held = mode === 'always' || monitor.mayEvict ? this.#knownKeys() : [];
+    const unseeded = mode === 'always' ? [...later, ...held] : held;
+    const openedMs = clock.monoMs();
+    const stream = { mode, monitor, seeded, unseeded, openedMs, seededMs: -Infinity, countedBytes: 0 };
+    this.#stream = stream;
+    this.#serverId = id ?? undefined;
+    this.#isCluster = isCluster;
+    this.#checkedMs = openedMs;
+    this.#pause = undefined;
+    if (mode === 'always') this.#alwaysPause = undefined;
+    this.#hasWindows &&= mode !== 'always';
+    seeded.begin(monitor.sinceUs);
+    this.#seedMore(stream, urgent);
+    void monitor.ended
+      .then((stop) => stop && this.#stream === stream && this.#fail(stop, mode))
+      .catch(onInternalError);
+  }
+
+  #seededStream(mode: StreamMode): SeededStream {
+    return new SeededStream({
+      tracer: this.#tracer,
+      read: (keys) => readHolders(this.node, keys, this.#options),
+      onRead: (key, holders) => this.#awaited.read(key, holders),
+      onReached: (key, holders) => {
+        this.#doubted.reached(key, holders);
+        for (const hold of holders ? this.#awaited.expiredAt(holders) : []) this.#tracer.seedExpired(hold);
+      },
+      onOverflow: () =>
+        this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
+      // The commands that waited for the reading are lost, which is a gap.
+      onInternalError: (error) => this.#fail(internalError(error), mode),
+    });
+  }
+
+  #knownKeys(): string[] {
+    const endMs = (key: KnownKey) => expiryMonoMs(key) ?? Number.MAX_SAFE_INTEGER;
+    return [...this.#options.view.values()]
+      .filter(({ name, hold }) => hold?.state !== 'released' && this.#isOwnKey(name))
+      .sort((one, other) => endMs(other) - endMs(one))
+      .map(({ name }) => name);
+  }
+
+  /** A lock was found whose grant the stream may not have shown. */
+  found(key: string): void {
+    const stream = this.#stream;
+    if (stream?.mode === 'always' && stream.unseeded.length < this.#options.view.size)
+      stream.unseeded.push(key);
+  }
+
+  #seedMore(stream: Stream, urgent: readonly string[] = []): void {
+    const { clock, budgetBytesPerS } = this.#options;
+    if (stream.unseeded.length + urgent.length === 0 || clock.monoMs() < stream.seededMs + SEED_EVERY_MS)
+      return;
+    stream.seededMs = clock.monoMs();
+    stream.seeded.seed([
+      ...urgent,
+      ...stream.unseeded.splice(-Math.ceil(budgetBytesPerS / BUDGET_BYTES_PER_SEED)),
+    ]);
+  }
+
+  #fail(stop: Stopped, mode: StreamMode): void {
+    if (this.#isClosed) return;
+    const { reason } = stop;
+    if (reason === 'internal_error') this.#options.onInternalError(stop.error);
+    const nowMs = this.#options.clock.monoMs();
+    const wasLasting = this.#stream?.mode === 'always';
+    this.#end(reason);
+    if (reason === 'low_memory') this.#lastWindow.stop = undefined;
+    if (reason !== 'over_budget') this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
+    if (reason !== 'over_budget' && !(reason === 'low_memory' && wasLasting)) return;
+    // After-expiry backs off less, because its next attempt is only a check.
+    const longestMs = mode === 'always' ? BACKOFF_MS.longest : BACKOFF_MS.longest / 10;
+    const pause = {
+      ...stop,
+      untilMs: nowMs + Math.min(longestMs, BACKOFF_MS.first * 2 ** this.#overloads[mode]++),
+    };
+    if (mode === 'always') this.#alwaysPause = pause;
+    else this.#pause = pause;
+  }
+
+  /** Closes the stream, if there is one. @param reason why the holders that are still awaited have a gap */
+  #end(reason: UnfollowedReason, { isCalm = false } = {}): void {
+    const { clock } = this.#options;
+    const stream = this.#stream;
+    this.#count();
+    if (stream && BREAKS.includes(reason)) {
+      const { monitor } = stream;
+      this.#lastWindow.streamBroke({ monitor, holds: monitor.mayEvict ? this.#tracer.liveHolds() : [] });
+    }
+    this.#endsBy = reason;
+    stream?.seeded.end();
+    this.#doubted.end();
+    this.#endsBy = undefined;
+    this.#stream = undefined;
+    this.#awaited.interrupt(reason);
+    if (stream === undefined) return;
+    if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
+    const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
+    this.#closing.add(closing);
+  }
+
+  #count(): void {
+    const { clock, countStream } = this.#options;
+    const stream = this.#stream;
+    const elapsedMs = clock.monoMs() - this.#countedMs;
+    const bytes = stream ? stream.monitor.counts.bytes - stream.countedBytes : 0;
+    this.#countedMs += elapsedMs;
+    this.#limits.pass(elapsedMs, stream && { mode: stream.mode, need: stream.need, bytes });
+    if (stream === undefined) return;
+    countStream(elapsedMs, bytes);
+    stream.countedBytes += bytes;
+  }
+}

@@ -1,0 +1,306 @@
+import type { Timer } from '../../../contract/clock.js';
+import type { Settings } from '../../config/settings.js';
+import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
+import {
+  asExpiry,
+  type ExpiredEvent,
+  type Observation,
+  type ObservedEvent,
+  TRACE_MODES,
+} from '../../model/events.js';
+import type { Log } from '../../model/log.js';
+import type { Deployment } from '../../redis/deployment.js';
+import { readFailure } from '../../redis/errors.js';
+import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
+import { mayBeKept } from '../../sources/keys/expired-or-released.js';
+import type { KnownKey } from '../../sources/keys/known-key.js';
+import { msToMultiple } from '../../sources/schedule.js';
+import type { StartDrain } from './drain-worker.js';
+import { EndingLeases } from './ending-leases.js';
+import {
+  type KeyUses,
+  type TraceCost,
+  type TracedParties,
+  type TracePort,
+  type TraceState,
+  type Tracing,
+  WINDOW_REACHES,
+  type WindowReach,
+} from './events.js';
+import { NOT_TRACED, type TraceAnswer, type TracedEvent } from './hold-events.js';
+import { checkServer, openMonitor } from './monitor.js';
+import { type NodeState, NodeTracing, type NodeTracingOptions } from './node-tracing.js';
+import { blindSpotOf } from './observations.js';
+import { readHolders } from './seeding.js';
+import { readTotals } from './server-load.js';
+import { logTracing } from './state-log.js';
+import { TokenChecks } from './token-checks.js';
+
+export interface StoreTracingOptions extends Omit<NodeTracingOptions, 'countStream' | 'emit'> {
+  readonly port: TracePort;
+  readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
+  /** Whether the watch reads the changes of this key. */
+  readonly watches: (key: string) => boolean;
+  readonly onChange: (state: NodeState) => void;
+}
+
+const TICK_MS = 100;
+const STARTING: TraceState = { mode: 'off', reason: 'starting' };
+
+/** Traces one store: passes each ending lease to the master of its key, and reports the lowest state of all masters. */
+export class StoreTracing implements Tracing {
+  readonly #options: StoreTracingOptions & NodeTracingOptions;
+  readonly #leases: EndingLeases;
+  readonly #tokens: TokenChecks;
+  readonly #nodes = new PerMaster<NodeTracing>();
+  /** Events for the answer of {@link observed}, which keeps them so that the store is not entered twice at once. */
+  readonly #confirmed: TracedEvent[] = [];
+  /** Expiries from before the start, until their masters are known. */
+  readonly #unplaced: ExpiredEvent[] = [];
+  #isAnswering = false;
+  #state = STARTING;
+  #refreshMs = -Infinity;
+  #countedMs = 0;
+  #timer: Timer | undefined;
+
+  constructor(options: StoreTracingOptions) {
+    const { port, clock } = options;
+    // Streams of several masters overlap, and count once.
+    const countStream = (openMs: number, bytes: number) => {
+      const nowMs = clock.monoMs();
+      port.countStream(Math.min(openMs, nowMs - this.#countedMs), bytes);
+      this.#countedMs = nowMs;
+    };
+    const emit = (event: TracedEvent) =>
+      this.#isAnswering ? void this.#confirmed.push(event) : port.emit(event);
+    this.#options = { ...options, countStream, emit };
+    this.#leases = new EndingLeases(options.view, clock, (key) => this.#leaseEnds(key));
+    this.#tokens = new TokenChecks(clock, (lock, atUs) => emit(blindSpotOf(lock, atUs)));
+  }
+
+  state(): TraceState {
+    return this.#state;
+  }
+
+  cost(): TraceCost | undefined {
+    return [...this.#nodes.values()].flatMap(({ cost }) => cost ?? []).sort((a, b) => b.share - a.share)[0];
+  }
+
+  reach(): WindowReach {
+    const reaches = [...this.#nodes.values()].map(({ reach }) => reach);
+    return WINDOW_REACHES.find((one) => reaches.includes(one)) ?? 'whole';
+  }
+
+  start(): void {
+    this.#options.port.traceChanged(this.#state);
+    this.#tick();
+  }
+
+  /** Closes all streams. Never rejects. */
+  async stop(): Promise<void> {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#leases.stop();
+    const closing = [...this.#nodes.values()].map((node) => node.close('starting'));
+    this.#nodes.clear();
+    await Promise.all(closing);
+  }
+
+  observed(event: ObservedEvent): TraceAnswer {
+    if (this.#timer === undefined) return NOT_TRACED;
+    const node = this.#nodes.of(event.key);
+    this.#isAnswering = true;
+    try {
+      this.#follow(event, node);
+    } finally {
+      this.#isAnswering = false;
+    }
+    const tracedSinceUs = node?.isOn(event.serverId) ? node.tracedSinceUs : undefined;
+    const expiry = event.kind === 'expired' ? event : unseenExpiryOf(event);
+    const mayBeUnplaced = event.kind !== 'dropped' && expiry?.isUnseen === true;
+    const isFollowed = expiry !== undefined && (mayBeUnplaced || node?.follows(expiry) === true);
+    const isUnfollowed =
+      event.kind === 'expired' &&
+      !isFollowed &&
+      !event.mayBeRelease &&
+      !this.#options.port.needsNoWindow(event.resource);
+    const mayExplain = event.kind === 'unwatched' && event.early !== undefined && node?.isOpen === true;
+    if (
+      tracedSinceUs === undefined &&
+      !isFollowed &&
+      !isUnfollowed &&
+      !mayExplain &&
+      this.#confirmed.length === 0
+    )
+      return NOT_TRACED;
+    const confirmed = this.#confirmed.length === 0 ? NOT_TRACED.confirmed : this.#confirmed.splice(0);
+    return { tracedSinceUs, isFollowed, isUnfollowed, mayExplain, confirmed };
+  }
+
+  tracedSinceUs(key: string): number | undefined {
+    return this.#nodes.of(key)?.tracedSinceUs;
+  }
+
+  partiesOf(key: string): TracedParties | undefined {
+    return this.#nodes.of(key)?.partiesOf(key);
+  }
+
+  awaitHolder(expiry: ExpiredEvent): void {
+    const node = this.#nodes.of(expiry.key);
+    if (node) node.expired(expiry);
+    else this.#unplaced.push(expiry);
+  }
+
+  awaitStranded(hold: Observation): void {
+    if (!this.#options.port.needsNoWindow(hold.resource)) this.#nodes.of(hold.key)?.stranded(hold);
+  }
+
+  #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
+    const { port } = this.#options;
+    const { kind, key, source } = event;
+    if (kind === 'acquire' && source === 'sweep') node?.found(key);
+    if (port.needsNoWindow(event.resource)) return;
+    if (kind === 'acquire' && node && this.#state.mode !== 'off')
+      this.#tokens
+        .granted(event.resource, () => readHolders(node.node, [key], this.#options))
+        .catch(this.#options.onInternalError);
+    if (kind !== 'acquire' && kind !== 'renew') {
+      this.#leases.delete(key);
+      node?.endStranded(event);
+    } else if (!this.#leases.update(key)) port.countEvicted();
+    const unseen = unseenExpiryOf(event);
+    if (unseen) this.awaitHolder(unseen);
+    else if (kind === 'expired') {
+      if (event.mayBeRelease) return;
+      if (node) node.expired(event);
+      else port.countUnfollowed('starting', event.resource);
+    } else if (kind !== 'acquire') node?.observed(event);
+    if (kind === 'unwatched' && event.early?.goneUs)
+      node?.mayBeEvicted(event.early.release, event.early.goneUs);
+    if (kind === 'dropped' && event.cause === 'eviction') node?.mayBeEvicted(event, event.serverUs);
+  }
+
+  #leaseEnds(key: KnownKey): void {
+    const { watches, port } = this.#options;
+    if (mayBeKept(key) || (key.owner !== null && port.isExplained?.(key.owner))) return;
+    if (watches(key.name) && !port.needsNoWindow(key.resource)) this.#nodes.of(key.name)?.leaseEnds(key);
+  }
+
+  #tick(): void {
+    const { clock, onInternalError } = this.#options;
+    this.#timer = clock.setTimer(() => this.#tick(), msToMultiple(clock.monoMs(), TICK_MS));
+    try {
+      if (clock.monoMs() >= this.#refreshMs) void this.#refresh().catch(onInternalError);
+      this.#leases.tick();
+      for (const node of this.#nodes.values()) node.tick();
+      this.#publish();
+    } catch (error) {
+      onInternalError(error);
+    }
+  }
+
+  async #refresh(): Promise<void> {
+    const { clock, deployment } = this.#options;
+    this.#refreshMs = clock.monoMs() + MASTERS_REFRESH_MS;
+    // An expired lock has no key whose move the watch could notice.
+    const awaitsHolder = [...this.#nodes.values()].some((node) => node.awaitsHolder);
+    const set = await (awaitsHolder ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
+    if (!('masters' in set) || this.#timer === undefined) return;
+    const replaced: NodeTracing[] = [];
+    this.#nodes.update(set, (node) => replaced.push(node));
+    this.#nodes.fill(
+      (master) => new NodeTracing(master, (key) => this.#nodes.masterOf(key) === master, this.#options),
+    );
+    for (const node of [...replaced, ...this.#nodes.values()]) node.handOver((key) => this.#nodes.of(key));
+    for (const node of replaced) void node.close('connection');
+    for (const expiry of this.#unplaced.splice(0)) this.#nodes.of(expiry.key)?.expired(expiry);
+  }
+
+  #publish(): void {
+    const states = [...this.#nodes.values()].map(({ state }) => state);
+    const rankOf = ({ mode, reason }: NodeState) => 2 * TRACE_MODES.indexOf(mode) + Number(reason === 'ok');
+    const [lowest = STARTING] = states.sort((a, b) => rankOf(a) - rankOf(b));
+    const { mode, reason } = lowest;
+    if (mode === this.#state.mode && reason === this.#state.reason) return;
+    this.#state = { mode, reason };
+    this.#options.port.traceChanged(this.#state);
+    this.#options.onChange(lowest);
+  }
+}
+
+/** The end of a hold that its holder's token may yet prove to be a loss, although the watch saw no expiry. */
+function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
+  if (event.kind === 'unwatched') return event.lapse?.expiry;
+  if (event.kind !== 'dropped' || event.rival) return undefined;
+  return event.failover || event.cause === 'eviction' ? asExpiry(event) : undefined;
+}
+
+type SharedOption = 'deployment' | 'view' | 'recognizer' | 'watches' | 'port' | 'clock' | 'onInternalError';
+
+export interface TracingContext extends Pick<StoreTracingOptions, SharedOption> {
+  readonly lockKeys: LockKeys;
+  readonly uses?: KeyUses | undefined;
+  /** The patterns of all selected keys; the same list as long as they stay the same. */
+  readonly patterns: () => readonly KeyPattern[];
+  readonly log: Log;
+  readonly startDrain?: StartDrain | undefined;
+}
+
+/** Builds the tracing for `--trace`. Sends nothing to Redis before `start()`. */
+export function makeTracing(
+  settings: Settings,
+  context: TracingContext,
+): Tracing & Pick<StoreTracing, 'start' | 'stop'> {
+  const { trace: mode, locksOf, redisUrl } = settings;
+  const { view, lockKeys, startDrain } = context;
+  if (mode === 'off') {
+    const state = { mode, reason: 'ok' } as const;
+    return {
+      state: () => state,
+      cost: () => undefined,
+      reach: () => 'whole',
+      observed: () => NOT_TRACED,
+      awaitHolder: () => {},
+      awaitStranded: () => {},
+      tracedSinceUs: () => undefined,
+      partiesOf: () => undefined,
+      start: () => {},
+      stop: async () => {},
+    };
+  }
+  return new StoreTracing({
+    ...context,
+    mode,
+    budgetBytesPerS: settings.traceBudgetBytesPerS,
+    isBudgetSet: settings.isTraceBudgetSet,
+    needsServerLimit: !settings.traceAcceptRisk,
+    windowMs: settings.traceWindowMs,
+    share: mode !== 'auto' || settings.isTraceShareSet ? settings.traceShare : undefined,
+    mustContain: longestParts(context.patterns),
+    selection: {
+      locksOf,
+      recognizer: context.recognizer,
+      uses: context.uses,
+      resourceOf: (db, key) =>
+        db === redisUrl.db && lockKeys.matches(key) ? view.resourceOf(view.mainKeyOf(key)) : undefined,
+    },
+    server: {
+      open: (options) => openMonitor({ ...options, startDrain }),
+      check: (options) => checkServer({ ...options, startDrain }),
+      readTotals,
+    },
+    onChange: logTracing(settings, context),
+  });
+}
+
+/** Each selected key contains the longest literal part of one of the patterns. */
+function longestParts(patternsNow: TracingContext['patterns']): () => readonly string[] {
+  let patterns: readonly KeyPattern[] | undefined;
+  let parts: readonly string[] = [];
+  return () => {
+    if (patterns === patternsNow()) return parts;
+    patterns = patternsNow();
+    parts = patterns.map((pattern) => pattern.toSorted((a, b) => b.length - a.length)[0] ?? '');
+    return parts;
+  };
+}

@@ -1,0 +1,541 @@
+import type { Clock, Timer } from '../../../contract/clock.js';
+import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
+import { US_PER_MS } from '../../model/basics.js';
+import type { SampledNode } from '../../redis/deployment.js';
+import { ignoreFailure } from '../../redis/errors.js';
+import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
+import { ExpiryQueue } from '../../sources/expiry-queue.js';
+import { type Disturbances, STALL_MS } from '../../sources/keys/disturbances.js';
+import { type ChangeTime, isLate } from '../../sources/keys/expired-or-released.js';
+import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../../sources/keys/interruption.js';
+import type { KeyspaceView } from '../../sources/keys/keyspace.js';
+import {
+  expiryMonoMs,
+  hasCompanionExpiry,
+  isRunning,
+  KeyspacePart,
+  type KnownKey,
+  type ReadingTime,
+} from '../../sources/keys/known-key.js';
+import { msToMultiple } from '../../sources/schedule.js';
+import { judgeFlush } from './flush.js';
+import { ShortHolds } from './short-holds.js';
+
+interface ChangeReaderOptions {
+  readonly node: Pick<SampledNode, 'query'>;
+  readonly view: KeyspaceView;
+  /** Resolves when all messages that Redis had sent before it have arrived; with false if the connection is lost. */
+  readonly ping: () => Promise<boolean>;
+  /** The messages are keyspace notifications, which report no flush. */
+  readonly isNotified: boolean;
+  /** Whether a message may be about the same key name in another store. Default: never. */
+  readonly isMixed?: () => boolean;
+  /** Whether this reader gets the changes of a key. Default: of all. */
+  readonly owns?: (name: string) => boolean;
+  /** Whether this key has lost its watched prefix. */
+  readonly wasAbandoned?: (name: string) => boolean;
+  /** Updates `part.isEvicting` before an end counts as a release. Returns undefined if there is nothing to wait for. */
+  readonly checkEvictions?: () => Promise<void> | undefined;
+  /** Reads the replication offset. Returns undefined for a server without replicas. */
+  readonly readOffset?: () => Promise<number | undefined> | undefined;
+  /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
+  readonly disturbances?: Disturbances | undefined;
+  readonly clock: Clock;
+  /** Default: always. */
+  readonly needsCloseTiming?: () => boolean;
+  /** Called with Redis's time for each reading, in µs. */
+  readonly onRead: (costUs: number) => void;
+  /** Called when Redis has evicted a lock before its grant was read. */
+  readonly onUnreadEviction?: () => void;
+  /** Called when changes were lost. */
+  readonly onBroken: () => void;
+  readonly onInternalError: (error: unknown) => void;
+}
+
+/** The kind of a message. Those of tracking are all `end`, because it does not tell ends from other writes. */
+export type Message = 'write' | 'end' | 'ttl';
+
+/** A grant that Redis has reported, and whose key was not read. */
+export interface UnreadGrant {
+  readonly name: string;
+  readonly time: ReadingTime;
+}
+
+/** Changes within this time are read in one batch. */
+const BATCH_MS = 8;
+/** Queries in flight at a time, so that a distant server is read fast enough. */
+const QUERIES = 4;
+/** Time between pings. It bounds how well the time of a change is known, which matters most around an expiry. */
+const PING_MS = { coarse: 300, calm: 100, nearExpiry: 20 };
+/** The reader lags while its newest ping or its oldest unread change is older than this. */
+const LAG_MS = 1000;
+/** It also lags for this time after a late change, so that a scrape sees it. */
+const LAG_SHOWN_MS = 3000;
+/** Wait for the message of an end that a reading has seen first. In this time `ChangeStream` notices replaced data. */
+const CONFIRMATION_MS = 1500;
+/** A lock that no sweep has found after this time is read again, because a flush causes no notification. */
+const UNSWEPT_MS = 60_000;
+/** A lock that a sweep found is read at its expiry if that is this near. Later sweeps bring the others. */
+const HORIZON_MS = 120_000;
+/** It is first read this long before, because the sweep's reading may be older than a message that has passed. */
+const AHEAD_MS = 2000;
+
+/** The messages about one key since its last reading. Times are monotonic. */
+interface Change {
+  /** Up to this time the key had not changed. */
+  readonly afterMs: number;
+  /** See {@link ChangeTime.unaskedMs}. */
+  readonly unaskedMs: number;
+  readonly firstMs: number;
+  /** Undefined: the key is read because it is due. */
+  lastMs: number | undefined;
+  writes: number;
+  hasEnd: boolean;
+}
+
+/** A change whose reading showed an end that no message has confirmed yet. */
+type UnconfirmedEnd = Change & { readonly readMs: number };
+
+type Reply = QueryReply & { readonly offset?: number | undefined };
+
+type Batch = readonly (readonly [string, Change])[];
+
+/**
+ * Reads locks right after they change, and at their expiry, which Redis may not report for minutes. One reader serves
+ * one uninterrupted stream of messages.
+ *
+ * A message carries no time, and may have waited for long. So the reader sends pings through the same connection: a
+ * change whose message comes after the reply to a ping happened after that ping was sent.
+ */
+export class ChangeReader {
+  readonly #options: ChangeReaderOptions;
+  /** Holds the locks that no sweep has found yet. */
+  readonly part = new KeyspacePart();
+  readonly shortHolds = new ShortHolds();
+  readonly #expiries: ExpiryQueue;
+  readonly #serverClock = new ServerClock();
+  /** Oldest first. */
+  readonly #unread = new Map<string, Change>();
+  readonly #inFlight = new Set<Batch>();
+  readonly #unconfirmed = new Map<string, UnconfirmedEnd>();
+  /** Flushes that are not judged yet. No reading is applied meanwhile, because it would take a flush for a release. */
+  #flushes = 0;
+  /** Changes before this time may have been missed: of all resources, and of those that were set aside. */
+  readonly #sinceMs: number;
+  readonly #resumedMs = new Map<string, number>();
+  #heardMs: number;
+  /** Time since the last answer to a ping, without the time in which this process stood still. */
+  #silentMs = 0;
+  /** The part of `#silentMs` for which pings were left out. */
+  #unaskedMs = 0;
+  #lateMs = Number.NEGATIVE_INFINITY;
+  #hasHeard = false;
+  #hasMissed = false;
+  #isReading = false;
+  #isClosed = false;
+  #batchTimer: Timer | undefined;
+  #pingTimer: Timer | undefined;
+
+  constructor(options: ChangeReaderOptions) {
+    this.#options = options;
+    this.part.beginRound();
+    this.#sinceMs = this.#heardMs = options.clock.monoMs();
+    this.#expiries = new ExpiryQueue(this.#sinceMs);
+    this.#pingLater();
+  }
+
+  /** Monotonic time up to which every message has arrived. */
+  get heardMs(): number {
+    return this.#heardMs;
+  }
+
+  get unread(): number {
+    return this.#unread.size;
+  }
+
+  get isLagging(): boolean {
+    const nowMs = this.#options.clock.monoMs();
+    const [oldest] = this.#unread.values();
+    return nowMs - (oldest?.afterMs ?? this.#heardMs) > LAG_MS || nowMs - this.#lateMs < LAG_SHOWN_MS;
+  }
+
+  /** A lock has ended, and no notification has ever come. */
+  get isDeaf(): boolean {
+    return this.#hasMissed && !this.#hasHeard;
+  }
+
+  isUnread(name: string): boolean {
+    return this.#unread.has(name);
+  }
+
+  /** Handles a message about a lock. */
+  changed(name: string, message: Message): void {
+    if (this.#unconfirmed.size > 0) this.#settleUnconfirmed(name);
+    const change = this.#enqueue(name);
+    change.lastMs = this.#options.clock.monoMs();
+    if (message !== 'ttl') change.writes += 1;
+    change.hasEnd ||= message === 'end';
+    this.#hasHeard = true;
+  }
+
+  /** Redis has named an evicted key. */
+  evicted(name: string): void {
+    const { view, clock } = this.#options;
+    const key = view.get(name);
+    const nowMs = clock.monoMs();
+    const isPending = this.#pending().get(name)?.lastMs !== undefined;
+    if (key && !isPending && this.#isCurrent(key) && isRunning(key, nowMs))
+      view.drop(name, { cause: 'eviction' }, nowMs);
+    else if (key) view.vanish(name);
+    else if (isPending) this.#options.onUnreadEviction?.();
+  }
+
+  /** Some database was flushed. Finds out whether that has dropped these locks. */
+  flushed(): void {
+    this.#flushes += 1;
+    if (this.#flushes === 1) void this.#judgeFlushes().catch(this.#options.onInternalError);
+  }
+
+  /** Reads locks that no message names. */
+  reread(names: readonly string[]): void {
+    for (const name of names) this.#enqueue(name);
+  }
+
+  /** Follows a lock that a sweep has found to its expiry. */
+  adopt(key: KnownKey): void {
+    const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
+    if (expiresMs === null || expiresMs - this.#heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
+    this.#expiries.set(key.name, expiresMs - AHEAD_MS);
+  }
+
+  /** Stops following a resource, whose messages are no longer passed on. */
+  pause(resource: string): void {
+    const { view } = this.#options;
+    this.#resumedMs.set(resource, Number.POSITIVE_INFINITY);
+    for (const changes of [this.#unread, this.#unconfirmed])
+      for (const name of changes.keys()) if (view.resourceOf(name) === resource) changes.delete(name);
+    view.forgetFollowed(resource);
+    for (const key of view.values()) {
+      if (key.resource !== resource) continue;
+      this.#expiries.delete(key.name);
+      if (key.part === this.part) view.vanish(key.name);
+    }
+  }
+
+  /** Leaves a lock to the sweeps, because its prefix is no longer watched. Its release would look like an expiry. */
+  abandon(key: KnownKey): void {
+    const { view } = this.#options;
+    this.#unconfirmed.delete(key.name);
+    this.#expiries.delete(key.name);
+    if (key.part === this.part) view.vanish(key.name);
+    else view.unfollow(key);
+  }
+
+  resume(resource: string): void {
+    this.#resumedMs.set(resource, this.#options.clock.monoMs());
+  }
+
+  /** The followed holds, as the next reader would get them if this one ended now. */
+  *openHolds(data: Interruption['data'], { isLost = false } = {}): Iterable<InterruptedHold> {
+    const heardMs = this.#heardMs;
+    const isSudden = isLost && this.#options.clock.monoMs() - heardMs <= LAG_MS;
+    const [interruption, untilMs] = [{ data, heardMs, isSudden }, heardMs + INTERRUPTED_MS];
+    const pending = this.#pending();
+    for (const key of this.#ownKeys()) {
+      const wasOpen = pending.get(key.name)?.lastMs === undefined;
+      if (this.#isCurrent(key)) yield { key, interruption, wasOpen, continuity: 'unknown', untilMs };
+    }
+  }
+
+  /** The free locks that were written once and not read since. */
+  *unreadGrants(): Iterable<UnreadGrant> {
+    const { view, clock } = this.#options;
+    for (const [name, { writes, firstMs: monoMs }] of this.#pending()) {
+      if (writes !== 1 || view.get(name) !== undefined) continue;
+      const heardUs = this.#serverClock.latestUsAt(monoMs);
+      // Redis's clock is not known before the first reading.
+      const ownUs = Math.round((clock.wallMs() - clock.monoMs() + monoMs) * US_PER_MS);
+      yield { name, time: { monoMs, serverUs: Number.isFinite(heardUs) ? heardUs : ownUs } };
+    }
+  }
+
+  /** Leaves the followed holds to the next reader. Call it before {@link close}. */
+  interrupt(data: Interruption['data'], how: { readonly isLost: boolean }): void {
+    for (const hold of this.openHolds(data, how)) this.#options.view.interrupt(hold);
+  }
+
+  /** Drops pending changes, and hides the locks that no sweep has found. */
+  close(): void {
+    this.#isClosed = true;
+    this.part.end = { kind: 'left' };
+    this.#batchTimer?.cancel();
+    this.#pingTimer?.cancel();
+    this.#unread.clear();
+  }
+
+  #pingLater(): void {
+    const { clock, disturbances = {}, needsCloseTiming, onInternalError } = this.#options;
+    const waitMs = msToMultiple(
+      clock.monoMs(),
+      this.#expiresWithin(PING_MS.calm * 2) ? PING_MS.nearExpiry : PING_MS.calm,
+    );
+    this.#pingTimer = clock.setTimer(() => {
+      this.#silentMs += waitMs;
+      if (this.#silentMs >= STALL_MS) disturbances.stall = clock.monoMs();
+      // The pings of all stores fall on the same multiples, so that those of one server are sent as one.
+      const isDue = Math.floor(clock.monoMs() / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
+      if (isDue || this.#expiresWithin(LAG_MS) || needsCloseTiming?.() !== false)
+        void this.#ping().catch(onInternalError);
+      else this.#unaskedMs += waitMs;
+      this.#pingLater();
+    }, waitMs);
+  }
+
+  #expiresWithin(ms: number): boolean {
+    return this.#expiries.hasAnyBy(this.#options.clock.monoMs() + ms);
+  }
+
+  /** Also reads the locks that are due: only now is it known that nothing changed them before. */
+  async #ping(): Promise<void> {
+    const { clock, ping, view, onBroken } = this.#options;
+    const sentMs = clock.monoMs();
+    const isAlive = await ping();
+    if (this.#isClosed) return;
+    if (!isAlive) return onBroken();
+    this.#heardMs = sentMs;
+    this.#silentMs = this.#unaskedMs = 0;
+    for (const name of this.#expiries.take(sentMs)) {
+      if (view.get(name) === undefined) this.#unconfirmed.delete(name);
+      else this.#enqueue(name);
+    }
+    for (const { name, time } of this.shortHolds.take(sentMs)) view.missed(this.part, name, time);
+  }
+
+  #enqueue(name: string): Change {
+    const { clock, onInternalError } = this.#options;
+    let change = this.#unread.get(name);
+    if (change === undefined) {
+      const firstMs = clock.monoMs();
+      change = {
+        afterMs: this.#heardMs,
+        unaskedMs: this.#unaskedMs,
+        firstMs,
+        lastMs: undefined,
+        writes: 0,
+        hasEnd: false,
+      };
+      this.#unread.set(name, change);
+    }
+    this.#batchTimer ??= clock.setTimer(() => {
+      this.#batchTimer = undefined;
+      void this.#readAll().catch(onInternalError);
+    }, BATCH_MS);
+    return change;
+  }
+
+  /** Changes that come meanwhile wait for their own batch, unless its time has passed. */
+  async #readAll(): Promise<void> {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    try {
+      while (this.#flushes === 0 && this.#unread.size > (this.#batchTimer === undefined ? 0 : KEYS_PER_QUERY))
+        await Promise.all(Array.from({ length: QUERIES }, () => this.#read(this.#takeUnread())));
+    } finally {
+      this.#isReading = false;
+    }
+  }
+
+  #takeUnread(): Batch {
+    const some: [string, Change][] = [];
+    for (const entry of this.#unread) if (some.push(entry) === KEYS_PER_QUERY) break;
+    for (const [name] of some) this.#unread.delete(name);
+    return some;
+  }
+
+  async #read(changes: Batch): Promise<void> {
+    if (changes.length === 0) return;
+    const { node, clock, onRead, onBroken, checkEvictions, readOffset } = this.#options;
+    const sentMs = clock.monoMs();
+    this.#inFlight.add(changes);
+    const query = node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
+    const offset = readOffset?.();
+    const answer = await query;
+    const answeredMs = clock.monoMs();
+    const reply: Reply | undefined = answer && offset ? { ...answer, offset: await offset } : answer;
+    const checked = reply?.readings.some(({ state }) => state === 'gone') ? checkEvictions?.() : undefined;
+    if (checked) await checked;
+    if (this.#isClosed) return;
+    if (reply === undefined) return onBroken();
+    this.#inFlight.delete(changes);
+    onRead(reply.costUs);
+    this.#serverClock.learn(reply.serverUs, sentMs, answeredMs);
+    for (const [index, [name, change]] of changes.entries()) {
+      const reading = reply.readings[index];
+      if (this.#flushes > 0) this.#putBack(name, change);
+      else if (reading) this.#apply(name, change, reading, reply);
+    }
+  }
+
+  #putBack(name: string, change: Change): void {
+    const later = this.#unread.get(name);
+    this.#unread.set(name, later ? addChange(change, later) : change);
+  }
+
+  #apply(name: string, latest: Change, reading: KeyReading, reply: Reply): void {
+    const { view, clock, isNotified, wasAbandoned } = this.#options;
+    if (wasAbandoned?.(name)) return;
+    if (this.#resumedMs.size > 0 && this.#resumedMs.get(view.resourceOf(name)) === Number.POSITIVE_INFINITY)
+      return;
+    const unconfirmed = this.#unconfirmed.get(name);
+    this.#unconfirmed.delete(name);
+    this.#expiries.delete(name);
+    const change = unconfirmed?.lastMs === undefined ? latest : joinChanges(unconfirmed, latest);
+    const known = view.get(name);
+    // A lock that was forgotten while it was due has not been granted anew.
+    if (known === undefined && change.lastMs === undefined) return;
+    const isOutdated = known !== undefined && this.#isOutdated(known);
+    if (!isOutdated && isLate(this.#timeOf(latest, reply))) this.#lateMs = clock.monoMs();
+    // The message of an outdated lock's end may have come before this reader did.
+    if (known !== undefined && !isOutdated && !change.hasEnd && hasEnded(known, reading)) {
+      if (unconfirmed === undefined) {
+        this.#unconfirmed.set(name, { ...change, readMs: clock.monoMs() });
+        this.#expiries.set(name, clock.monoMs() + CONFIRMATION_MS);
+        return;
+      }
+      // A replica reports an expiry only when its master does, so with tracking the reading of a followed hold is enough.
+      if (isNotified || known.hold === undefined) view.vanish(name);
+      this.#hasMissed ||= isNotified;
+    }
+    const time = this.#timeOf(change, reply, isOutdated ? known.lastSeen.serverUs : undefined);
+    if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
+    const key = view.follow(this.part, name, reading, time);
+    if (key) this.#readAtExpiry(key);
+  }
+
+  /** A message that comes after a ping that followed the reading is about a later hold, so the unconfirmed one ended silently. */
+  #settleUnconfirmed(name: string): void {
+    const { view } = this.#options;
+    const { readMs = Number.POSITIVE_INFINITY } = this.#unconfirmed.get(name) ?? {};
+    const key = view.get(name);
+    if (key === undefined || this.#heardMs <= readMs || !isRunning(key, readMs) || this.#unread.has(name))
+      return;
+    this.#unconfirmed.delete(name);
+    view.vanish(name);
+  }
+
+  async #judgeFlushes(): Promise<void> {
+    const { view, node, clock, ping, isNotified, onRead, onBroken } = this.#options;
+    while (this.#flushes > 0) {
+      const flushes = this.#flushes;
+      const isJudged = await judgeFlush([...this.#ownKeys()], {
+        ...{ view, clock, isNotified },
+        read: async (names) => {
+          const reply = await node.query(names.map(bytesOf)).catch(ignoreFailure);
+          if (reply) onRead(reply.costUs);
+          return reply && (await ping()) && !this.#isClosed ? reply : undefined;
+        },
+        pending: () => this.#pending(),
+        isFollowed: (key) => this.#isCurrent(key) && (this.#hasHeard || !isNotified),
+      });
+      if (this.#isClosed) return;
+      if (!isJudged) return onBroken();
+      this.#flushes -= flushes;
+    }
+    await this.#readAll();
+  }
+
+  *#ownKeys(): Iterable<KnownKey> {
+    const { view, owns = () => true } = this.#options;
+    for (const key of view.all()) if (owns(key.name)) yield key;
+  }
+
+  /** All changes that are not applied yet. */
+  #pending(): ReadonlyMap<string, Change> {
+    const all = new Map<string, Change>();
+    for (const changes of [this.#unconfirmed, ...this.#inFlight, this.#unread])
+      for (const [name, change] of changes) all.set(name, addChange(all.get(name), change));
+    return all;
+  }
+
+  /** Whether every change since the lock's last reading was reported. Redis's clock is not known before the first reading. */
+  #isCurrent(key: KnownKey): boolean {
+    const sinceMs = this.#resumedMs.get(key.resource) ?? this.#sinceMs;
+    return !this.#isOutdated(key) || key.lastSeen.monoMs > sinceMs + LAG_MS;
+  }
+
+  /** Whether the lock may have changed unheard since a sweep read it. Redis's clock decides, because a reply may come late. */
+  #isOutdated({ hold, lastSeen, resource }: KnownKey): boolean {
+    const sinceMs = this.#resumedMs.get(resource) ?? this.#sinceMs;
+    return hold === undefined && lastSeen.serverUs < this.#serverClock.latestUsAt(sinceMs);
+  }
+
+  #timeOf(change: Change, { serverUs, serverId, offset }: Reply, notBeforeUs?: number): ChangeTime {
+    const nowMs = this.#options.clock.monoMs();
+    const time = {
+      monoMs: change.firstMs,
+      serverUs,
+      serverId: serverId ?? undefined,
+      notBeforeUs: notBeforeUs ?? Math.min(serverUs, this.#serverClock.earliestUsAt(change.afterMs)),
+      heardUs: change.lastMs === undefined ? serverUs : this.#serverClock.latestUsAt(change.lastMs),
+      span: notBeforeUs === undefined ? { fromMs: change.afterMs, untilMs: nowMs } : undefined,
+      unaskedMs: change.unaskedMs,
+      writes: change.writes,
+      mayBeForeign: this.#options.isMixed?.() ?? false,
+      offset,
+      disturbances: this.#options.disturbances,
+    };
+    if (isLate(time)) time.monoMs = nowMs;
+    return time;
+  }
+
+  #readAtExpiry(key: KnownKey): void {
+    const unsweptMs = key.part === this.part ? UNSWEPT_MS : Number.POSITIVE_INFINITY;
+    // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
+    const leftMs = hasCompanionExpiry(key) ? null : key.leftMs;
+    const waitMs = Math.min(leftMs ?? Number.POSITIVE_INFINITY, unsweptMs);
+    if (Number.isFinite(waitMs)) this.#expiries.set(key.name, this.#options.clock.monoMs() + waitMs);
+  }
+}
+
+/** Converts this machine's monotonic time to Redis's clock, which is known only to within a round trip. */
+class ServerClock {
+  /** Bounds of how far Redis's clock is ahead. */
+  #leastUs = Number.NEGATIVE_INFINITY;
+  #mostUs = Number.POSITIVE_INFINITY;
+
+  /** Redis read its clock between these two times. Each reply narrows the bounds, unless it shows that a clock has moved. */
+  learn(serverUs: number, sentMs: number, answeredMs: number): void {
+    const [leastUs, mostUs] = [serverUs - answeredMs * US_PER_MS, serverUs - sentMs * US_PER_MS];
+    const hasMoved = leastUs > this.#mostUs || mostUs < this.#leastUs;
+    this.#leastUs = hasMoved ? leastUs : Math.max(this.#leastUs, leastUs);
+    this.#mostUs = hasMoved ? mostUs : Math.min(this.#mostUs, mostUs);
+  }
+
+  earliestUsAt(monoMs: number): number {
+    return Math.round(monoMs * US_PER_MS + this.#leastUs);
+  }
+
+  latestUsAt(monoMs: number): number {
+    return Math.round(monoMs * US_PER_MS + this.#mostUs);
+  }
+}
+
+/** Whether the key of a lock is gone, or its string has another owner. */
+function hasEnded(known: KnownKey, reading: KeyReading): boolean {
+  if (reading.state !== 'there') return reading.state === 'gone';
+  return reading.owner !== null && reading.owner !== known.owner && !known.facts.staysAfterRelease;
+}
+
+function bytesOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
+}
+
+/** Joins two changes of which no reading was applied. */
+function addChange(first: Change | undefined, second: Change): Change {
+  return first ? { ...joinChanges(first, second), hasEnd: first.hasEnd || second.hasEnd } : second;
+}
+
+function joinChanges(first: Change, second: Change): Change {
+  const lastMs = second.lastMs ?? first.lastMs;
+  return { ...first, lastMs, writes: first.writes + second.writes, hasEnd: second.hasEnd };
+}

@@ -1,0 +1,210 @@
+import type { Timer } from '../../../contract/clock.js';
+import type { KeyPattern } from '../../libraries/patterns.js';
+import type { Deployment } from '../../redis/deployment.js';
+import { readFailure } from '../../redis/errors.js';
+import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
+import type { InterruptedHold } from '../../sources/keys/interruption.js';
+import { FormerMasters } from './former-masters.js';
+import { NodeWatch, type NodeWatchOptions, type WatchReason } from './node-watch.js';
+import { WatchedPrefixes } from './watched-prefixes.js';
+
+/** Receives the state of the watch. */
+export interface WatchPort {
+  /** @param sinceMs wall time since which no change was missed; undefined unless `reason` is `ok`, `learned` or `partly` */
+  watchChanged(reason: WatchReason, sinceMs: number | undefined): void;
+  /** Locks may have been lost unseen from this monotonic time until now. A gap that lasts is reported again and again. */
+  watchWasBlind(sinceMs: number): void;
+}
+
+export interface LiveWatchOptions
+  extends Omit<
+    NodeWatchOptions,
+    | 'prefixes'
+    | 'isFound'
+    | 'onKeyChanged'
+    | 'onChange'
+    | 'onBlind'
+    | 'onInterrupted'
+    | 'hasKey'
+    | 'formerMasters'
+  > {
+  readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
+  /** Patterns of lock keys, highest priority first. */
+  readonly patterns: readonly KeyPattern[];
+  /** Redis may name every key, where prefixes do not cover all locks. */
+  readonly mayWatchAllKeys: boolean;
+  /** Only libraries have patterns that begin with `*`, and the user has named the application's own locks. Default false. */
+  readonly mayBeUnused?: boolean;
+  /** Called at the start with the key prefixes that are not watched, if there are any. */
+  readonly onUnwatched: (prefixes: readonly string[]) => void;
+  readonly port: WatchPort;
+}
+
+/** States in which every change of a watched key is read in time. */
+const WORKING: ReadonlySet<WatchReason | undefined> = new Set(['ok', 'learned', 'partly']);
+
+/** Follows all locks as they change, on every master. Sweeps continue, and make up for missed changes. */
+export class LiveWatch {
+  readonly #options: LiveWatchOptions;
+  readonly #prefixes: WatchedPrefixes;
+  readonly #nodes = new PerMaster<NodeWatch>();
+  readonly #formerMasters = new FormerMasters();
+  #timer: Timer | undefined;
+  #published: WatchReason | undefined;
+  #hasStarted = false;
+  /** Monotonic time since which the changes of some master are missed. */
+  #blindSinceMs: number | undefined;
+  /** Monotonic time since which the changes of every master are read. */
+  #workingSinceMs: number | undefined;
+  readonly #firstPrefixes: readonly string[];
+
+  constructor(options: LiveWatchOptions) {
+    this.#options = options;
+    this.#prefixes = new WatchedPrefixes(options.patterns, options.mayWatchAllKeys, options);
+    this.#firstPrefixes = this.#prefixes.watched;
+  }
+
+  /** Whether every change of every lock is seen now. */
+  get isComplete(): boolean {
+    return this.#published === 'ok';
+  }
+
+  /** Whether the changes of this key are read now. @param name one character for each byte */
+  watches(name: string): boolean {
+    return this.#watchOf(name)?.follows(this.#options.view.resourceOf(name)) ?? false;
+  }
+
+  /** Since when every change of this key is read. Undefined if it is not, or if its prefix was added later. */
+  watchedSinceMs(name: string): number | undefined {
+    return this.#firstPrefixes.some((prefix) => name.startsWith(prefix)) ? this.#workingSinceMs : undefined;
+  }
+
+  get isOnReplica(): boolean {
+    return [...this.#nodes.values()].some((node) => node.isOnReplica);
+  }
+
+  /** The holds that are followed now, and those that wait for a stream. */
+  *openHolds(): Iterable<InterruptedHold> {
+    const waiting = [...this.#options.view.interrupted()];
+    const names = new Set(waiting.map(({ key }) => key.name));
+    yield* waiting;
+    for (const node of this.#nodes.values())
+      for (const hold of node.openHolds()) if (!names.has(hold.key.name)) yield hold;
+  }
+
+  /** Continues the gap of the watch that this one replaces. */
+  inherit(old: LiveWatch): void {
+    this.#blindSinceMs = old.#blindSinceMs;
+  }
+
+  start(): void {
+    const { unwatched } = this.#prefixes;
+    if (unwatched.length > 0) this.#options.onUnwatched(unwatched);
+    this.#publish();
+    void this.#refresh().catch(this.#options.onInternalError);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#closeNodes();
+  }
+
+  /** A sweep has ended. Its locks are followed from now on, and may show further prefixes to watch. */
+  swept(): void {
+    if (this.#timer === undefined) return;
+    const { view } = this.#options;
+    if (this.#prefixes.learn(view.values())) this.#widen();
+    this.#openNodes();
+    this.#adoptSwept();
+  }
+
+  /** Also watches these patterns, as far as the user's own leave room. */
+  setFound(patterns: readonly KeyPattern[]): void {
+    const before = this.#prefixes.unwatched;
+    const hasChanged = this.#prefixes.setFound(patterns);
+    if (this.#timer === undefined) return;
+    const { unwatched } = this.#prefixes;
+    if (unwatched.length > before.length) this.#options.onUnwatched(unwatched);
+    if (hasChanged) this.#widen();
+    this.#openNodes();
+  }
+
+  #widen(): void {
+    for (const node of this.#nodes.values())
+      void node.setPrefixes(this.#prefixes.watched).catch(this.#options.onInternalError);
+  }
+
+  #adoptSwept(): void {
+    for (const key of this.#options.view.values()) if (!key.hold) this.#watchOf(key.name)?.adopt(key);
+  }
+
+  #watchOf(name: string): NodeWatch | undefined {
+    return this.#prefixes.covers(name) ? this.#nodes.of(name) : undefined;
+  }
+
+  #closeNodes(): void {
+    for (const node of this.#nodes.values()) node.close();
+    this.#nodes.clear();
+  }
+
+  async #refresh(): Promise<void> {
+    const { clock, deployment, view } = this.#options;
+    this.#timer = clock.setTimer(
+      () => void this.#refresh().catch(this.#options.onInternalError),
+      MASTERS_REFRESH_MS,
+    );
+    if (this.#prefixes.review(clock.monoMs())) {
+      this.#options.onUnwatched(this.#prefixes.unwatched);
+      this.#widen();
+    }
+    // A master that has stopped answering may be replaced long before the next sweep.
+    const mayBeReplaced = view.hasInterrupted || (this.#hasStarted && this.#published === 'starting');
+    const set = await (mayBeReplaced ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
+    if (!('masters' in set) || this.#timer === undefined) return;
+    this.#nodes.update(set, (node) => node.close());
+    this.#openNodes();
+  }
+
+  #openNodes(): void {
+    const options: NodeWatchOptions = {
+      ...this.#options,
+      prefixes: this.#prefixes.watched,
+      formerMasters: this.#formerMasters,
+      isFound: (name) => this.#prefixes.isFound(name),
+      onKeyChanged: () => this.#prefixes.countChange(),
+      onChange: () => this.#publish(),
+      onBlind: (sinceMs) => this.#options.port.watchWasBlind(sinceMs),
+      onInterrupted: (heardMs) => {
+        this.#blindSinceMs = Math.min(heardMs, this.#blindSinceMs ?? heardMs);
+      },
+      // A master that has just taken over has no watch yet.
+      hasKey: (node, name) => this.#nodes.masterOf(name) === node || this.#nodes.of(name) === undefined,
+      // At the first start the sampler sweeps by itself.
+      sweepSoon: () => (this.#hasStarted ? this.#options.sweepSoon() : this.#adoptSwept()),
+    };
+    if (options.prefixes.length > 0) this.#nodes.fill((master) => new NodeWatch(master, options));
+    this.#publish();
+  }
+
+  /** The watch counts as working only if it works on every master. */
+  #reason(): WatchReason {
+    if (this.#prefixes.watched.length === 0) return 'patterns';
+    const states = [...this.#nodes.values()].map(({ state }) => state);
+    if (states.length === 0) return 'starting';
+    const broken = states.find((state) => !WORKING.has(state));
+    return broken ?? (states.includes('partly') ? 'partly' : this.#prefixes.coverage);
+  }
+
+  #publish(): void {
+    const reason = this.#reason();
+    if (this.#blindSinceMs !== undefined) this.#options.port.watchWasBlind(this.#blindSinceMs);
+    const isReading = WORKING.has(reason) || reason === 'lagging';
+    if (isReading) this.#blindSinceMs = undefined;
+    this.#workingSinceMs = isReading ? (this.#workingSinceMs ?? this.#options.clock.monoMs()) : undefined;
+    if (reason === this.#published) return;
+    this.#published = reason;
+    this.#options.port.watchChanged(reason, WORKING.has(reason) ? this.#options.clock.wallMs() : undefined);
+    this.#hasStarted ||= reason !== 'starting';
+  }
+}

@@ -1,0 +1,188 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { checkServer, openMonitor } from '../../../../../exporter/inference/trace/monitor.js';
+import { MAX_BACKLOG_BYTES } from '../../../../../exporter/inference/trace/monitor-socket.js';
+import { judgeMemory, roomOf } from '../../../../../exporter/inference/trace/room.js';
+import { MB } from '../../../../../exporter/inference/trace/stopped.js';
+import { Info } from '../../../../../exporter/redis/info.js';
+import { FakeClock } from '../../../../support/clocks.js';
+import { PATIENCE_MS, waitFor } from '../../../../support/wait-for.js';
+import { startReader } from './reader-process.js';
+import { monitorOptions, NO_BUDGET, NO_LEASE, startMonitor, testNode, testServer } from './start-monitor.js';
+
+const SMALL_SERVER = { args: ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_LEASE] };
+const roomIn = (info: string) => roomOf(new Info(info)) ?? expect.fail('no memory is shown');
+
+describe('the limit on a server that does not end the stream by itself', () => {
+  it('is required, and the command in the message sets one that is accepted', async () => {
+    const server = await testServer(SMALL_SERVER);
+    const options = monitorOptions(await testNode(server.port), { needsServerLimit: true });
+    const stopped = await checkServer(options);
+    expect(stopped?.reason).toBe('no_server_limit');
+    expect(stopped?.message).toMatch(/^.*applications' connections.*pipeline.*--trace-accept-risk.*$/);
+    expect(await openMonitor(options)).toEqual(stopped);
+    expect(await server.client().info('commandstats')).not.toContain('cmdstat_monitor');
+
+    const [, name = '', value = ''] = /CONFIG SET (\S+) "(.+?)"/.exec(stopped?.message ?? '') ?? [];
+    await server.client().config('SET', name, value);
+    const { monitor } = await startMonitor(options.node, { needsServerLimit: true });
+    await server.client().config('SET', name, 'normal 0 0 0');
+    expect(await monitor.ended).toMatchObject({ reason: 'no_server_limit' });
+  });
+
+  it('counts as missing where CONFIG GET is refused', async () => {
+    const server = await testServer({ args: ['--rename-command', 'CONFIG', 'other', ...NO_LEASE] });
+    const options = monitorOptions(await testNode(server.port));
+    const stopped = await checkServer({ ...options, needsServerLimit: true });
+    expect(stopped).toEqual({ reason: 'no_server_limit', message: expect.stringContaining('CONFIG GET') });
+    expect(await checkServer(options)).toBeUndefined();
+  });
+
+  it.each([
+    [100, `normal ${32 * MB} 0 0 slave 0 0 0`, '0', undefined],
+    [100, 'normal 0 0 0', '10%', undefined],
+    [100, `normal ${500 * MB} 0 0`, `${8 * MB}`, undefined],
+    [0, `normal ${500 * MB} 0 0`, '0', undefined],
+    [100, `normal ${50 * MB} 0 0`, '0', 'no_server_limit'],
+    [100, 'normal 0 0 0', '60%', 'no_server_limit'],
+    [100, `normal 0 ${MB} 60 slave ${MB} 0 0`, '0', 'no_server_limit'],
+    [0, 'normal 0 0 0', '10%', 'no_server_limit'],
+    [0, `normal ${2000 * MB} 0 0`, '0', 'no_server_limit'],
+    [55, `normal ${MB} 0 0`, '0', 'low_memory'],
+  ])('with 50 of %d MB used, "%s" and maxmemory-clients %s: %s', (maxMb, buffers, clients, reason) => {
+    const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
+    expect(
+      judgeMemory(roomIn(info), {
+        limits: [
+          ['', buffers],
+          ['', clients],
+        ],
+      })?.reason,
+    ).toBe(reason);
+  });
+
+  it.each([
+    [150, 70],
+    [4050, 2800],
+    [0, 665],
+  ])('advises most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
+    const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
+    const judge = (bytes: number) => judgeMemory(roomIn(info), { limits: [['', `normal ${bytes} 0 0`]] });
+    expect(judge(0)?.message).toContain(`"normal ${limitMb}mb 0 0"`);
+    expect(judge(limitMb * MB)).toBeUndefined();
+  });
+});
+
+it.each([
+  [0, 0.5, 'low_memory'],
+  [0, 2, undefined],
+  [10, 39, 'low_memory'],
+  [10, 41, undefined],
+])('with %d MB of traffic in a lease and %d MB free: %s', (leaseMb, freeMb, reason) => {
+  const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
+  expect(judgeMemory(roomIn(info), { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
+});
+
+it.each([
+  ['allkeys-lru', 1, 0, 10],
+  ['volatile-lru', 1, 90, 10],
+  ['volatile-lru', 1, 40, 0],
+  ['allkeys-lru', 0, 90, 0],
+  ['allkeys-lfu', 1, 90, 0],
+  ['allkeys-random', 1, 90, 0],
+  ['volatile-ttl', 1, 90, 0],
+  ['noeviction', 1, 90, 0],
+])(
+  'a full cache with %s, %d evictions and %d of 100 keys with an expiry has %d MB of room',
+  (policy, evicted, expires, roomMb) => {
+    const memory = `used_memory:${100 * MB}\nmaxmemory:${100 * MB}\nmaxmemory_policy:${policy}`;
+    const room = roomIn(`${memory}\nevicted_keys:${evicted}\ndb0:keys=100,expires=${expires}`);
+    expect(room.bytes).toBe(roomMb * MB);
+    expect(judgeMemory(room, { leaseBytes: 0, requestBytes: 2 * MB }) === undefined).toBe(roomMb > 0);
+    expect(judgeMemory(room, { leaseBytes: 0, requestBytes: 3 * MB })).toMatchObject({ isLargeValue: true });
+    expect(judgeMemory(room, {})?.reason, 'without a lease').toBe('low_memory');
+  },
+);
+
+it('does not start where the traffic of a lease would not fit into the free memory', async () => {
+  const server = await testServer({ args: ['--maxmemory', '16mb'] });
+  const options = monitorOptions(await testNode(server.port), NO_BUDGET);
+  expect(await checkServer(options)).toBeUndefined();
+  const client = server.client();
+  const stopped = await waitFor(() => client.set('other', 'x'.repeat(MB)).then(() => checkServer(options)), {
+    what: 'the traffic to show',
+  });
+  expect(stopped.reason).toBe('low_memory');
+});
+
+it('does not start on a server whose traffic is above the budget', async () => {
+  const server = await testServer();
+  const options = monitorOptions(await testNode(server.port), { budgetBytesPerS: 100 });
+  const client = server.client();
+  const stopped = await waitFor(
+    () => client.set('other', 'x'.repeat(10_000)).then(() => checkServer(options)),
+    {
+      what: 'the traffic to show',
+    },
+  );
+  expect(stopped).toEqual({ reason: 'over_budget', message: expect.stringContaining('its traffic') });
+});
+
+it('ends when the stream exceeds the budget', async () => {
+  const server = await testServer();
+  const { monitor } = await startMonitor(await testNode(server.port));
+  let isEnded = false;
+  void monitor.ended.then(() => (isEnded = true));
+  const client = server.client();
+  await waitFor(() => client.set('other', 'x'.repeat(MB)).then(() => isEnded), { what: 'the end' });
+  expect(await monitor.ended).toEqual({
+    reason: 'over_budget',
+    message: expect.stringContaining('budget of 1 MB'),
+  });
+});
+
+it('ends when memory runs low', async () => {
+  const server = await testServer();
+  const { monitor } = await startMonitor(await testNode(server.port));
+  await server.client().config('SET', 'maxmemory', '1mb');
+  expect(await monitor.ended).toMatchObject({ reason: 'low_memory' });
+});
+
+it('keeps reading while the event loop is blocked, until the backlog is full', async () => {
+  const server = await testServer();
+  const { monitor } = await startMonitor(await testNode(server.port), {
+    clock: new FakeClock(),
+    ...NO_BUDGET,
+  });
+  // Blocks this thread until Redis has no monitor any more, which only the worker can bring about.
+  const script = `const { Redis } = require('ioredis');
+    const redis = new Redis(${server.port});
+    (async () => {
+      for (let mb = 0; mb < ${MAX_BACKLOG_BYTES / MB + 1}; mb += 1) await redis.set('other', Buffer.alloc(${MB / 4}));
+      while ((await redis.client('LIST')).includes('flags=O')) await new Promise((done) => setTimeout(done, 20));
+      redis.disconnect();
+    })();`;
+  expect(spawnSync(process.execPath, ['-e', script], { timeout: PATIENCE_MS }).status).toBe(0);
+  expect(await monitor.ended).toEqual({ reason: 'over_budget', message: expect.stringContaining('behind') });
+  expect(monitor.counts.bytes).toBeGreaterThan(MAX_BACKLOG_BYTES);
+});
+
+it.each([
+  ['evicts no lock with the required limit', '8mb', 100],
+  ['evicts all locks without it', '0', 0],
+])('without a lease, a frozen reader %s', async (_, limit, locksLeft) => {
+  const server = await testServer(SMALL_SERVER);
+  const client = server.client();
+  await client.config('SET', 'client-output-buffer-limit', `normal ${limit} 0 0`);
+  await Promise.all(Array.from({ length: 100 }, (_, at) => client.set(`lock:${at}`, 'token', 'EX', 3600)));
+  const reader = await startReader(server, { needsServerLimit: limit !== '0' });
+  await reader.pause();
+  // MONITOR prints a zero byte as four, so this is twice maxmemory.
+  for (let turn = 0; turn < 256; turn += 1) await client.set('other', Buffer.alloc(MB / 16)).catch(() => {});
+  expect(await client.keys('lock:*')).toHaveLength(locksLeft);
+  if (locksLeft === 0) return;
+  expect(await client.info('stats')).toContain('evicted_keys:0');
+  await reader.resume();
+  expect(await reader.exited).toEqual({ code: 0, signal: null });
+  expect(reader.stdout.lines).toEqual(['open', 'connection']);
+});

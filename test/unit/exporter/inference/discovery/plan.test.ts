@@ -1,0 +1,226 @@
+import { describe, expect, it } from 'vitest';
+import { shapeOf } from '../../../../../exporter/libraries/key-shape.js';
+import { bytes, range, Story, settingsOf, UUID } from './story.js';
+
+it.each([
+  ['order:17', 'order:*'],
+  [':1:report:5', ':1:report:*'],
+  [`user:${UUID}:lock`, 'user:*:lock'],
+  ['invoice-pdf-2026-12-24', 'invoice-pdf-*'],
+  ['api:v2:s3:user17', 'api:v2:s3:user*'],
+  ['login:ann@example.com', 'login:*'],
+  ['sess:q-VZb0Fk1WJm4C_Jq0hF5L3w', 'sess:*'],
+  ['job:SendWelcomeMailToUser', 'job:SendWelcomeMailToUser'],
+  ['订单:17', '订单:*'],
+])('the shape of %s is %s', (key, shape) => {
+  expect(shapeOf(bytes(key))).toBe(shape);
+});
+
+describe('keys that are no locks', () => {
+  const NEIGHBOURS: Record<string, (story: Story) => void> = {
+    'tokens, a few of which are used up': (story) => {
+      for (const at of range(20)) story.set(`invite:${at}`, story.token(), 60_000);
+      for (const at of range(4)) story.gone(`invite:${at}`);
+    },
+    'tokens that are all used up': (story) => {
+      for (const key of range(20).map(() => `state:${story.token()}`)) {
+        story.set(key, story.token(), 600_000);
+        story.gone(key);
+      }
+    },
+    'sessions that are renewed': (story) => {
+      const keys = range(5).map(() => `login:${story.token()}`);
+      for (const key of [...keys, ...keys, ...keys]) story.set(key, UUID, 1_800_000);
+    },
+    'cache entries that are deleted and rewritten': (story) => {
+      const keys = range(20).map((at) => `thumb:${at}`);
+      story.use(keys, undefined, 300_000);
+      for (const key of keys) story.set(key, story.token(), 300_000);
+    },
+    'entries of a cache by name': (story) => story.use(['cache:etag:1', 'cache:etag:2']),
+    'serialized values': (story) => story.use(['cart:1'], () => `{"id":"${story.token()}"}`),
+    'rate limiters': (story) => {
+      for (const count of ['1', '2', '1', '2', '3']) story.set('hits:7', count, 1000);
+      story.gone('hits:7', 1000);
+    },
+    'blocked users': (story) => story.use(['block:1', 'block:2'], () => '1', 3_600_000),
+  };
+
+  it.each(Object.entries(NEIGHBOURS))('%s are not selected', (_, write) => {
+    const story = new Story();
+    write(story);
+    story.use(['upload:1', 'upload:2']);
+    expect(story.file().keyPatterns).toEqual(['upload:*']);
+  });
+
+  it('a guess becomes a setting when its # is removed', () => {
+    const story = new Story();
+    story.use(['upload:1']);
+    story.set('invite:1', story.token(), 60_000);
+    expect(settingsOf(story.file().text.replace('# - ', '- ')).keyPatterns).toEqual(['upload:*', 'invite:*']);
+  });
+
+  it('a key without expiry whose name says mutex is mentioned among any number of guesses', () => {
+    const story = new Story();
+    for (const letter of 'abcdefghijklmnopqrstuvwxyz') story.set(`${letter}x:1`, story.token(), 60_000);
+    story.set('importMutex', 'x'.repeat(500), null);
+    expect(story.file().text).toMatch(/# - importMutex .*no expiry/);
+  });
+});
+
+describe('patterns and resources', () => {
+  it.each([
+    [[':1:report:1'], ':1:product:1', ':1:report:*', 'report'],
+    [
+      ['app_database_app_cache:podcast:1'],
+      'app_database_app_cache:episode:1',
+      'app_database_app_cache:podcast:*',
+      'podcast',
+    ],
+    [['user:7:lock'], 'user:7', 'user:*:lock', 'user'],
+    [['user:ann:sync', 'user:bob:sync'], 'user:ann:cart', 'user:*:sync', 'user:sync'],
+    [['jobs:ann', 'jobs:bob'], 'page:1', 'jobs:*', 'jobs'],
+    [['17:import'], '17:cart', '*:import', 'import'],
+  ])('%s beside %s', (locks, other, pattern, resource) => {
+    const story = new Story();
+    story.set(other, '{}', 60_000);
+    story.use(locks);
+    const { keyPatterns, resourceOf, policies } = story.file();
+    expect(keyPatterns).toEqual([pattern]);
+    expect(locks.map(resourceOf)).toEqual(locks.map(() => resource));
+    expect([...policies.keys()]).toEqual([resource]);
+  });
+
+  it('an id after the default prefix becomes no resource', () => {
+    const story = new Story();
+    story.use(['lock:17:stock', 'lock:18:stock']);
+    expect(story.file().resourceOf('lock:19:stock')).toBe('stock');
+  });
+
+  it('numbered locks are selected by their digits beside named keys', () => {
+    const story = new Story();
+    story.set('order:list', '[]', null);
+    story.use(['order:17']);
+    const { keyPatterns, resourceOf } = story.file();
+    expect(keyPatterns).toEqual(range(10).map((digit) => `order:${digit}*`));
+    expect(resourceOf('order:5')).toBe('order');
+  });
+
+  it('locks that no pattern tells from other keys are only offered', () => {
+    const story = new Story();
+    story.set('order:18', '[]', null);
+    story.use(['order:17']);
+    const { keyPatterns, text } = story.file();
+    expect(keyPatterns).toEqual([]);
+    expect(text).toContain('also selects other keys: "order:*"');
+  });
+
+  it('data under the name of a lock is ignored', () => {
+    const story = new Story();
+    story.set('order:17:items', '[]', null);
+    story.use(['order:17']);
+    expect(story.file()).toMatchObject({ keyPatterns: ['order:*'], ignore: ['order:*:*'] });
+  });
+
+  it('a library under another prefix is selected with all its queues', () => {
+    const story = new Story();
+    story.set('{jobs}:mail:1:lock', `${UUID}:1`, 30_000);
+    const { keyPatterns, resourceOf } = story.file();
+    expect(keyPatterns).toEqual(['{jobs}:*:lock']);
+    expect(resourceOf('{jobs}:video:2:lock')).toBe('video');
+  });
+
+  it('prefixes beyond those that can be watched are named', () => {
+    const story = new Story();
+    story.use([...'abcdefghijklmnopq'].flatMap((letter) => [`${letter}stock:1`, `${letter}report:1`]));
+    expect(story.file().text).toMatch(/most expiries are missed: "qreport:\*" "qstock:\*"/);
+  });
+
+  it.each(["it's: #1", 'a"b:\n- x: 1', 'ä|ö:1', 'a,b<c>:1', ' x=$y:\u2028reveal-keys: true', '- [a]:1'])(
+    'the key %j stays text',
+    (key) => {
+      const story = new Story();
+      story.use([key]);
+      story.set(`guess${key}.old`, story.token(), 60_000);
+      const { keyPatterns, watchAllKeys, policies, resourceOf } = story.file();
+      expect(keyPatterns).toEqual([shapeOf(bytes(key))]);
+      expect([...policies.keys()]).toEqual([resourceOf(key)]);
+      expect(watchAllKeys).toBe(false);
+    },
+  );
+
+  it('a lock is found after more forms of names than are kept', () => {
+    const story = new Story();
+    const word = (at: number) => String(at).replace(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)));
+    for (const at of range(3100)) story.set(`${word(at)}:invite`, UUID, 60_000, 'scan');
+    story.use(['upload:1']);
+    expect(story.seen.families().length).toBeLessThan(3010);
+    expect(story.file().keyPatterns).toEqual(['upload:*']);
+  });
+});
+
+it('locks that are each taken only once are selected', () => {
+  const story = new Story();
+  for (const at of range(6)) {
+    story.set(`order:${at}`, story.token(), 300_000);
+    story.gone(`order:${at}`);
+  }
+  expect(story.file().keyPatterns).toEqual(['order:*']);
+});
+
+it('the guessed library is kept', () => {
+  const story = new Story();
+  story.use(['upload:1'], () => story.token('base64url'));
+  story.use(['shop:order-1', 'shop:order-2'], () => UUID, 60_000);
+  expect(story.file().locksOf.toSorted()).toEqual(['bsm-redislock', 'spring-integration']);
+});
+
+it('each resource is listed with the kind that was seen', () => {
+  const story = new Story();
+  story.use(['order:1']);
+  for (const _ of range(3)) {
+    story.set('mail:1', story.token(), 1000);
+    story.gone('mail:1', 1000);
+    story.set('scheduler', UUID, 15_000);
+  }
+  expect(Object.fromEntries(story.file().policies)).toMatchObject({
+    order: { kind: 'mutex', pageOn: 'overruns' },
+    mail: { kind: 'unknown', pageOn: 'expiries' },
+    scheduler: { kind: 'leader' },
+  });
+});
+
+it.each([
+  [
+    'a task that Laravel runs on one server',
+    `cache:framework/schedule-${'0a'.repeat(20)}1305`,
+    { kind: 'cron' },
+  ],
+  [
+    'any other lock of a library',
+    'cache:laravel_unique_job:Invoice',
+    { kind: 'unknown', pageOn: 'overruns' },
+  ],
+])('locks that only expire: %s', (_, key, policy) => {
+  const story = new Story();
+  for (const token of ['aB3dE5gH7jK9mN1p', 'qR3tU5wX7zA9cD1f']) {
+    story.set(key, token, 1000);
+    story.gone(key, 1000);
+  }
+  expect([...story.file().policies.values()]).toMatchObject([policy]);
+});
+
+it.each([
+  [6, []],
+  [7, ['ticket:*']],
+])(
+  'a word in the name yields to twenty clean releases: %i keys, each released three times',
+  (keys, patterns) => {
+    const story = new Story();
+    story.use(
+      range(keys).map((at) => `ticket:${at}`),
+      () => UUID,
+    );
+    expect(story.file().keyPatterns).toEqual(patterns);
+  },
+);

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { DoubleGrants, type Master } from '../../../../../exporter/inference/failover/double-grants.js';
+import type { ObservedEvent } from '../../../../../exporter/model/events.js';
+
+type Step = `${Master} ${'grants' | 'renew' | 'release' | 'expired'} ${string}`;
+
+/** Plays one step a second on one key, which `before` held at the failover. Returns the holders that lost it, with their rivals. */
+function play(steps: readonly Step[], { uncertainMs = 100 } = {}): string[] {
+  const doubles = new DoubleGrants();
+  doubles.inherit('key', 'before', 0);
+  return steps.flatMap((step, at) => {
+    const [master, kind, owner] = step.split(' ') as [Master, string, string];
+    const event = { kind, key: 'key', owner, serverUs: 0, notBeforeUs: -uncertainMs * 1000 } as ObservedEvent;
+    if (kind === 'grants') doubles.granted(master, event, at * 1000);
+    const loss = kind === 'grants' ? undefined : doubles.changed(master, event, at * 1000);
+    return loss ? [`${loss.owner} to ${loss.rival?.owner}`] : [];
+  });
+}
+
+it.each<[string, Step[], string[]]>([
+  ['on the old master first', ['old grants a', 'new grants b', 'old release a'], ['a to b']],
+  ['on the new master first', ['new grants a', 'old grants b', 'old release b', 'new renew a'], ['a to b']],
+  ['once for a hold', ['old grants a', 'new grants b', 'old renew a', 'old release a'], ['a to b']],
+  ['for a hold from before the failover', ['new grants b', 'old renew before'], ['before to b']],
+])('finds a key that two masters granted: %s', (_, steps, losses) => {
+  expect(play(steps)).toEqual(losses);
+});
+
+it.each<[string, Step[]]>([
+  ['holds follow each other', ['old grants a', 'old release a', 'new grants b', 'new release b']],
+  ['the first key only expires', ['old grants a', 'new grants b', 'old expired a']],
+  [
+    'a reused token frees the copy that was left over',
+    ['old release before', 'old grants a', 'new release before'],
+  ],
+  ['one holder has it on both', ['old grants a', 'new grants a', 'old release a']],
+])('finds nothing if %s', (_, steps) => {
+  expect(play(steps)).toEqual([]);
+});
+
+it('finds nothing if the release may have come before the other grant', () => {
+  expect(play(['old grants a', 'new grants b', 'old release a'], { uncertainMs: 1500 })).toEqual([]);
+});

@@ -1,0 +1,99 @@
+import { expect, it } from 'vitest';
+import { ownerDigest } from '../../../../../../contract/lock-id.js';
+import type { DeletedHold, KeyUses } from '../../../../../../exporter/inference/trace/events.js';
+import { A, B, tracing } from './stream.js';
+
+const RELEASE = "redis.call('get')redis.call('del')";
+const CHECK = "redis.call('get')";
+const take = (ms: number, token = A) => `${ms} 1 set job ${token} px 1000 nx`;
+const release = (ms: number, token = A) => `${ms} 1 eval ${RELEASE} 1 job ${token} | get job | del job`;
+const inVain = (ms: number, script = RELEASE) => `${ms} 1 eval ${script} 1 job ${A} | get job`;
+
+/** The key `job` is selected once it is proven. */
+function play(lines: readonly string[]) {
+  const [proofs, writes]: [string[], string[]] = [[], []];
+  const deleted: DeletedHold[] = [];
+  const uses: KeyUses = {
+    db: 0,
+    deleted: (hold) => void deleted.push(hold),
+    written: (_, how) => void writes.push(how),
+    proven: ({ expiredUs }) => void proofs.push(expiredUs ? 'late' : 'released'),
+  };
+  const selection = { locksOf: [], uses, resourceOf: () => (proofs.length > 0 ? 'job' : undefined) };
+  const losses = tracing({ selection })
+    .finish(lines)
+    .filter((kind) => kind.startsWith('lost'));
+  return { proofs, writes, losses, deleted };
+}
+
+it.each([
+  ['a script that compares the token', [take(0), release(10)]],
+  ['DELEX', [take(0), `10 1 delex job ifeq ${A}`]],
+  ['a grant by a script', [`0 1 evalsha f 1 job ${A} | exists job | psetex job 1000 ${A}`, release(10)]],
+  ['SETNX and EXPIRE', [`0 1 setnx job ${A}`, '1 1 expire job 1', release(10)]],
+  ['a holder among many waiters', [take(0), ...[1, 2, 3, 4, 5].map((at) => take(at, B + at)), release(10)]],
+])('%s proves a lock', (_, lines) => {
+  expect(play(lines)).toMatchObject({ proofs: ['released'], losses: [] });
+});
+
+it.each([
+  ['a plain DEL', [take(0), '10 1 del job']],
+  ['a code that is checked and used up', [`0 1 set job ${A} px 1000`, release(10)]],
+  ['a release with another token', [take(0), release(10, B)]],
+  ['the release of a refused caller', [take(0), inVain(10)]],
+  ['a script that only reads, after the expiry', [take(0), inVain(2000, CHECK)]],
+  ['a failed release within a renewed lease', [take(0), '900 1 pexpire job 5000', inVain(2000)]],
+  ['a second release', [take(0), '10 1 del job', inVain(2000)]],
+])('%s proves nothing', (_, lines) => {
+  expect(play(lines)).toMatchObject({ proofs: [], losses: [] });
+});
+
+it('a late release at the very first use proves both the lock and its loss', () => {
+  expect(play([take(0), inVain(2000)])).toMatchObject({ proofs: ['late'], losses: ['lost:release:token'] });
+});
+
+it('a known lock is lost once', () => {
+  expect(play([take(0), release(10), take(20), inVain(2000)]).losses).toEqual(['lost:release:token']);
+});
+
+it('says how short-lived keys are written', () => {
+  expect(play([take(0), `1 1 setex job 5 ${A}`, `2 1 set job ${A}`]).writes).toEqual([
+    'if_missing',
+    'unconditionally',
+  ]);
+});
+
+it.each([
+  ['its taker', [take(0, '1'), '10 1 del job'], { isByTaker: true, wasRead: false }],
+  [
+    'its taker, after a refused caller',
+    [take(0, '1'), '5 2 set job 1 px 1000 nx', '10 1 del job'],
+    { isByTaker: true },
+  ],
+  [
+    'its taker, after SETNX and EXPIRE',
+    ['0 1 setnx job 1', '1 1 expire job 1', '10 1 unlink job'],
+    { leaseMs: 1000 },
+  ],
+  [
+    'a taker that reads it first',
+    [take(0), '8 1 watch job', '9 1 get job', '10 1 del job'],
+    { wasRead: true, owner: ownerDigest(A) },
+  ],
+  ['the check of a one-time code', [take(0, '341932'), '9 1 get job', '10 1 del job'], { wasRead: false }],
+  ['another connection', [take(0), '10 2 del job'], { isByTaker: false }],
+])('reports a key that is deleted by %s', (_, lines, hold) => {
+  expect(play(lines).deleted).toMatchObject([hold]);
+});
+
+it.each([
+  ['a cache entry', [take(0), '1 1 get job', '2 1 get job']],
+  ['a rate limiter', [take(0, '0'), '1 1 incr job']],
+  ['a rate limiter in a script', [take(0, '0'), '1 1 evalsha f 1 job | incr job']],
+  ['a session', [take(0), `1 1 set job ${B} px 1000 xx`]],
+  ['a one-time token', [take(0), '1 1 getdel job']],
+  ['a key without expiry', ['0 1 setnx job 1']],
+  ['an expired key', ['0 1 set job 1 px 5 nx']],
+])('the deletion of %s is no release', (_, lines) => {
+  expect(play([...lines, '10 1 del job']).deleted).toEqual([]);
+});

@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest';
+import { ChangeRate, WatchAccount, WatchBudget } from '../../../../../exporter/inference/watch/budget.js';
+
+const CALM = { setAside: [], returned: [] };
+
+/** Returns a function that lets changes come at these rates, each costing 10 µs to read, and then asks for the verdict. */
+function start() {
+  const budget = new WatchBudget(0);
+  const account = new WatchAccount();
+  let nowMs = 0;
+  return (rates: Record<string, number>, { seconds = 5, isLagging = false } = {}) => {
+    for (const [resource, rate] of Object.entries(rates)) {
+      budget.heard(rate * seconds);
+      for (let change = 0; change < rate * seconds; change += 1) account.changed(resource);
+      if (!account.isAside(resource)) account.read(rate * seconds * 10);
+    }
+    nowMs += seconds * 1000;
+    const verdict = budget.review([{ account }], { nowMs, heardMs: nowMs, isFull: false, isLagging });
+    if (typeof verdict !== 'object') return verdict;
+    const names = (list: typeof verdict.setAside) => list.map(({ resource }) => resource);
+    return { setAside: names(verdict.setAside), returned: names(verdict.returned) };
+  };
+}
+
+it('5,000 changes a second are within the budget, and so is a burst of many more', () => {
+  const run = start();
+  expect(run({ order: 5000 })).toEqual(CALM);
+  expect(run({ order: 30_000 }, { seconds: 2 })).toBeUndefined();
+});
+
+it('sets only the noisy resource aside, until it calms down', () => {
+  const run = start();
+  expect(run({ order: 10, batch: 30_000 })).toEqual({ ...CALM, setAside: ['batch'] });
+  expect(run({ order: 10, batch: 30_000 })).toEqual(CALM);
+  expect(run({ order: 10, batch: 100 })).toEqual({ ...CALM, returned: ['batch'] });
+});
+
+it('a backlog is no rate', () => {
+  expect(start()({ order: 5000 }, { seconds: 30, isLagging: true })).toEqual(CALM);
+  const rate = new ChangeRate(100, 0);
+  rate.add(2900);
+  expect(rate.isExceeded(30_000, 0)).toBe(false);
+  rate.add(200);
+  expect(rate.isExceeded(30_000, 0)).toBe(true);
+});
+
+it.each([
+  [5000, ['batch']],
+  [50, []],
+])('lasting lag at %i changes a second sets aside %j', (batch, setAside) => {
+  const run = start();
+  run({ order: 10, batch }, { isLagging: true });
+  expect(run({ order: 10, batch }, { isLagging: true })).toEqual({ ...CALM, setAside });
+});
+
+it('stops when the messages alone cost too much', () => {
+  expect(start()({ batch: 110_000 })).toBe('stop');
+});
+
+it('stores share the budget, and only the flooded one loses a resource', () => {
+  const budget = new WatchBudget(0);
+  const stores = [400_000, 700_000].map((costUs) => {
+    const account = new WatchAccount();
+    // Tracking reports the changes to both, and reading a key that exists costs more.
+    for (const resource of ['batch', 'batch', 'order']) account.changed(resource);
+    account.read(costUs);
+    return { account };
+  });
+  budget.review(stores, { nowMs: 5000, heardMs: 5000, isFull: false, isLagging: false });
+  expect(stores.map(({ account }) => [...account.aside.keys()])).toEqual([[], ['batch']]);
+});

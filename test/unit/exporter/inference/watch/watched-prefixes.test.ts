@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import { choosePrefixes, WatchedPrefixes } from '../../../../../exporter/inference/watch/watched-prefixes.js';
+import { readPattern } from '../../../../../exporter/libraries/patterns.js';
+
+const numbered = (count: number, end: string) => Array.from({ length: count }, (_, at) => `p${at}:${end}`);
+
+it('watches 32 prefixes, of which none begins with another', () => {
+  const patterns = ['p0:a:*', ...numbered(33, '*'), '*:lock'].map(readPattern);
+  expect(choosePrefixes(patterns)).toEqual({ watched: numbered(32, ''), unwatched: ['p32:', ''] });
+});
+
+it.each([
+  ['*laravel_unique_job:*', 'shop_cache:laravel_unique_job:App\\Job:7', 'shop_cache:laravel_unique_job:'],
+  ['*:lock', 'order:abc:lock', 'order:'],
+  ['*:lock:*', 'tenant:42:lock:a', 'tenant:'],
+  ['*:lock:*', 'user:9f3a71c2:lock:a', 'user:'],
+  ['*lock_*', ':1:lock_report', ':1:lock_'],
+  ['*.lock', 'invoice-17.lock', 'invoice-'],
+])('for %s it learns from %s to watch %s', (pattern, name, prefix) => {
+  const prefixes = new WatchedPrefixes([readPattern(pattern)], false);
+  expect(prefixes.coverage).toBe('partly');
+  expect([prefixes.learn([{ name }]), prefixes.learn([{ name }])]).toEqual([true, false]);
+  expect([prefixes.watched, prefixes.coverage]).toEqual([[prefix], 'learned']);
+});
+
+it('says so when the found locks have too many prefixes', () => {
+  const prefixes = new WatchedPrefixes([readPattern('*:lock')], false);
+  prefixes.learn(numbered(40, 'lock').map((name) => ({ name })));
+  expect([prefixes.watched.length, prefixes.coverage]).toEqual([32, 'partly']);
+});
+
+it.each([
+  ['*:lock', ['']],
+  ['order:*', ['order:']],
+])('with leave to watch all keys, %s needs %j', (pattern, watched) => {
+  expect(new WatchedPrefixes([readPattern(pattern)], true)).toMatchObject({ watched, coverage: 'ok' });
+});
+
+it('does not wait for locks of a library pattern that the application may never use', () => {
+  const patterns = [
+    ['order:', ''],
+    ['', 'unique_job:', ''],
+  ] as const;
+  expect(new WatchedPrefixes(patterns, false).coverage).toBe('partly');
+  expect(new WatchedPrefixes(patterns, false, { mayBeUnused: true }).coverage).toBe('learned');
+});
+
+it('watches all keys for too many found prefixes, except while Redis is busy', () => {
+  const prefixes = new WatchedPrefixes([readPattern('lock:*')], false);
+  const after = (changes: number, nowMs: number) => {
+    for (let count = 0; count < changes; count += 1) prefixes.countChange();
+    prefixes.review(nowMs);
+    return [prefixes.watched, prefixes.coverage];
+  };
+  prefixes.setFound(numbered(40, '*').map(readPattern));
+  prefixes.review(0);
+  expect(after(90_000, 10_000)).toEqual([[''], 'ok']);
+  expect(after(110_000, 12_000)).toEqual([['lock:', ...numbered(31, '')], 'partly']);
+  expect(after(0, 600_000)[1]).toBe('partly');
+  expect(after(0, 612_000)).toEqual([[''], 'ok']);
+});
+
+it('forgets the learned prefixes of a found pattern with that pattern', () => {
+  const prefixes = new WatchedPrefixes([], false);
+  prefixes.setFound(['*:lock', '*:mutex'].map(readPattern));
+  prefixes.learn([{ name: 'a:lock' }, { name: 'b:mutex' }]);
+  prefixes.setFound([readPattern('*:mutex')]);
+  expect(prefixes.watched).toEqual(['b:']);
+});
