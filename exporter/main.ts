@@ -28,10 +28,10 @@ import { CONNECTION_NAME } from './redis/connection-options.js';
 import { LatestInfos } from './redis/info-reader.js';
 import { Ingest } from './sources/client/ingest.js';
 import type { Surroundings } from './sources/redis-sources.js';
-import { statusOfStores } from './store/status.js';
+import { statusOfStores } from './store/answers/status.js';
+import { publishVerdicts } from './store/answers/verdict-gauge.js';
 import type { Store } from './store/store.js';
 import { Stores } from './store/stores.js';
-import { publishVerdicts } from './store/verdict-gauge.js';
 import { addPages } from './web/pages.js';
 
 export interface ExporterContext extends Surroundings {

@@ -1,8 +1,8 @@
 import type { LossFacts, OverlapProof, Party } from '../../exporter/findings/finding.js';
 import type { ExpiredHold, ShownFinding } from '../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../exporter/findings/timeline.js';
-import type { StoreAnswers } from '../../exporter/store/answers.js';
-import type { LocksAnswer, ShownLock } from '../../exporter/store/locks-answer.js';
+import type { StoreAnswers } from '../../exporter/store/answers/answers.js';
+import type { LocksAnswer, ShownLock } from '../../exporter/store/answers/locks-answer.js';
 
 /** Form of a field's value, and what it means. */
 export type Field = readonly [form: string, meaning: string];

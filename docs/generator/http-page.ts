@@ -10,7 +10,7 @@ import {
   MAX_LOCKS_LIMIT,
 } from '../../exporter/http/api.js';
 import { STEP_MS, STEPS } from '../../exporter/model/figures.js';
-import { DEFAULT_HOT_KEYS } from '../../exporter/store/hot-locks.js';
+import { DEFAULT_HOT_KEYS } from '../../exporter/store/hot/hot-locks.js';
 import {
   ENTRY_FIELDS,
   FINDING_FIELDS,

@@ -1,6 +1,6 @@
 import type { ResourceFigures } from '../../exporter/model/figures.js';
-import type { Trouble } from '../../exporter/store/troubles.js';
-import type { Reason, Verdict } from '../../exporter/store/verdict.js';
+import type { Reason, Verdict } from '../../exporter/store/answers/verdict.js';
+import type { Trouble } from '../../exporter/store/troubles/troubles.js';
 import { type Fields, STORE } from './http-fields.js';
 
 const COUNT = 'number or null';

@@ -1,7 +1,7 @@
 import { DEFAULT_HOT_LIMIT, MAX_HOT_LIMIT } from '../http/api.js';
 import { shortTime } from '../model/durations.js';
-import type { HotAnswer, ShownHotLock } from '../store/answers.js';
-import { mergeHot } from '../store/merge-answers.js';
+import type { HotAnswer, ShownHotLock } from '../store/answers/answers.js';
+import { mergeHot } from '../store/answers/merge-answers.js';
 import { PARTIAL_HINT, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';

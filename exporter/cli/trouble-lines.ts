@@ -1,7 +1,7 @@
 import { shortTime } from '../model/durations.js';
 import { commandKey, type ShownKey } from '../model/revealed.js';
-import type { Trouble, TroubledLock } from '../store/troubles.js';
-import type { Warning } from '../store/verdict.js';
+import type { Warning } from '../store/answers/verdict.js';
+import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { partyText, revealedKeyText } from '../text/names.js';
 import { capital, countText, plainText } from '../text/plain.js';
 import { blockingText, mayBeLeftOver, usualText, WAITS_FOR_ITSELF, waitersText } from '../text/troubles.js';

@@ -11,16 +11,16 @@ import {
   type FindingsAnswer,
   type HotAnswer,
   type StoreAnswers,
-} from '../store/answers.js';
-import { explainKey, type KeyExplanation } from '../store/key-explanation.js';
-import type { LeaseUse } from '../store/lease-use.js';
-import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/locks-answer.js';
-import { mergeFindings, mergeHot, mergeLocks } from '../store/merge-answers.js';
-import type { Matcher } from '../store/search.js';
-import type { StoreStatus } from '../store/status.js';
+} from '../store/answers/answers.js';
+import { explainKey, type KeyExplanation } from '../store/answers/key-explanation.js';
+import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/answers/locks-answer.js';
+import { mergeFindings, mergeHot, mergeLocks } from '../store/answers/merge-answers.js';
+import type { Matcher } from '../store/answers/search.js';
+import type { StoreStatus } from '../store/answers/status.js';
+import { mergeVerdicts, type Verdict, withoutEmpty } from '../store/answers/verdict.js';
+import type { LeaseUse } from '../store/records/lease-use.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
-import { mergeVerdicts, type Verdict, withoutEmpty } from '../store/verdict.js';
 import type { ShownTimeline } from '../text/timeline.js';
 import { RequestRefused } from './refusals.js';
 

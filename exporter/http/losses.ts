@@ -1,6 +1,6 @@
 import { matcherOf } from '../libraries/patterns.js';
 import { MAX_KEPT_KEY_BYTES } from '../model/revealed.js';
-import type { LossReport } from '../store/reported-losses.js';
+import type { LossReport } from '../store/events/reported-losses.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
 import { RequestRefused } from './refusals.js';

@@ -12,7 +12,7 @@ import { COUNT_NAMES } from '../model/counts.js';
 import { RECENT_MS } from '../model/figures.js';
 import { type SavedHold, savedHoldSchema, saveHold } from '../sources/keys/saved-hold.js';
 import type { RedisSources } from '../sources/redis-sources.js';
-import type { CountHistory } from './figures.js';
+import type { CountHistory } from './records/count-history.js';
 import type { Coverage } from './records/coverage.js';
 import { savedHabitsSchema } from './uses/resource-habits.js';
 

@@ -10,7 +10,7 @@ import type { StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
-import { ClientReports } from './client-reports.js';
+import { ClientReports } from './events/client-reports.js';
 import { MemoryLimits, Quota } from './limits.js';
 import { Store } from './store.js';
 

@@ -1,8 +1,8 @@
 import { measuredTime, shortTime } from '../model/durations.js';
 import { chooseHot } from '../model/hot-choice.js';
 import { blocksWork } from '../model/verdict.js';
-import type { HotAnswer } from '../store/answers.js';
-import type { LocksAnswer } from '../store/locks-answer.js';
+import type { HotAnswer } from '../store/answers/answers.js';
+import type { LocksAnswer } from '../store/answers/locks-answer.js';
 import { PARTIAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText } from '../text/plain.js';
 import { html, type Part } from './html.js';

@@ -1,7 +1,7 @@
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
-import type { FindingAnswer } from '../store/answers.js';
-import { byAnswer, type Verdict, worstOf } from '../store/verdict.js';
+import type { FindingAnswer } from '../store/answers/answers.js';
+import { byAnswer, type Verdict, worstOf } from '../store/answers/verdict.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';

@@ -3,7 +3,7 @@ import { leaseTime, measuredTime } from '../model/durations.js';
 import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
-import { concerns } from '../store/verdict.js';
+import { concerns } from '../store/answers/verdict.js';
 import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
 import { capital, percentText } from '../text/plain.js';

@@ -1,7 +1,7 @@
 import { MAX_CPU } from '../inference/trace/auto-mode.js';
 import { coreText, sizeText } from '../inference/trace/stopped.js';
 import { groupBy } from '../model/basics.js';
-import type { StoreStatus } from '../store/status.js';
+import type { StoreStatus } from '../store/answers/status.js';
 import { type Html, html } from './html.js';
 
 const NAMED_STORES = 5;

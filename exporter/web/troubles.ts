@@ -1,6 +1,6 @@
 import { shortTime } from '../model/durations.js';
 import { commandKey, type ShownKey } from '../model/revealed.js';
-import type { Trouble, TroubledLock } from '../store/troubles.js';
+import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { shortPartyText } from '../text/names.js';
 import {
   blockingText,

@@ -24,8 +24,8 @@ import {
   SAMPLER_FIELDS,
   STATUS_FIELDS,
 } from '../../docs/generator/http-status-fields.js';
-import type { StoreStatus } from '../../exporter/store/status.js';
-import { judgeStore } from '../../exporter/store/verdict.js';
+import type { StoreStatus } from '../../exporter/store/answers/status.js';
+import { judgeStore } from '../../exporter/store/answers/verdict.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';

@@ -4,8 +4,8 @@ import { ConnectionWatch } from '../../exporter/inference/connections/connection
 import * as discovery from '../../exporter/inference/discovery/judge.js';
 import { LiveRuns } from '../../exporter/inference/holds/live-runs.js';
 import { NodeTracing } from '../../exporter/inference/trace/node-tracing.js';
-import * as troubles from '../../exporter/store/troubles.js';
-import { UnreleasedHolds } from '../../exporter/store/unreleased-holds.js';
+import * as troubles from '../../exporter/store/troubles/troubles.js';
+import { UnreleasedHolds } from '../../exporter/store/unreleased/unreleased-holds.js';
 import { requireBinary } from '../support/require-binary.js';
 import { alertsOf, STARTER_RULES } from './alerts.js';
 import { MINUTE } from './clock.js';

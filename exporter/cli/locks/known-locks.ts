@@ -1,8 +1,8 @@
 import type { Clock } from '../../../contract/clock.js';
 import { lockId } from '../../../contract/lock-id.js';
-import type { LocksAnswer, ShownLock } from '../../store/locks-answer.js';
-import type { Trouble, TroubledLock } from '../../store/troubles.js';
-import type { Verdict } from '../../store/verdict.js';
+import type { LocksAnswer, ShownLock } from '../../store/answers/locks-answer.js';
+import type { Verdict } from '../../store/answers/verdict.js';
+import type { Trouble, TroubledLock } from '../../store/troubles/troubles.js';
 import { CommandError } from '../command.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { FoundLock } from './found-lock.js';

@@ -1,6 +1,6 @@
 import type { Settings } from '../../config/settings.js';
 import { expiryUs, isRenewal } from '../../model/events.js';
-import type { Trouble } from '../../store/troubles.js';
+import type { Trouble } from '../../store/troubles/troubles.js';
 import { CommandError, type CommandTools, type ProgressBar } from '../command.js';
 import { exporterStore } from '../command-line.js';
 import { findExporter, type OptionalExporter } from '../exporter-client.js';

@@ -7,7 +7,7 @@ import { commandKey, type ShownKey, showKey } from '../../model/revealed.js';
 import { unwrapped } from '../../model/serialized.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { storedWaiters } from '../../sources/keys/known-key.js';
-import type { Waiter } from '../../store/held-locks.js';
+import type { Waiter } from '../../store/troubles/lock-parties.js';
 import { revealedKeyText } from '../../text/names.js';
 import { countText, keyText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';

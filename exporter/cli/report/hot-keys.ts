@@ -1,5 +1,5 @@
 import type { ShownKey } from '../../model/revealed.js';
-import type { HotAnswer } from '../../store/answers.js';
+import type { HotAnswer } from '../../store/answers/answers.js';
 import type { ShownTimeline } from '../../text/timeline.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { ReportedHotLock } from './series.js';

@@ -5,7 +5,7 @@ import { libraryById } from '../../libraries/all.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
-import type { UnreleasedHolds } from '../../store/unreleased-holds.js';
+import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js';
 
 /**
  * After the exporter restarts, resumes looking in MONITOR for the holders of recently expired locks, in case they come

@@ -6,7 +6,7 @@ import type { StoreMetrics } from '../../metrics/recorder.js';
 import { sumBy } from '../../model/basics.js';
 import { type Log, MESSAGES } from '../../model/log.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
-import type { CountHistory } from '../figures.js';
+import type { CountHistory } from './count-history.js';
 import type { Coverage } from './coverage.js';
 import { judgePaging, type PolicyFacts } from './paging.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { chooseHot } from '../../../../exporter/model/hot-choice.js';
-import { HotKeys } from '../../../../exporter/store/hot-locks.js';
+import { HotKeys } from '../../../../exporter/store/hot/hot-locks.js';
 import { acquired, release } from '../sources/client/events.js';
 import { simulatedStore } from './simulated-store.js';
 

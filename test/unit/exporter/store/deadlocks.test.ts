@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findDeadlocks } from '../../../../exporter/store/deadlocks.js';
+import { findDeadlocks } from '../../../../exporter/store/troubles/deadlocks.js';
 
 const thread = (name: string) => ({ process: 'p', thread: name });
 const waiter = (name: string, askedMs = 0, isBlocked = true) => ({

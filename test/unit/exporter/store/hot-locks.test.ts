@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { HotKeys, type HotKeysOptions } from '../../../../exporter/store/hot-locks.js';
-import { SpaceSaving } from '../../../../exporter/store/space-saving.js';
+import { HotKeys, type HotKeysOptions } from '../../../../exporter/store/hot/hot-locks.js';
+import { SpaceSaving } from '../../../../exporter/store/hot/space-saving.js';
 import { seededRandom } from '../../../support/clocks.js';
 import { acquired, lost, release, renewal } from '../sources/client/events.js';
 

@@ -6,7 +6,10 @@ import { readFinding, writeFinding } from '../../../../exporter/findings/state-f
 import { MEMORY_MS, RELEASE_DELAY_MS } from '../../../../exporter/inference/holds/live-runs.js';
 import type { ExpiredEvent, ObservedEvent } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
-import { UnreleasedHolds, type UnreleasedLimits } from '../../../../exporter/store/unreleased-holds.js';
+import {
+  UnreleasedHolds,
+  type UnreleasedLimits,
+} from '../../../../exporter/store/unreleased/unreleased-holds.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { makeMetrics, readSeries } from '../metrics/page-reader.js';
 import { makeStore, redisson } from './make-store.js';

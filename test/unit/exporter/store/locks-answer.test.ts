@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import { UNREAD } from '../../../../exporter/libraries/lock-reader.js';
 import type { SampledLocks } from '../../../../exporter/sources/sweep/sampler.js';
-import { answerLocks, createTextDigest, type LocksSource } from '../../../../exporter/store/locks-answer.js';
+import {
+  answerLocks,
+  createTextDigest,
+  type LocksSource,
+} from '../../../../exporter/store/answers/locks-answer.js';
 
 type Lock = SampledLocks['locks'][number];
 

@@ -1,13 +1,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import { DIGEST_DIGITS } from '../../contract/lock-id.js';
-import type { Party } from '../findings/finding.js';
-import { groupBy } from '../model/basics.js';
-import type { OwnerInfo } from '../model/events.js';
-import { showKey } from '../model/revealed.js';
-import type { ClientHold } from '../sources/client/ledger.js';
-import type { LastSample, SampledLocks, Sampler, SamplerState } from '../sources/sweep/sampler.js';
-import { type LockParties, partiesOf } from './held-locks.js';
-import { lockTroubles, type SampledStore } from './troubles.js';
+import { DIGEST_DIGITS } from '../../../contract/lock-id.js';
+import type { Party } from '../../findings/finding.js';
+import { groupBy } from '../../model/basics.js';
+import type { OwnerInfo } from '../../model/events.js';
+import { showKey } from '../../model/revealed.js';
+import type { ClientHold } from '../../sources/client/ledger.js';
+import type { LastSample, SampledLocks, Sampler, SamplerState } from '../../sources/sweep/sampler.js';
+import { type LockParties, partiesOf } from '../troubles/lock-parties.js';
+import { lockTroubles, type SampledStore } from '../troubles/troubles.js';
 
 /** Selects locks: up to `limit`, optionally of one resource, or those with the given keys. */
 export type LocksQuery =

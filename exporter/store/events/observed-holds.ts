@@ -1,33 +1,33 @@
-import { lockId } from '../../contract/lock-id.js';
-import { entryOfObserved } from '../findings/timeline.js';
-import type { ConnectionWatch } from '../inference/connections/connection-watch.js';
-import type { TraceReach } from '../inference/holds/trace-reach.js';
-import { UnknownEnds, type UnknownEndsContext } from '../inference/holds/unknown-ends.js';
-import { WrongTokens } from '../inference/holds/wrong-tokens.js';
+import { lockId } from '../../../contract/lock-id.js';
+import { entryOfObserved } from '../../findings/timeline.js';
+import type { ConnectionWatch } from '../../inference/connections/connection-watch.js';
+import type { TraceReach } from '../../inference/holds/trace-reach.js';
+import { UnknownEnds, type UnknownEndsContext } from '../../inference/holds/unknown-ends.js';
+import { WrongTokens } from '../../inference/holds/wrong-tokens.js';
 import type {
   CallEvent,
   TraceAnswer,
   TracedEvent,
   UnmatchedRelease,
   UnreleasedEvent,
-} from '../inference/trace/hold-events.js';
-import { libraryById } from '../libraries/all.js';
-import { lateHolderSigns } from '../libraries/late-holder.js';
+} from '../../inference/trace/hold-events.js';
+import { libraryById } from '../../libraries/all.js';
+import { lateHolderSigns } from '../../libraries/late-holder.js';
 import type {
   DroppedEvent,
   ExpiredEvent,
   Observation,
   ObservedEvent,
   ReleaseEvent,
-} from '../model/events.js';
-import { PUNCTUAL_USE } from '../model/late-renewals.js';
-import { TROUBLE_LIMITS } from '../model/verdict.js';
-import type { KnownKey } from '../sources/keys/known-key.js';
-import type { HotKeys } from './hot-locks.js';
-import type { Coverage } from './records/coverage.js';
-import { UnreleasedHolds, type UnreleasedHoldsContext } from './unreleased-holds.js';
-import type { RefusedCallers } from './uses/refused-callers.js';
-import type { Uses } from './uses/uses.js';
+} from '../../model/events.js';
+import { PUNCTUAL_USE } from '../../model/late-renewals.js';
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import type { KnownKey } from '../../sources/keys/known-key.js';
+import type { HotKeys } from '../hot/hot-locks.js';
+import type { Coverage } from '../records/coverage.js';
+import { UnreleasedHolds, type UnreleasedHoldsContext } from '../unreleased/unreleased-holds.js';
+import type { RefusedCallers } from '../uses/refused-callers.js';
+import type { Uses } from '../uses/uses.js';
 
 export interface ObservedHoldsContext
   extends Omit<UnreleasedHoldsContext, 'isMutex' | 'onProven' | 'isMeasured'>,

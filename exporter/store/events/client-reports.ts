@@ -1,7 +1,7 @@
-import { setBounded } from '../inference/trace/rules/operations.js';
-import type { ClientEvent, TimeSpan } from '../model/events.js';
-import type { Ledger } from '../sources/client/ledger.js';
-import type { Hearing } from './records/hearing.js';
+import { setBounded } from '../../inference/trace/rules/operations.js';
+import type { ClientEvent, TimeSpan } from '../../model/events.js';
+import type { Ledger } from '../../sources/client/ledger.js';
+import type { Hearing } from '../records/hearing.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;

@@ -1,10 +1,10 @@
-import { PEAK_USE_RATIO } from '../metrics/catalogue/spec.js';
-import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
-import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../model/counts.js';
-import type { Source } from '../model/events.js';
-import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../model/figures.js';
-import { VERDICT_COUNTERS, type VerdictCounter } from '../model/verdict.js';
-import type { Coverage } from './records/coverage.js';
+import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
+import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
+import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../../model/counts.js';
+import type { Source } from '../../model/events.js';
+import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../../model/figures.js';
+import { VERDICT_COUNTERS, type VerdictCounter } from '../../model/verdict.js';
+import type { Coverage } from './coverage.js';
 
 /**
  * The counters that still affect the verdict (are the locks safe?) after a restart. Unmonitored time is left out,

@@ -1,22 +1,22 @@
-import type { Clock } from '../../contract/clock.js';
-import type { ResourcePolicy } from '../config/policy.js';
-import type { Cause } from '../findings/causes.js';
-import type { Findings } from '../findings/findings.js';
-import type { FindingLog } from '../findings/log.js';
-import { observedParty, type ShownFinding, showFinding } from '../findings/shown-finding.js';
-import { entryOfObserved, type TimelineEntry } from '../findings/timeline.js';
-import type { TraceFacts } from '../findings/trace-facts.js';
-import { CLOSING_MS, type ConnectionWatch } from '../inference/connections/connection-watch.js';
-import { LiveRuns, type RunLimits, runOf } from '../inference/holds/live-runs.js';
-import { TRACE_LAG_MS } from '../inference/holds/unknown-ends.js';
+import type { Clock } from '../../../contract/clock.js';
+import type { ResourcePolicy } from '../../config/policy.js';
+import type { Cause } from '../../findings/causes.js';
+import type { Findings } from '../../findings/findings.js';
+import type { FindingLog } from '../../findings/log.js';
+import { observedParty, type ShownFinding, showFinding } from '../../findings/shown-finding.js';
+import { entryOfObserved, type TimelineEntry } from '../../findings/timeline.js';
+import type { TraceFacts } from '../../findings/trace-facts.js';
+import { CLOSING_MS, type ConnectionWatch } from '../../inference/connections/connection-watch.js';
+import { LiveRuns, type RunLimits, runOf } from '../../inference/holds/live-runs.js';
+import { TRACE_LAG_MS } from '../../inference/holds/unknown-ends.js';
 import type {
   LateCommand,
   TraceAnswer,
   TracedEvent,
   UnreleasedEvent,
-} from '../inference/trace/hold-events.js';
-import type { StoreMetrics } from '../metrics/recorder.js';
-import { US_PER_MS } from '../model/basics.js';
+} from '../../inference/trace/hold-events.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import { US_PER_MS } from '../../model/basics.js';
 import {
   asExpiry,
   type ConnectionEvidence,
@@ -28,10 +28,10 @@ import {
   mayHaveHadNoHolder,
   type ObservedEnd,
   type ObservedEvent,
-} from '../model/events.js';
-import { withoutNames } from '../model/revealed.js';
-import type { LeaseUseLog } from './lease-use.js';
-import type { ExpiryMeaning } from './uses/expiry-meaning.js';
+} from '../../model/events.js';
+import { withoutNames } from '../../model/revealed.js';
+import type { LeaseUseLog } from '../records/lease-use.js';
+import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
 
 const DEFAULT_UNRELEASED_LIMITS = {
   /**

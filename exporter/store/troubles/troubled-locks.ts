@@ -1,20 +1,20 @@
-import type { ResourcePolicy } from '../config/policy.js';
-import { libraryById, worksWithoutExpiry } from '../libraries/all.js';
-import { type LockTrouble, TROUBLE_LIMITS } from '../model/verdict.js';
+import type { ResourcePolicy } from '../../config/policy.js';
+import { libraryById, worksWithoutExpiry } from '../../libraries/all.js';
+import { type LockTrouble, TROUBLE_LIMITS } from '../../model/verdict.js';
 import {
   expiryMonoMs,
   hasCompanionExpiry,
   isUnreadCollection,
   type KnownKey,
-} from '../sources/keys/known-key.js';
-import type { RedisSources } from '../sources/redis-sources.js';
+} from '../../sources/keys/known-key.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import type { ResourceRecord } from '../records/record.js';
+import { MIN_ENDS } from '../uses/habit.js';
+import type { RefusedCallers } from '../uses/refused-callers.js';
+import type { KeyUse, Uses } from '../uses/uses.js';
 import { findDeadlocks } from './deadlocks.js';
-import { heldMsOf, waitersOf } from './held-locks.js';
 import { hasFallenSilent, holdLimitMs, isOneRunningHold, MUCH_LEFT_MS } from './hold-limits.js';
-import type { ResourceRecord } from './records/record.js';
-import { MIN_ENDS } from './uses/habit.js';
-import type { RefusedCallers } from './uses/refused-callers.js';
-import type { KeyUse, Uses } from './uses/uses.js';
+import { heldMsOf, waitersOf } from './lock-parties.js';
 
 /** A held lock that needs attention. */
 export interface TroubledKey {

@@ -1,7 +1,7 @@
-import { discovers } from '../config/settings.js';
-import { shapeOf } from '../libraries/key-shape.js';
-import { matcherOf } from '../libraries/patterns.js';
-import type { Store } from './store.js';
+import { discovers } from '../../config/settings.js';
+import { shapeOf } from '../../libraries/key-shape.js';
+import { matcherOf } from '../../libraries/patterns.js';
+import type { Store } from '../store.js';
 
 export interface KeyExplanation {
   readonly store: string;

@@ -1,13 +1,13 @@
-import type { Clock } from '../../contract/clock.js';
-import { WHOLE_STORE } from '../metrics/totals.js';
-import { groupBy } from '../model/basics.js';
-import { RECENT_MS, STEP_MS } from '../model/figures.js';
-import type { ReasonCode } from '../model/reasons.js';
-import { blocksWork } from '../model/verdict.js';
+import type { Clock } from '../../../contract/clock.js';
+import { WHOLE_STORE } from '../../metrics/totals.js';
+import { groupBy } from '../../model/basics.js';
+import { RECENT_MS, STEP_MS } from '../../model/figures.js';
+import type { ReasonCode } from '../../model/reasons.js';
+import { blocksWork } from '../../model/verdict.js';
+import type { Store } from '../store.js';
+import type { Stores } from '../stores.js';
 import { createAnswers } from './answers.js';
 import { statusOfStores } from './status.js';
-import type { Store } from './store.js';
-import type { Stores } from './stores.js';
 import { concerns, type Verdict, withoutEmpty } from './verdict.js';
 
 /**

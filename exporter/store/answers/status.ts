@@ -1,6 +1,6 @@
-import { sampledBy } from '../config/settings.js';
-import type { LedgerSize } from '../sources/client/ledger.js';
-import type { Store } from './store.js';
+import { sampledBy } from '../../config/settings.js';
+import type { LedgerSize } from '../../sources/client/ledger.js';
+import type { Store } from '../store.js';
 
 /** One element of the `stores` array in `/api/v1/status`. */
 export type StoreStatus = ReturnType<typeof statusOf>;

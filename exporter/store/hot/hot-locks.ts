@@ -1,9 +1,9 @@
-import { isShared } from '../../contract/forms.js';
-import type { AcquireEvent, LockEvent, ReleaseEvent, RenewEvent } from '../../contract/wire/event.js';
-import type { ObservedEvent } from '../model/events.js';
-import type { HotLock } from '../model/figures.js';
-import { chooseHot, SATURATED_BUSY } from '../model/hot-choice.js';
-import type { HeldKeyReading } from '../sources/client/held-keys.js';
+import { isShared } from '../../../contract/forms.js';
+import type { AcquireEvent, LockEvent, ReleaseEvent, RenewEvent } from '../../../contract/wire/event.js';
+import type { ObservedEvent } from '../../model/events.js';
+import type { HotLock } from '../../model/figures.js';
+import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
+import type { HeldKeyReading } from '../../sources/client/held-keys.js';
 import { type KeyCount, SpaceSaving } from './space-saving.js';
 
 /** The busiest locks of one time window. */

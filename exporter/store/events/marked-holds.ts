@@ -1,21 +1,21 @@
-import type { Clock } from '../../contract/clock.js';
-import { lockId } from '../../contract/lock-id.js';
-import type { Findings } from '../findings/findings.js';
+import type { Clock } from '../../../contract/clock.js';
+import { lockId } from '../../../contract/lock-id.js';
+import type { Findings } from '../../findings/findings.js';
 import {
   NOT_TRACED,
   type TraceAnswer,
   type TracedEvent,
   type UnreleasedEvent,
-} from '../inference/trace/hold-events.js';
-import { libraryById } from '../libraries/all.js';
-import { US_PER_MS } from '../model/basics.js';
-import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../model/events.js';
-import type { Ledger } from '../sources/client/ledger.js';
-import type { RedisSources } from '../sources/redis-sources.js';
+} from '../../inference/trace/hold-events.js';
+import { libraryById } from '../../libraries/all.js';
+import { US_PER_MS } from '../../model/basics.js';
+import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
+import type { Ledger } from '../../sources/client/ledger.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import type { Coverage } from '../records/coverage.js';
+import type { Uses } from '../uses/uses.js';
 import type { ClientReports, Reported } from './client-reports.js';
 import type { ObservedHolds } from './observed-holds.js';
-import type { Coverage } from './records/coverage.js';
-import type { Uses } from './uses/uses.js';
 
 /** An end that Redis shows waits this long for its client's report, which has more detail. */
 const REPORT_MS = 2000;

@@ -1,9 +1,9 @@
-import { lockId } from '../../contract/lock-id.js';
-import type { ResourcePolicy } from '../config/policy.js';
-import type { LongestHold, ResourceFigures } from '../model/figures.js';
-import { expiryMonoMs } from '../sources/keys/known-key.js';
-import { countWaiters } from './held-locks.js';
-import type { HeldLock } from './hot-locks.js';
+import { lockId } from '../../../contract/lock-id.js';
+import type { ResourcePolicy } from '../../config/policy.js';
+import type { LongestHold, ResourceFigures } from '../../model/figures.js';
+import { expiryMonoMs } from '../../sources/keys/known-key.js';
+import type { HeldLock } from '../hot/hot-locks.js';
+import { countWaiters } from './lock-parties.js';
 import { type LockJudge, runningMs } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
 

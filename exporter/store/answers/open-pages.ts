@@ -1,5 +1,5 @@
-import type { FindingPaging, ShownFinding } from '../findings/shown-finding.js';
-import { PAGE_OPEN_MS } from '../model/paging.js';
+import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
+import { PAGE_OPEN_MS } from '../../model/paging.js';
 
 /** Alerts that describe the same incident. The one that fires first suppresses the other. */
 const SAME_INCIDENT = ['RedisLockLost', 'RedisLockOverrun'];

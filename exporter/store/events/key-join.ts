@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Clock } from '../../contract/clock.js';
-import type { Finding } from '../findings/finding.js';
-import type { KeyStandings } from '../metrics/catalogue/spec.js';
-import type { StoreMetrics } from '../metrics/recorder.js';
-import { countingSource } from '../model/events.js';
-import type { SweptKey } from '../sources/client/held-keys.js';
-import type { Ledger } from '../sources/client/ledger.js';
-import type { Coverage } from './records/coverage.js';
+import type { Clock } from '../../../contract/clock.js';
+import type { Finding } from '../../findings/finding.js';
+import type { KeyStandings } from '../../metrics/catalogue/spec.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import { countingSource } from '../../model/events.js';
+import type { SweptKey } from '../../sources/client/held-keys.js';
+import type { Ledger } from '../../sources/client/ledger.js';
+import type { Coverage } from '../records/coverage.js';
 
 export interface KeyJoinOptions {
   readonly clock: Clock;

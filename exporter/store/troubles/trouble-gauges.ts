@@ -1,6 +1,6 @@
-import type { StoreMetrics } from '../metrics/recorder.js';
-import { groupBy, MS_PER_SECOND, sumBy } from '../model/basics.js';
-import { countWaiters, partiesOf } from './held-locks.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import { groupBy, MS_PER_SECOND, sumBy } from '../../model/basics.js';
+import { countWaiters, partiesOf } from './lock-parties.js';
 import { findTroubledKeys } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
 

@@ -1,20 +1,20 @@
-import { lockId } from '../../contract/lock-id.js';
-import type { ResourcePolicy } from '../config/policy.js';
-import type { WrongTokens } from '../inference/holds/wrong-tokens.js';
-import { TRACED_MODE } from '../metrics/catalogue/events.js';
-import { PEAK_USE_RATIO } from '../metrics/catalogue/spec.js';
-import { type ResourceTotals, WHOLE_STORE } from '../metrics/totals.js';
-import { groupBy, sum } from '../model/basics.js';
-import { LEASE_USE } from '../model/counts.js';
-import { RECENT_MS, STEP_MS } from '../model/figures.js';
-import { REFUSALS, type RefusalCause } from '../model/refusals.js';
-import { keepKey, type ShownKey } from '../model/revealed.js';
-import { TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../model/verdict.js';
-import { expiryMonoMs, type KnownKey } from '../sources/keys/known-key.js';
-import type { RedisSources } from '../sources/redis-sources.js';
-import { leaseUseOf, type RecentCounts, sumOf } from './figures.js';
-import { heldMsOf, type LockParties, partiesOf } from './held-locks.js';
+import { lockId } from '../../../contract/lock-id.js';
+import type { ResourcePolicy } from '../../config/policy.js';
+import type { WrongTokens } from '../../inference/holds/wrong-tokens.js';
+import { TRACED_MODE } from '../../metrics/catalogue/events.js';
+import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
+import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
+import { groupBy, sum } from '../../model/basics.js';
+import { LEASE_USE } from '../../model/counts.js';
+import { RECENT_MS, STEP_MS } from '../../model/figures.js';
+import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
+import { keepKey, type ShownKey } from '../../model/revealed.js';
+import { TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
+import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import { leaseUseOf, type RecentCounts, sumOf } from '../records/count-history.js';
 import { usualHoldMs } from './hold-limits.js';
+import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
 import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';
 
 /** A problem that needs attention but is not a lost lock. `docs/reference/http-api.md` describes the fields. */

@@ -1,11 +1,11 @@
-import { lockId } from '../../contract/lock-id.js';
-import { createResourceClassifier, DEFAULT_RESOURCE, OTHER_RESOURCE } from '../../contract/resource.js';
-import type { BatchKey, Hold } from '../../contract/wire/batch.js';
-import { discovers, type Settings, selectionOf } from '../config/settings.js';
-import { teamOf } from '../config/teams.js';
-import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
-import { matcherOf } from '../libraries/patterns.js';
-import type { BatchFacts } from '../sources/client/read-batch.js';
+import { lockId } from '../../../contract/lock-id.js';
+import { createResourceClassifier, DEFAULT_RESOURCE, OTHER_RESOURCE } from '../../../contract/resource.js';
+import type { BatchKey, Hold } from '../../../contract/wire/batch.js';
+import { discovers, type Settings, selectionOf } from '../../config/settings.js';
+import { teamOf } from '../../config/teams.js';
+import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
+import { matcherOf } from '../../libraries/patterns.js';
+import type { BatchFacts } from '../../sources/client/read-batch.js';
 
 /** Size of the cache of keys. A full cache is cleared. */
 const MAX_CACHED = 10_000;

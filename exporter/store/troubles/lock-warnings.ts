@@ -1,11 +1,11 @@
-import { TWIN } from '../inference/connections/other-exporters.js';
-import { worksWithoutExpiry } from '../libraries/all.js';
-import { groupBy } from '../model/basics.js';
-import { RECENT_MS } from '../model/figures.js';
-import { TROUBLES } from '../model/verdict.js';
-import type { KnownKey } from '../sources/keys/known-key.js';
+import { TWIN } from '../../inference/connections/other-exporters.js';
+import { worksWithoutExpiry } from '../../libraries/all.js';
+import { groupBy } from '../../model/basics.js';
+import { RECENT_MS } from '../../model/figures.js';
+import { TROUBLES } from '../../model/verdict.js';
+import type { KnownKey } from '../../sources/keys/known-key.js';
+import type { Warning } from '../answers/verdict.js';
 import { type SampledStore, showLock } from './troubles.js';
-import type { Warning } from './verdict.js';
 
 const OLD_MARKER = {
   statement: 'a job’s lock is far older than usual, and refuses the same job',

@@ -1,7 +1,7 @@
-import type { TracedWaiter } from '../inference/trace/events.js';
-import type { OwnerInfo } from '../model/events.js';
-import { type KnownKey, storedWaiters } from '../sources/keys/known-key.js';
-import type { RedisSources } from '../sources/redis-sources.js';
+import type { TracedWaiter } from '../../inference/trace/events.js';
+import type { OwnerInfo } from '../../model/events.js';
+import { type KnownKey, storedWaiters } from '../../sources/keys/known-key.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
 
 /** Maximum number of waiters listed for one lock in an API response. Further ones are only counted. */
 const MAX_NAMED = 10;

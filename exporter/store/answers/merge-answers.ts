@@ -1,7 +1,7 @@
-import type { ShownFinding } from '../findings/shown-finding.js';
-import { sumBy } from '../model/basics.js';
-import { chooseHot, SATURATED_BUSY } from '../model/hot-choice.js';
-import type { ShownTimeline } from '../text/timeline.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import { sumBy } from '../../model/basics.js';
+import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
+import type { ShownTimeline } from '../../text/timeline.js';
 import type { FindingsAnswer, HotAnswer, ShownHotLock } from './answers.js';
 import type { LocksAnswer, ShownLock } from './locks-answer.js';
 

@@ -1,9 +1,9 @@
-import { lockId } from '../../contract/lock-id.js';
-import type { Party } from '../findings/finding.js';
-import { commandKey, keepKey, revealedKey, type ShownKey } from '../model/revealed.js';
-import { storedForms } from '../model/serialized.js';
-import { hasMaskOf, MASK, maskedKeyOf } from '../model/session-ids.js';
-import type { Store } from './store.js';
+import { lockId } from '../../../contract/lock-id.js';
+import type { Party } from '../../findings/finding.js';
+import { commandKey, keepKey, revealedKey, type ShownKey } from '../../model/revealed.js';
+import { storedForms } from '../../model/serialized.js';
+import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
+import type { Store } from '../store.js';
 
 /** The searchable fields of a finding, a lock or a resource. */
 interface Searched extends ShownKey {

@@ -1,6 +1,6 @@
-import { isGivenUp, judgeFinding } from '../findings/kinds.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
-import { type LongestHold, STEP_MS, STEPS } from '../model/figures.js';
+import { isGivenUp, judgeFinding } from '../../findings/kinds.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import { type LongestHold, STEP_MS, STEPS } from '../../model/figures.js';
 
 const CHART_STEPS = 120;
 /** Period of the web UI's lease-use chart. */

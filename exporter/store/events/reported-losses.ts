@@ -1,18 +1,18 @@
-import type { Clock } from '../../contract/clock.js';
-import { lockId, ownerDigest } from '../../contract/lock-id.js';
-import { ResourceCap } from '../../contract/resource.js';
-import { type Settings, selectionOf } from '../config/settings.js';
-import type { Findings } from '../findings/findings.js';
-import type { FindingLog } from '../findings/log.js';
-import { isCountedAsLost, matchReport } from '../findings/loss-report.js';
-import type { ReportFacts, ShownFinding } from '../findings/shown-finding.js';
-import type { TimelineEntry } from '../findings/timeline.js';
-import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
-import type { StoreMetrics } from '../metrics/recorder.js';
-import { US_PER_MS } from '../model/basics.js';
-import type { Paging } from '../model/figures.js';
-import { storedForms } from '../model/serialized.js';
-import type { Coverage } from './records/coverage.js';
+import type { Clock } from '../../../contract/clock.js';
+import { lockId, ownerDigest } from '../../../contract/lock-id.js';
+import { ResourceCap } from '../../../contract/resource.js';
+import { type Settings, selectionOf } from '../../config/settings.js';
+import type { Findings } from '../../findings/findings.js';
+import type { FindingLog } from '../../findings/log.js';
+import { isCountedAsLost, matchReport } from '../../findings/loss-report.js';
+import type { ReportFacts, ShownFinding } from '../../findings/shown-finding.js';
+import type { TimelineEntry } from '../../findings/timeline.js';
+import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
+import { US_PER_MS } from '../../model/basics.js';
+import type { Paging } from '../../model/figures.js';
+import { storedForms } from '../../model/serialized.js';
+import type { Coverage } from '../records/coverage.js';
 
 /** A report waits this long, so that the expiry and the trace's proof of its hold usually come first. */
 const WAIT_MS = 2000;
