@@ -1,11 +1,11 @@
 import type { Clock } from '../../contract/clock.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { type Teams, teamOf } from '../config/teams.js';
-import type { UnmatchedCause } from '../inference/trace/hold-events.js';
 import { groupBy, MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
 import { REASONS, type ReasonCode } from '../model/reasons.js';
+import type { UnmatchedCause } from '../model/traced-events.js';
 import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
 import {
   type CountOwn,

@@ -19,7 +19,6 @@ import { awaitEarlierHolders } from '../inference/holds/earlier-expiries.js';
 import { timingNeedOf } from '../inference/holds/evidence.js';
 import { TraceReach } from '../inference/holds/trace-reach.js';
 import type { UnfollowedReason } from '../inference/trace/events.js';
-import { NOT_TRACED, type TracedEvent } from '../inference/trace/hold-events.js';
 import { LargeValues } from '../inference/trace/large-values.js';
 import { isGuess } from '../libraries/advice.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
@@ -41,6 +40,7 @@ import {
 import type { OnInternalError } from '../model/internal-errors.js';
 import type { Log } from '../model/log.js';
 import { keepKey } from '../model/revealed.js';
+import { NOT_TRACED, type TracedEvent } from '../model/traced-events.js';
 import type { ReportPort } from '../sources/client/ingest.js';
 import { type FreedHold, Ledger } from '../sources/client/ledger.js';
 import type { BatchFacts, HoldsPart } from '../sources/client/read-batch.js';

@@ -1,6 +1,6 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
-import type { TraceAnswer, TracedEvent, UnmatchedCause } from './hold-events.js';
+import type { TraceAnswer, TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
 import type { LargeValues } from './large-values.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */

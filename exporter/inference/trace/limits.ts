@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { SAME_TICK_MS } from '../../redis/info-reader.js';
 import { nextMultiple } from '../../sources/schedule.js';
@@ -6,7 +7,6 @@ import { AnswerTimes } from './answer-times.js';
 import { AutoMode, MAX_CPU } from './auto-mode.js';
 import { Budget, FIRST_WAIT_MS, type WindowNeed } from './budget.js';
 import type { TraceCost, TracePort, WindowReach } from './events.js';
-import type { StreamMode } from './hold-events.js';
 import type { readTotals } from './server-load.js';
 import type { Stopped } from './stopped.js';
 import { StreamCost, type StreamUse } from './stream-cost.js';

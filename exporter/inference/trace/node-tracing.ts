@@ -1,4 +1,5 @@
 import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
+import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import { AwaitedHolds } from './awaited-holds.js';
@@ -14,7 +15,6 @@ import type {
   UnfollowedReason,
   WindowReach,
 } from './events.js';
-import type { StreamMode } from './hold-events.js';
 import { LastWindow } from './last-window.js';
 import { LeaseProbe } from './lease-probe.js';
 import { TraceLimits, type TraceLimitsOptions } from './limits.js';

@@ -1,7 +1,7 @@
 import { US_PER_MS } from '../../model/basics.js';
 import type { Observation, ObservedEnd, ObservedGrant } from '../../model/events.js';
+import type { StreamMode, TracedEvent } from '../../model/traced-events.js';
 import type { Call, Comeback, Lapse, Marked, Mistake, TracedHold, TracedKey, TraceEvent } from './events.js';
-import type { StreamMode, TracedEvent } from './hold-events.js';
 
 /** With these, no token identifies a late holder. */
 const TOKENLESS: ReadonlySet<Mistake> = new Set(['plain_del', 'get_then_del', 'constant_token']);

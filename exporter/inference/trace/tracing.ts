@@ -9,6 +9,7 @@ import {
   TRACE_MODES,
 } from '../../model/events.js';
 import type { Log } from '../../model/log.js';
+import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
@@ -27,7 +28,6 @@ import {
   WINDOW_REACHES,
   type WindowReach,
 } from './events.js';
-import { NOT_TRACED, type TraceAnswer, type TracedEvent } from './hold-events.js';
 import { checkServer, openMonitor } from './monitor.js';
 import { type NodeState, NodeTracing, type NodeTracingOptions } from './node-tracing.js';
 import { blindSpotOf } from './observations.js';

@@ -1,8 +1,8 @@
 import type { ReleaseEvent } from '../../../contract/wire/event.js';
 import { CHECK_OUTCOMES, LOST_BY, NOT_OWNED_OUTCOMES } from '../../../contract/wire/outcomes.js';
-import type { CallEvent } from '../../inference/trace/hold-events.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
 import type { ObservedEnd } from '../../model/events.js';
+import type { CallEvent } from '../../model/traced-events.js';
 import {
   type FamilyTable,
   HOLD_SECONDS,

@@ -1,8 +1,8 @@
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Abandoned, Finding, OverlapEnd, SplitBrain } from '../../findings/finding.js';
-import type { CallEvent, LateCommand } from '../../inference/trace/hold-events.js';
 import type { HoldEvent, ObservedEnd, ObservedEvent, Source } from '../../model/events.js';
 import type { HotLock } from '../../model/figures.js';
+import type { CallEvent, LateCommand } from '../../model/traced-events.js';
 import type { HolderCount } from '../../sources/client/ledger.js';
 import type { SampledResource } from '../../sources/keys/snapshot.js';
 import type { SampleReport } from '../../sources/sweep/sample.js';

@@ -1,15 +1,15 @@
 import type { Clock } from '../../../contract/clock.js';
 import { lockId } from '../../../contract/lock-id.js';
 import type { Findings } from '../../findings/findings.js';
+import { libraryById } from '../../libraries/all.js';
+import { US_PER_MS } from '../../model/basics.js';
+import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import {
   NOT_TRACED,
   type TraceAnswer,
   type TracedEvent,
   type UnreleasedEvent,
-} from '../../inference/trace/hold-events.js';
-import { libraryById } from '../../libraries/all.js';
-import { US_PER_MS } from '../../model/basics.js';
-import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
+} from '../../model/traced-events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Coverage } from '../records/coverage.js';

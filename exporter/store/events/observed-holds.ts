@@ -4,13 +4,6 @@ import type { ConnectionWatch } from '../../inference/connections/connection-wat
 import type { TraceReach } from '../../inference/holds/trace-reach.js';
 import { UnknownEnds, type UnknownEndsContext } from '../../inference/holds/unknown-ends.js';
 import { WrongTokens } from '../../inference/holds/wrong-tokens.js';
-import type {
-  CallEvent,
-  TraceAnswer,
-  TracedEvent,
-  UnmatchedRelease,
-  UnreleasedEvent,
-} from '../../inference/trace/hold-events.js';
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import type {
@@ -21,6 +14,13 @@ import type {
   ReleaseEvent,
 } from '../../model/events.js';
 import { PUNCTUAL_USE } from '../../model/late-renewals.js';
+import type {
+  CallEvent,
+  TraceAnswer,
+  TracedEvent,
+  UnmatchedRelease,
+  UnreleasedEvent,
+} from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
 import type { HotKeys } from '../hot/hot-locks.js';

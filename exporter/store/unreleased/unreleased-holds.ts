@@ -9,12 +9,6 @@ import type { TraceFacts } from '../../findings/trace-facts.js';
 import { CLOSING_MS, type ConnectionWatch } from '../../inference/connections/connection-watch.js';
 import { LiveRuns, type RunLimits, runOf } from '../../inference/holds/live-runs.js';
 import { TRACE_LAG_MS } from '../../inference/holds/unknown-ends.js';
-import type {
-  LateCommand,
-  TraceAnswer,
-  TracedEvent,
-  UnreleasedEvent,
-} from '../../inference/trace/hold-events.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { US_PER_MS } from '../../model/basics.js';
 import {
@@ -30,6 +24,7 @@ import {
   type ObservedEvent,
 } from '../../model/events.js';
 import { withoutNames } from '../../model/revealed.js';
+import type { LateCommand, TraceAnswer, TracedEvent, UnreleasedEvent } from '../../model/traced-events.js';
 import type { LeaseUseLog } from '../records/lease-use.js';
 import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
 

@@ -1,6 +1,6 @@
-import type { CallEvent } from '../../inference/trace/hold-events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
+import type { CallEvent } from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { MIN_ENDS } from './habit.js';
 import type { KeyUse } from './uses.js';

@@ -1,7 +1,7 @@
 // Releases that return 0 although no lock was lost. They are bugs of the application.
 import { LIBRARIES } from '../../../libraries/all.js';
 import { LockRecognizer } from '../../../libraries/recognizer.js';
-import type { UnmatchedCause } from '../hold-events.js';
+import type { UnmatchedCause } from '../../../model/traced-events.js';
 import { learn } from './habits.js';
 import { bareCommandOf, noteSurplus } from './release-styles.js';
 import { hostOf, type InferredHold, keyOf, type OpenCall } from './state.js';

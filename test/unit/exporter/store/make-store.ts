@@ -1,10 +1,10 @@
 import { loadConfig } from '../../../../exporter/config/load.js';
 import type { TraceEvent } from '../../../../exporter/inference/trace/events.js';
-import type { StreamMode } from '../../../../exporter/inference/trace/hold-events.js';
 import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
 import { createLog } from '../../../../exporter/model/log.js';
+import type { StreamMode } from '../../../../exporter/model/traced-events.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import { KeyspaceView } from '../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { CallEvent } from '../../../../exporter/inference/trace/hold-events.js';
 import type { Use } from '../../../../exporter/model/figures.js';
+import type { CallEvent } from '../../../../exporter/model/traced-events.js';
 import { Habit } from '../../../../exporter/store/uses/habit.js';
 import { RefusedCallers } from '../../../../exporter/store/uses/refused-callers.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trace/events.js';
-import type { StreamMode } from '../../../../exporter/inference/trace/hold-events.js';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
+import type { StreamMode } from '../../../../exporter/model/traced-events.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { makeStore, START_MS } from './make-store.js';
 

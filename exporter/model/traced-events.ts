@@ -1,4 +1,4 @@
-import type { NotOwnedOutcome } from '../../../contract/wire/outcomes.js';
+import type { NotOwnedOutcome } from '../../contract/wire/outcomes.js';
 import type {
   DroppedEvent,
   ExpiredEvent,
@@ -7,7 +7,7 @@ import type {
   ObservedEvent,
   ObservedGrant,
   TraceMode,
-} from '../../model/events.js';
+} from './events.js';
 
 /** The mode of an open stream. Only `always` shows whole holds; a window of `after-expiry` shows what follows their end. */
 export type StreamMode = Exclude<TraceMode, 'off'>;
