@@ -19,6 +19,7 @@ import { Logins } from './http/logins.js';
 import { receiveLoss } from './http/losses.js';
 import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
+import type { InferenceSurroundings } from './inference/plugin.js';
 import { FinalScrape } from './metrics/final-scrape.js';
 import { createMetrics } from './metrics/metrics.js';
 import { asPart, internalErrorReporter, type OnInternalError } from './model/internal-errors.js';
@@ -27,14 +28,13 @@ import { sleep } from './model/sleep.js';
 import { CONNECTION_NAME } from './redis/connection-options.js';
 import { LatestInfos } from './redis/info-reader.js';
 import { Ingest } from './sources/client/ingest.js';
-import type { Surroundings } from './sources/redis-sources.js';
 import { statusOfStores } from './store/answers/status.js';
 import { publishVerdicts } from './store/answers/verdict-gauge.js';
 import type { Store } from './store/store.js';
 import { Stores } from './store/stores.js';
 import { addPages } from './web/pages.js';
 
-export interface ExporterContext extends Surroundings {
+export interface ExporterContext extends InferenceSurroundings {
   readonly version: string;
   /** Add Node's process metrics. Default true; each true starts watches that last with the process. */
   readonly processMetrics?: boolean;
@@ -86,17 +86,13 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
   const metrics = createMetrics({ clock, version, firstIncrementHoldMs, processMetrics });
   const epoch = randomUUID();
   const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
-  const stores = new Stores({
-    ...context,
-    metrics,
-    onInternalError,
-    connectionName,
-    latestInfos: new LatestInfos(),
-  });
+  const shared = { ...context, onInternalError, connectionName, latestInfos: new LatestInfos() };
+  const loadInference = async () => (await import('./inference/plugin.js')).createInference(shared);
+  const stores = new Stores({ ...shared, metrics, loadInference });
   const ingest = new Ingest({
     epoch,
     ...asPart('client', { clock, onInternalError }),
-    ports: stores.byName,
+    ports: stores.clientPorts,
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
   });

@@ -65,3 +65,13 @@ export function isUnsetLimit(settings: Settings, option: string): boolean {
   if (option === 'traceShare') return !settings.isTraceShareSet;
   return option === 'traceBudgetBytesPerS' && !settings.isTraceBudgetSet;
 }
+
+/** The store name for a database in which discovery found locks, other than the database in the Redis URL. */
+export function storeOfDatabase(db: number): string {
+  return `db${db}`;
+}
+
+/** Whether a store needs the watch, the trace or discovery. The trace needs the watch. */
+export function needsInference(settings: Settings): boolean {
+  return settings.sampleMode === 'watch' || discovers(settings);
+}

@@ -82,7 +82,7 @@ export class Findings {
    * Add its entry to the timeline first.
    * @returns the news for the log, under the id of the listed finding; undefined if it only adds details
    */
-  add(finding: Finding | Loss | Expiry, wallMs: number): ShownFinding | undefined {
+  add(finding: Finding | Loss, wallMs: number): ShownFinding | undefined {
     switch (finding.kind) {
       case 'overlap_other':
       case 'overlap_end':
@@ -99,8 +99,6 @@ export class Findings {
           ? showFinding(finding, listed)
           : this.#push(finding, wallMs, this.#suspected(finding)).shown;
       }
-      case 'expired':
-        return this.#awaitNext(finding.key, this.#push(finding, wallMs, this.#ofClient(finding)));
       case 'abandoned': {
         if (this.#find('lost', finding.lock, finding.holder.owner)?.shown.provenBy) return undefined;
         const takeOver = (shown: ShownFinding) => ({ ...shown, takenOver: true, certain: true });
@@ -158,25 +156,15 @@ export class Findings {
     kept.shown = { ...kept.shown, other: observedParty(grant) };
   }
 
-  /** The holder of this expiry was alive afterwards. Returns the changed finding, also if it is no longer listed. */
-  seenAlive(expiry: ShownFinding, holderAliveUs: number): ShownFinding {
-    const kept = this.list.find(expiry.id) ?? { shown: expiry };
-    kept.shown = { ...kept.shown, holderSeenAlive: true, holderAliveUs };
-    return kept.shown;
-  }
-
   /**
-   * Lists a traced hold whose holder came back. It replaces the finding of its expiry, and takes over its id and
-   * evidence. Add its entry to the timeline first.
+   * Lists a hold that Redis has shown ending without a release. Add its entry to the timeline first.
+   * @param earlierId of the hold's finding so far, whose id and evidence the new one takes over
    */
-  addTracedLoss(end: Expiry, facts: Partial<ShownFinding>, wallMs: number, expiryId = ''): ShownFinding {
-    return this.#push(end, wallMs, this.list.find(expiryId) ?? this.#ofClient(end), facts).shown;
-  }
-
-  /** Lists a hold that Redis has dropped, or that may have expired. Add its entry to the timeline first. */
-  addEnded(end: Expiry, facts: Partial<ShownFinding>, wallMs: number): ShownFinding {
-    const kept = this.#push(end, wallMs, undefined, facts);
-    return facts.other ? kept.shown : this.#awaitNext(end.key, kept);
+  addUnreleased(end: Expiry, facts: Partial<ShownFinding>, wallMs: number, earlierId = ''): ShownFinding {
+    const kept = this.#push(end, wallMs, this.list.find(earlierId) ?? this.#ofClient(end), facts);
+    // A grant after the holder's late command no longer says who had the lock meanwhile.
+    const awaitsNext = earlierId === '' && !facts.other && facts.trace?.holder !== 'came_back';
+    return awaitsNext ? this.#awaitNext(end.key, kept) : kept.shown;
   }
 
   /** Adds an application's report to the finding with this id, or lists it alone. Add its entry to the timeline first. */
@@ -198,14 +186,8 @@ export class Findings {
     return kept.shown;
   }
 
-  /**
-   * The finding of this hold, if an application has reported its loss. A report that was listed alone gets the hold's
-   * details now.
-   * @param id of the finding that the hold already has
-   */
-  claimReport(end: Expiry, id = ''): ShownFinding | undefined {
-    const own = this.list.find(id)?.shown;
-    if (own) return own.report && own;
+  /** Gives the hold's details to a report of its loss that was listed alone, and returns that finding. */
+  claimReport(end: Expiry): ShownFinding | undefined {
     const span = { sinceUs: end.sinceUs, endUs: end.serverUs };
     const alone = this.list
       .ofLock(end.lock)
@@ -213,10 +195,11 @@ export class Findings {
     return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
   }
 
-  /** Adds facts to a finding, if it is still listed. */
-  amend(id: string, facts: Partial<ShownFinding>): void {
+  /** Adds facts to a finding and returns it, if it is still listed. */
+  amend(id: string, facts: Partial<ShownFinding>): ShownFinding | undefined {
     const kept = this.list.find(id);
     if (kept) kept.shown = { ...kept.shown, ...facts };
+    return kept?.shown;
   }
 
   /** The findings of a lock that still get its entries. */

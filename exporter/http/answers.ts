@@ -2,7 +2,6 @@ import type { Clock } from '../../contract/clock.js';
 import { writeRedisTarget } from '../config/redis-url.js';
 import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
-import type { StoreDiscovery } from '../inference/discovery/store-discovery.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
 import type { ResourceFigures } from '../model/figures.js';
 import {
@@ -12,6 +11,7 @@ import {
   type HotAnswer,
   type StoreAnswers,
 } from '../store/answers/answers.js';
+import type { DiscoveryView } from '../store/answers/discovery-view.js';
 import { explainKey, type KeyExplanation } from '../store/answers/key-explanation.js';
 import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/answers/locks-answer.js';
 import { mergeFindings, mergeHot, mergeLocks } from '../store/answers/merge-answers.js';
@@ -42,8 +42,8 @@ export interface Answers {
   timeline(lock: string): ShownTimeline;
   /** The timeline by the key as Redis stores it. @throws RequestRefused if several stores have the key */
   timelineOfKey(key: Buffer): ShownTimeline;
-  /** By store. */
-  discoveries(): ReadonlyMap<string, Pick<StoreDiscovery, 'view'>>;
+  /** By store. Undefined without `--discover`. */
+  discoveries(): ReadonlyMap<string, DiscoveryView | undefined>;
   /** The settings file of each store that the user has set up with `--discover`. It includes the added stores. */
   settingsFiles(): readonly (() => string)[];
   finds(): FindsAnswer;
@@ -138,7 +138,8 @@ export function answersFrom(
           (one) => one.timelineOfKey(key),
           (all) => chooseTimeline(all, each, key),
         ),
-      discoveries: () => new Map(chosen.map(({ settings, discovery }) => [settings.store, discovery])),
+      discoveries: () =>
+        new Map(chosen.map(({ settings, state }) => [settings.store, state.inference?.discovery.view()])),
       settingsFiles: () => {
         const added = stores.all().filter((store) => stores.isAdded(store));
         const given = chosen.some((store) => added.includes(store))
@@ -146,11 +147,8 @@ export function answersFrom(
           : chosen;
         return given
           .filter(({ settings }) => discovers(settings))
-          .map(
-            ({ discovery }) =>
-              () =>
-                discovery.settingsText(added.map((store) => store.discovery)),
-          );
+          .flatMap(({ state }) => state.inference?.discovery ?? [])
+          .map((discovery) => () => discovery.settingsText());
       },
       finds: () => ({
         stores: chosen
@@ -158,13 +156,12 @@ export function answersFrom(
           .map((one) => {
             const { store, redisUrl } = one.settings;
             const address = writeRedisTarget({ ...redisUrl, user: undefined, password: undefined });
-            const { selection } = one.discovery;
             return {
               store,
               redisUrl: address,
               database: redisUrl.db,
               isAdded: stores.isAdded(one),
-              selection,
+              selection: one.state.found,
             };
           }),
       }),
@@ -174,7 +171,7 @@ export function answersFrom(
           ? ['--redis-url', writeRedisTarget({ ...redisUrl, user: undefined, password: undefined })]
           : [];
       },
-      explainKey: (key) => chosen.map((store) => explainKey(store, key.toString('latin1'))),
+      explainKey: (key) => chosen.map((store) => explainKey(store.state, key.toString('latin1'))),
       freedByPerson: (owner) => stores.freedByPerson(owner, chosen),
     };
   };

@@ -1,6 +1,6 @@
-import type { WatchPort } from '../inference/watch/watch.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { Refusal } from '../model/refusals.js';
+import type { WatchPort } from '../model/source-states.js';
 import type { HolderCount } from '../sources/client/ledger.js';
 import type { SamplePort } from '../sources/sweep/sample.js';
 import type { SAMPLE_FAMILIES } from './catalogue/sample.js';

@@ -62,3 +62,6 @@ function parseClient(line: string): ListedClient | undefined {
     isListener: flags.includes('P') && field('resp') !== '3' && /subscribe$|^ping$/.test(command),
   };
 }
+
+/** CLIENT LIST is not sent above this number of clients, because it would block Redis for several milliseconds. */
+export const MAX_CLIENTS = 2000;

@@ -1,9 +1,8 @@
 import type { Clock } from '../../contract/clock.js';
-import { MAX_CLIENTS } from '../inference/connections/node-connections.js';
 import { libraryById } from '../libraries/all.js';
 import type { Library } from '../libraries/library.js';
 import type { Observation, OwnerInfo } from '../model/events.js';
-import { parseClientList } from '../redis/client-list.js';
+import { MAX_CLIENTS, parseClientList } from '../redis/client-list.js';
 import type { BatchCommand } from '../redis/connection.js';
 import type { Deployment } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';

@@ -1,23 +1,15 @@
-import { discovers, type Settings, selectionOf } from '../config/settings.js';
-import { ConnectionWatch } from '../inference/connections/connection-watch.js';
-import type { TimingNeed } from '../inference/connections/node-connections.js';
-import { nameWithWork } from '../inference/connections/other-exporters.js';
-import { DeposedMaster } from '../inference/failover/deposed-master.js';
-import type { StartDrain } from '../inference/trace/drain-worker.js';
-import type { KeyUses, TracePort, Tracing } from '../inference/trace/events.js';
-import { makeTracing } from '../inference/trace/tracing.js';
-import { makeWatch } from '../inference/watch/setup.js';
-import type { LiveWatch, WatchPort } from '../inference/watch/watch.js';
+import { type Settings, selectionOf } from '../config/settings.js';
 import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
-import type { Observation } from '../model/events.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
+import type { Deployment } from '../redis/deployment.js';
 import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
 import { HolderNames } from './holder-names.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
+import { nameWithWork } from './other-exporters.js';
 import type { cronSchedule } from './schedule.js';
 import type { SharedServers } from './shared-servers.js';
 import type { HeldSamplePort } from './sweep/held-sampler.js';
@@ -33,25 +25,42 @@ const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };
 /** Connects the sources to their store. */
 export interface SourcePorts {
   readonly emit: EmitEvent;
-  readonly port: SamplePort & WatchPort;
+  readonly port: SamplePort;
   readonly heldKeys: HeldKeys;
   readonly heldPort: HeldSamplePort & LeaseEndPort;
-  readonly trace: TracePort;
-  /** With `--discover`, learns from the trace which keys are locks. */
-  readonly uses?: KeyUses;
+  /** Builds the sources of the inference, if the store has one. */
+  readonly connectFollowers: (redis: SampledRedis) => Followers | undefined;
   readonly shortestLeaseMs: (resource: string) => number | undefined;
   /** Whether a lock of this library was seen. */
   readonly usesLibrary: (id: string) => boolean;
-  /** Default `decisive`. */
-  readonly timingNeed?: () => TimingNeed;
-  /** Counts an entry for which a table had no room. */
-  readonly countDropped: (table: 'interrupted' | 'connections') => void;
+  /** Counts an entry that a full table has dropped. */
+  readonly countDropped: (table: 'interrupted') => void;
+}
+
+/** The sweep's connections and keys, which further sources share. */
+export interface SampledRedis
+  extends Pick<LiveSelection, 'patterns' | 'lockKeys'>,
+    Pick<SourcesContext, 'clock' | 'log' | 'onInternalError' | 'emit'> {
+  readonly settings: Settings;
+  readonly deployment: Deployment;
+  readonly connectionName: string | undefined;
+  readonly view: KeyspaceView;
+  readonly selection: LiveSelection;
+  readonly sweepSoon: () => void;
+}
+
+/** Sources that follow locks between two sweeps. */
+export interface Followers {
+  /** Gets each change of the known keys, and passes it on to the store. */
+  readonly emit: EmitEvent;
+  swept(): void;
+  selectionChanged(): void;
+  start(): void;
+  stop(): Promise<void>;
 }
 
 /** Everything by which the sources reach Redis and the time. */
 export interface Surroundings extends ConnectionContext {
-  /** Opens and reads the socket of the trace. Default: a worker thread does. */
-  readonly startDrain?: StartDrain;
   /** Schedules the sweeps. Default {@link cronSchedule}, which reads the machine's clock. */
   readonly scheduleSweeps?: typeof cronSchedule;
 }
@@ -61,13 +70,9 @@ interface SourcesContext extends Surroundings, SourcePorts {
   readonly onInternalError: OnInternalError;
 }
 
-/** The sweep, the watch and the trace of one store. They share its connections and its view of the lock keys. */
+/** The readers of one store's Redis, and the lock keys that they know. */
 export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
-  readonly watch: LiveWatch;
-  readonly tracing: Tracing;
-  /** Undefined without `--watch-connections`. */
-  readonly connections: ConnectionWatch | undefined;
   readonly blocks: Pick<BlockWatch, 'refusals' | 'deadQueues' | 'granted'>;
   readonly names: HolderNames;
   readonly view: KeyspaceView;
@@ -79,8 +84,6 @@ export interface RedisSources {
   joinedResourceOf(name: string): string | undefined;
   /** The resource of a key, by the present settings. */
   resourceOf(name: string): string;
-  /** Since when every change of this key is read. Undefined unless the user's own settings have it watched. */
-  watchedSinceMs(name: string): number | undefined;
   /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
   handOver(next: RedisSources | undefined): void;
   /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
@@ -94,11 +97,11 @@ export interface RedisSources {
   close(): void;
 }
 
-/** Builds the sources for `--sample-mode` and `--trace`. Starts connecting, but reads nothing before `start()`. */
+/** Builds the sources for `--sample-mode`. Starts connecting, but reads nothing before `start()`. */
 export function connectSources(settings: Settings, context: SourcesContext): RedisSources {
   const connectionName = context.connectionName && nameWithWork(context.connectionName, settings);
   const { deployment, lastError } = connectRedis(settings, { ...context, connectionName });
-  const { clock, log, onInternalError, heldKeys, timingNeed = (): TimingNeed => 'decisive' } = context;
+  const { clock, log, onInternalError, heldKeys } = context;
   const selection = new LiveSelection(selectionOf(settings));
   const { recognizer, patterns, lockKeys } = selection;
   const unused = new UnusedKeys(settings.sampleMode === 'held' ? NO_KEYS : settings, {
@@ -107,13 +110,12 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     state: () => sweep.sampler.state(),
   });
   const classifyKey = (key: Buffer) => heldKeys.resourceOf(unused.see(key)) ?? selection.classify(key);
-  let deposed: DeposedMaster | undefined;
-  const emit: EmitEvent = (event) => (deposed ? deposed.holds.fromNew(event) : context.emit(event));
+  const emit: EmitEvent = (event) => (followers ?? context).emit(event);
   const view = new KeyspaceView(classifyKey, emit, new LockReader(recognizer), {
     shortestLeaseMs: context.shortestLeaseMs,
     onTooMany: () => context.countDropped('interrupted'),
   });
-  const server = context.servers.join(settings, clock);
+  const server = context.servers.join(settings);
   const keys = context.servers.keys.join(() => view.size, settings.sampleMaxKeys);
   const shared = { deployment, view, patterns, lockKeys, clock, log, onInternalError };
 
@@ -124,42 +126,17 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     maxKeys: () => keys.limit(),
     isFound: settings.discover ? (name) => !selection.isGiven(name) : undefined,
     lastError,
-    onSwept: () => watch.swept(),
+    onSwept: () => followers?.swept(),
     onChange: () => unused.check(),
   });
-  const watch = makeWatch(settings, {
-    ...asPart('watch', shared),
-    port: context.port,
-    needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
-    streamOf: server.streamOf,
+  const followers = context.connectFollowers({
+    ...shared,
+    settings,
+    selection,
+    connectionName,
+    emit: context.emit,
     sweepSoon: () => sweep.sampler.sampleSoon(),
-    onDeposed: ({ address, ...old }, options) => {
-      const node = deployment.connectTo?.(address);
-      deposed?.close();
-      const onStranded = (hold: Observation) => tracing.awaitStranded(hold);
-      deposed = node && new DeposedMaster({ ...options, ...old, node, log, emit: context.emit, onStranded });
-    },
   });
-  const tracing = makeTracing(settings, {
-    ...asPart('trace', shared),
-    patterns: () => selection.allPatterns,
-    port: context.trace,
-    startDrain: context.startDrain,
-    uses: discovers(settings) ? context.uses : undefined,
-    recognizer,
-    watches: (key) => watch.watches(key),
-  });
-
-  const isWatching = settings.sampleMode === 'watch';
-  const connections =
-    isWatching && settings.watchConnections
-      ? new ConnectionWatch({
-          ...asPart('connections', shared),
-          connectionName,
-          timingNeed,
-          onTooMany: () => context.countDropped('connections'),
-        })
-      : undefined;
   const blocks = new BlockWatch({
     ...asPart('blocked', shared),
     random: context.random,
@@ -168,12 +145,9 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       settings.sampleMode !== 'held' && (settings.locksOf.includes(id) || context.usesLibrary(id)),
     selects: (name) => lockKeys.matches(name),
   });
-  const running = [sweep, isWatching ? watch : undefined, tracing, connections, blocks];
+  const running = [sweep, followers, blocks];
   return {
     sampler: sweep.sampler,
-    watch,
-    tracing,
-    connections,
     blocks,
     names: new HolderNames({ ...asPart('connections', shared), isTraced: settings.trace !== 'off' }),
     view,
@@ -181,11 +155,9 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     isNamedByUser: selection.isNamedByUser,
     joinedResourceOf: (name) => selection.joinedResourceOf(name),
     resourceOf: (name) => selection.classify(Buffer.from(name, 'latin1')),
-    watchedSinceMs: (name) => (selection.isGiven(name) ? watch.watchedSinceMs(name) : undefined),
     handOver: (next) => {
       for (const { name } of view.all()) if (!next?.selects(name)) view.vanish(name);
       next?.view.inherit(view);
-      next?.watch.inherit(watch);
     },
     nameResources: (resources) => {
       const before = selection.classify;
@@ -199,7 +171,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       const selected = [...view.all()].filter(({ name }) => lockKeys.matches(name));
       selection.setFound(found);
       for (const { name } of selected) if (!lockKeys.matches(name)) view.vanish(name);
-      watch.setFound(selection.foundToWatch);
+      followers?.selectionChanged();
       if (sweep.sampler.state().status === 'ok') sweep.sampler.sampleSoon();
     },
     start: () => {
@@ -207,7 +179,6 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     },
     stop: async () => {
       unused.stop();
-      deposed?.close();
       await Promise.all(running.map((source) => source?.stop()));
     },
     close: () => {

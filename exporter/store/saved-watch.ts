@@ -1,23 +1,14 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { Clock } from '../../contract/clock.js';
 import { writeRedisAddress } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
-import type { Findings } from '../findings/findings.js';
-import { savedDiscoverySchema } from '../inference/discovery/saved-discovery.js';
-import type { StoreDiscovery } from '../inference/discovery/store-discovery.js';
-import { type LargeValues, savedLargeValueSchema } from '../inference/trace/large-values.js';
-import type { StoreMetrics } from '../metrics/recorder.js';
+import type { SavedWatchPort } from '../findings/state-file.js';
 import { COUNT_NAMES } from '../model/counts.js';
 import { RECENT_MS } from '../model/figures.js';
-import { type SavedHold, savedHoldSchema, saveHold } from '../sources/keys/saved-hold.js';
-import type { RedisSources } from '../sources/redis-sources.js';
-import type { CountHistory } from './records/count-history.js';
-import type { Coverage } from './records/coverage.js';
+import { type SavedHold, savedHoldSchema } from '../sources/keys/saved-hold.js';
+import type { Inference } from './inference-port.js';
+import type { StoreState } from './state.js';
 import { savedHabitsSchema } from './uses/resource-habits.js';
-
-/** Maximum number of open holds in the state file, which is rewritten every few seconds. The oldest holds are kept. */
-const MAX_HOLDS = 2000;
 
 const count = z.number().finite().min(0);
 const resourceSchema = z.object({
@@ -35,40 +26,62 @@ const resourceSchema = z.object({
 const savedWatchSchema = z.object({
   /** Digest of the Redis address and database, so that the state of another Redis is not restored. */
   redis: z.string(),
-  finds: savedDiscoverySchema.optional(),
   resources: z.array(resourceSchema),
   holds: z.array(savedHoldSchema),
   omittedHolds: count,
-  largeValue: savedLargeValueSchema.optional(),
+  // The inference checks these two.
+  finds: z.unknown().optional(),
+  largeValue: z.unknown().optional(),
 });
-type SavedWatch = z.infer<typeof savedWatchSchema>;
+type Content = z.infer<typeof savedWatchSchema>;
 
-interface Store {
-  readonly settings: Settings;
-  readonly sampling: RedisSources | undefined;
-  readonly coverage: Coverage;
-  readonly history: CountHistory;
-  readonly discovery: StoreDiscovery;
-  readonly findings: Findings;
-  readonly largeValues: LargeValues;
+/** The state that the exporter needs to continue after a restart: how each resource is used, and the inference's part. */
+export class SavedWatch implements SavedWatchPort {
+  readonly #state: StoreState;
+  /** A run without the inference passes this on to the next run, because it protects Redis from the trace. */
+  #largeValue: unknown;
+
+  constructor(state: StoreState) {
+    this.#state = state;
+  }
+
+  save(): Content {
+    const state = this.#state;
+    return {
+      redis: redisOf(state.settings),
+      resources: saveResources(state),
+      holds: [],
+      omittedHolds: 0,
+      largeValue: this.#largeValue,
+      ...state.inference?.save(),
+    };
+  }
+
+  /**
+   * Call it before the store starts. Returns false if the content is damaged.
+   * @param isStillWatched the exporter that saved the state still runs and monitors its open holds, so they are skipped
+   */
+  restore(content: unknown, { isStillWatched }: { readonly isStillWatched: boolean }): boolean {
+    const state = this.#state;
+    const { data: saved } = savedWatchSchema.safeParse(content);
+    if (saved?.redis !== redisOf(state.settings)) return saved !== undefined;
+    restoreResources(state, saved);
+    if (state.inference?.restore(saved) === false) return false;
+    this.#largeValue = saved.largeValue;
+    if (!isStillWatched) restoreHolds(state, saved);
+    return true;
+  }
+
+  /** Gives an inference that a reload has added what earlier runs saved for it. */
+  handOver(inference: Inference): void {
+    inference.restore({ largeValue: this.#largeValue });
+  }
 }
 
-interface SavingContext {
-  readonly clock: Clock;
-  readonly metrics: Pick<StoreMetrics, 'count'>;
-}
-
-/**
- * Collects the state that the exporter needs to continue after a restart: discovered locks, statistics of each
- * resource, and open holds. Open holds contain key names, so they are saved only with `--reveal-keys`.
- */
-export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
-  const { settings, sampling, coverage, history, discovery } = store;
-  const open = settings.revealKeys ? [...(sampling?.watch.openHolds() ?? [])] : [];
-  const oldest = open.sort((a, b) => a.key.heldSince.monoMs - b.key.heldSince.monoMs).slice(0, MAX_HOLDS);
+function saveResources({ settings, coverage, history, inference, clock }: StoreState): Content['resources'] {
   const risen = history.lastRisen();
   const wallOf = (monoMs: number) => Math.floor((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
-  const resources = [...coverage.all].flatMap(([resource, record]) => {
+  return [...coverage.all].flatMap(([resource, record]) => {
     const { library, leaseMs, isMarked, habits, earlierCounts, sources } = record;
     const ends = {
       ...record.ends,
@@ -79,53 +92,29 @@ export function saveWatch(store: Store, { clock }: SavingContext): SavedWatch {
       ...Object.entries(earlierCounts).filter(([, atMs]) => clock.wallMs() - atMs < RECENT_MS),
       ...(risen.get(resource) ?? []).map(([name, monoMs]) => [name, wallOf(monoMs)] as const),
     ]);
-    const isListed = settings.policies.has(resource) || discovery.policies.has(resource);
+    const isListed = settings.policies.has(resource) || inference?.discovery.policies.has(resource);
     // Save a configured or discovered resource even if none of its locks was seen since the start, so that a rarely
     // used one keeps its history across several restarts.
     const isKept = isListed || sources !== undefined || Object.keys(counts).length > 0;
     return isKept ? [{ resource, library, leaseMs, isMarked, ends, habits: habits.save(), counts }] : [];
   });
-  return {
-    redis: redisOf(settings),
-    finds: discovery.save(),
-    resources,
-    holds: oldest.flatMap((hold) => saveHold(hold, clock) ?? []),
-    omittedHolds: open.length - oldest.length,
-    largeValue: store.largeValues.saved,
-  };
 }
 
-/**
- * Restores the state of {@link saveWatch}. Call it before the store starts. Returns false if the content is damaged.
- * @param isStillWatched the exporter that saved the state still runs and monitors its open holds, so they are skipped
- */
-export function restoreWatch(
-  store: Store,
-  content: unknown,
-  { clock, metrics, isStillWatched }: SavingContext & { readonly isStillWatched: boolean },
-): boolean {
-  const { data: saved } = savedWatchSchema.safeParse(content);
-  if (saved?.redis !== redisOf(store.settings)) return saved !== undefined;
-  const { coverage, discovery, sampling } = store;
+function restoreResources({ coverage }: StoreState, saved: Content): void {
   for (const { resource, ends, habits, counts, ...facts } of saved.resources) {
     const record = Object.assign(coverage.of(resource), facts, { earlierCounts: counts });
     Object.assign(record.ends, { released: ends.released, expired: ends.expired });
     if (habits) record.habits.restore(habits);
     else record.habits.inherit(ends);
   }
-  store.largeValues.saved ??= saved.largeValue;
-  if (saved.finds) discovery.restore(saved.finds);
-  for (const { name, example } of discovery.view()?.resources ?? []) {
-    const record = coverage.of(name);
-    record.key = example;
-    record.traced();
-  }
-  if (isStillWatched) return true;
+}
+
+function restoreHolds({ clock, metrics, findings, sampling }: StoreState, saved: Content): void {
   metrics.count('exporter_ledger_evicted_total', saved.omittedHolds, 'interrupted');
   const isFresh = ({ heardAtMs }: SavedHold) => clock.wallMs() - heardAtMs < RECENT_MS;
   // Skip holds that already have a finding, and so have ended. After a crash they can still be saved as open, because
   // the saved holds may be older than the saved findings.
-  const ended = new Set(store.findings.shown().map(({ holder, hold }) => `${holder.owner} ${hold?.sinceUs}`));
+  const ended = new Set(findings.shown().map(({ holder, hold }) => `${holder.owner} ${hold?.sinceUs}`));
   const holds = saved.holds.filter(
     (hold) => isFresh(hold) && !ended.has(`${hold.owner} ${hold.since.serverUs}`),
   );
@@ -133,7 +122,6 @@ export function restoreWatch(
     holds.filter(({ key }) => sampling.selects(key)),
     clock,
   );
-  return true;
 }
 
 function redisOf({ redisUrl }: Settings): string {

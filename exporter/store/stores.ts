@@ -1,23 +1,35 @@
 import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { serverKey } from '../config/redis-url.js';
-import { policiesOf, type Settings, sampledBy } from '../config/settings.js';
-import { DiscoveryManager } from '../inference/discovery/discovery-manager.js';
-import { storeOfDatabase } from '../inference/discovery/settings-text.js';
+import { needsInference, policiesOf, type Settings, sampledBy, storeOfDatabase } from '../config/settings.js';
 import type { Metrics } from '../metrics/metrics.js';
-import { asPart, type OnInternalError } from '../model/internal-errors.js';
+import type { OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
-import type { StorePort } from '../sources/client/ingest.js';
+import type { ReportPort, StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
+import { freedByPerson } from './events/freed-by-person.js';
+import type { RedisEvents } from './events/redis-events.js';
+import type { Inference } from './inference-port.js';
 import { MemoryLimits, Quota } from './limits.js';
+import type { StoreState } from './state.js';
 import { Store } from './store.js';
 
 /** Lock clients can add stores for the databases below this, which are those of a Redis with its default settings. */
 const DATABASES = 16;
 
+/** The inference of the whole process. */
+export interface InferencePlugin {
+  /** @param onDiscoveryReport called after each search for locks, which may have found another database */
+  attach(state: StoreState, events: RedisEvents, onDiscoveryReport: () => void): Inference;
+  /** Searches for locks on the servers of these stores, and on no others. Never rejects. */
+  setStores(all: readonly Store[], added: readonly Store[]): Promise<void>;
+}
+
 interface StoresContext extends Surroundings {
+  /** Called at most once, when the settings first need it. */
+  readonly loadInference: () => Promise<InferencePlugin>;
   readonly metrics: Metrics;
   readonly onInternalError: OnInternalError;
 }
@@ -27,9 +39,9 @@ export class Stores {
   readonly #context: StoresContext;
   readonly #memory = new MemoryLimits();
   readonly #reports = new ClientReports();
-  readonly #servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
+  readonly #servers = new SharedServers(new Quota());
   readonly #byName = new Map<string, Store>();
-  readonly #discovery: DiscoveryManager;
+  #inference: InferencePlugin | undefined;
   /** Settings of the stores that the user configured. */
   #given: readonly Settings[] = [];
   /** Databases that lock clients have named, each with the batches that came before its store was open. */
@@ -39,13 +51,18 @@ export class Stores {
 
   constructor(context: StoresContext) {
     this.#context = context;
-    this.#discovery = new DiscoveryManager(asPart('discovery', context));
   }
 
   /** The running stores, as a live map. */
   get byName(): ReadonlyMap<string, Store> {
     return this.#byName;
   }
+
+  /** Where the batches of lock clients go, by the name of their store. */
+  readonly clientPorts = {
+    get: (name: string): ReportPort | undefined => this.#byName.get(name)?.clientEvents,
+    keys: () => this.#byName.keys(),
+  };
 
   all(): Store[] {
     return [...this.#byName.values()];
@@ -62,6 +79,7 @@ export class Stores {
    */
   apply(list: readonly Settings[]): Promise<void> {
     return this.#enqueue(async () => {
+      if (list.some(needsInference)) this.#inference ??= await this.#context.loadInference();
       this.#given = list;
       // If only one store is configured, reconfigure it first, because its settings decide which discovered databases
       // need a store. If it is new, it knows those databases only after reading its state file, so `#addFoundStores`
@@ -87,7 +105,7 @@ export class Stores {
     const open = this.all().find(
       ({ settings: { redisUrl } }) => redisUrl.db === db && serverKey(redisUrl) === server,
     );
-    if (open) return { store: open.settings.store, port: open };
+    if (open) return { store: open.settings.store, port: open.clientEvents };
     const [first] = this.#given;
     const mayAdd =
       first?.isDatabaseNamed === false &&
@@ -98,7 +116,7 @@ export class Stores {
     const port = this.#ofClients.get(db) ?? new WaitingPort();
     if (port.isFull) return undefined;
     this.#ofClients.set(db, port);
-    void this.#enqueue(() => this.#addFoundStores()).catch(this.#context.onInternalError);
+    this.#addFoundStoresSoon();
     return { store: storeOfDatabase(db), port };
   }
 
@@ -108,20 +126,27 @@ export class Stores {
     return done;
   }
 
+  /** The settings for further databases. The user's rules and policies apply there too. */
   #foundStores(): Settings[] {
-    const [home] = this.#given;
-    const discovery = home && !home.isDatabaseNamed ? this.#byName.get(home.store)?.discovery : undefined;
-    if (discovery === undefined) return [];
-    return [...new Set([...discovery.databases, ...this.#ofClients.keys()])]
-      .map((db) => discovery.settingsFor(db))
-      .filter(({ store }) => store !== home?.store);
+    const home = this.#byName.get(this.#given[0]?.store ?? '');
+    if (home === undefined || this.#given[0]?.isDatabaseNamed) return [];
+    const { settings, inference } = home.state;
+    return [...new Set([...(inference?.discovery.databases ?? []), ...this.#ofClients.keys()])]
+      .map((db) => ({
+        ...settings,
+        store: storeOfDatabase(db),
+        redisUrl: { ...settings.redisUrl, db },
+        isDatabaseNamed: true,
+      }))
+      .filter(({ store }) => store !== settings.store);
+  }
+
+  #addFoundStoresSoon(): void {
+    void this.#enqueue(() => this.#addFoundStores()).catch(this.#context.onInternalError);
   }
 
   async #addFoundStores(): Promise<void> {
     const found = this.#foundStores();
-    const home = this.#byName.get(this.#given[0]?.store ?? '');
-    const idle = found.filter(({ store }) => this.#byName.get(store)?.discovery.isIdle);
-    if (home) home.discovery.idleDatabases = idle.map(({ redisUrl }) => redisUrl.db);
     const added = found.filter(({ store }) => !this.#byName.has(store));
     if (added.length === 0 || !this.#isDiscovering) return;
     for (const { store, redisUrl } of added)
@@ -139,7 +164,7 @@ export class Stores {
     for (const store of await Promise.all(added)) {
       this.#byName.set(store.settings.store, store);
       store.start();
-      this.#ofClients.get(store.settings.redisUrl.db)?.passTo(store);
+      this.#ofClients.get(store.settings.redisUrl.db)?.passTo(store.clientEvents);
     }
     const removed = [...this.#byName].filter(([name]) => !names.has(name));
     for (const [name] of removed) {
@@ -147,14 +172,17 @@ export class Stores {
       metrics.removeStore(name);
     }
     await Promise.all([...kept, ...removed.map(([, store]) => store.close())]);
-    await this.#discovery.apply(this.all());
+    await this.#inference?.setStores(
+      this.all(),
+      this.all().filter((store) => this.isAdded(store)),
+    );
     if (!keepsSettings) metrics.settingsApplied(list.map(sampledBy));
   }
 
   /** Stops all discovery loops. Never rejects. */
   async stopDiscovery(): Promise<void> {
     this.#isDiscovering = false;
-    await this.#enqueue(() => this.#discovery.apply([]));
+    await this.#enqueue(async () => await this.#inference?.setStores([], []));
   }
 
   /**
@@ -162,7 +190,7 @@ export class Stores {
    * client reports to this exporter.
    */
   freedByPerson(owner: string, stores: readonly Store[]): boolean {
-    const [freed] = stores.flatMap((store) => store.freedByPerson(owner) ?? []);
+    const [freed] = stores.flatMap((store) => freedByPerson(store.state, owner) ?? []);
     this.#context.log.info('a person freed a lock', { lock: freed?.lock, resource: freed?.resource, owner });
     return freed !== undefined;
   }
@@ -173,8 +201,8 @@ export class Stores {
       ...context,
       memory: this.#memory,
       reports: this.#reports,
-      onDiscoveryReport: () =>
-        void this.#enqueue(() => this.#addFoundStores()).catch(context.onInternalError),
+      attachInference: (state, events) =>
+        this.#inference?.attach(state, events, () => this.#addFoundStoresSoon()),
       metrics: context.metrics.addStore(settings.store, policiesOf(settings)),
       connect: (current, ports) => connectSources(current, { ...context, ...ports, servers: this.#servers }),
     });

@@ -53,3 +53,14 @@ export function shellWord(text: string): string {
 export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** A size for a message, such as `1.5 MB`. */
+export function sizeText(bytes: number): string {
+  if (bytes < 1000) return `${Math.max(0, Math.round(bytes))} bytes`;
+  return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / 1e6).toFixed(1))} MB`;
+}
+
+/** A share of CPU time for a message, such as `3.7% of a core`. */
+export function coreText(share: number): string {
+  return `${Number(Math.max(0.1, share * 100).toFixed(share < 0.1 ? 1 : 0))}% of a core`;
+}

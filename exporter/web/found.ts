@@ -1,10 +1,7 @@
 import type { Answers } from '../http/answers.js';
 import { RequestRefused } from '../http/refusals.js';
-import type { LockCandidate } from '../inference/discovery/candidate.js';
-import type { DiscoveredResource } from '../inference/discovery/discovered-locks.js';
-import { keysText } from '../inference/discovery/settings-text.js';
-import type { DiscoveryView } from '../inference/discovery/store-discovery.js';
 import { sumBy } from '../model/basics.js';
+import type { DiscoveryView, FoundResource } from '../store/answers/discovery-view.js';
 import { plainText } from '../text/plain.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { amount, header, placeLink, type View, withCode } from './parts.js';
@@ -19,8 +16,7 @@ const MAX_GUESSES = 20;
 /** The page of the locks that `--discover` has found, its guesses, and the link to them as a settings file. */
 export function foundPage(answers: Pick<Answers, 'discoveries'>): string {
   const all = answers.discoveries();
-  const sections = [...all].flatMap(([store, discovery]) => {
-    const found = discovery.view();
+  const sections = [...all].flatMap(([store, found]) => {
     if (!found?.hasScanned) return [];
     const link = `${SETTINGS_PATH}?${new URLSearchParams({ store })}`;
     return html`<section><h2>${amount(found.resources.length, found.listed > 0 ? 'further resource' : 'resource')}${all.size > 1 && ` in store ${store}`}</h2>
@@ -30,7 +26,7 @@ ${found.otherDatabases.map(otherDatabase)}
 ${found.guesses.length > 0 && guessesTable(found.guesses)}
 <p class="note">The exporter keeps looking. <a href="${link}">This settings file</a> lists all locks that it knows; <code>--config locks.yml</code> or <code>--state-dir</code> keeps them across a restart.</p></section>`;
   });
-  const searches = [...all.values()].some((discovery) => discovery.view() !== undefined);
+  const searches = [...all.values()].some((found) => found !== undefined);
   const nothing = searches
     ? 'The search has just begun.'
     : withCode('This exporter searches for locks only with --discover.');
@@ -41,7 +37,7 @@ ${found.guesses.length > 0 && guessesTable(found.guesses)}
 
 /** The link to that page, with the number of guesses; undefined without `--discover`. */
 export function foundLink(answers: Pick<Answers, 'discoveries'>, { store }: View): Part {
-  const views = [...answers.discoveries().values()].flatMap((discovery) => discovery.view() ?? []);
+  const views = [...answers.discoveries().values()].flatMap((found) => found ?? []);
   const guesses = sumBy(views, ({ guesses }) => guesses.length);
   const link = store === undefined ? FOUND_PATH : `${FOUND_PATH}?${new URLSearchParams({ store })}`;
   return (
@@ -86,10 +82,10 @@ function otherDatabase({ db, resources }: DiscoveryView['otherDatabases'][number
 The settings file adds it as a store.</p>`;
 }
 
-function guessesTable(guesses: readonly LockCandidate[]): Html {
+function guessesTable(guesses: DiscoveryView['guesses']): Html {
   const rows = table(guesses.slice(0, MAX_GUESSES), [
     { title: 'Pattern', kind: 'wide', cell: (guess) => patterns({ locks: [guess] }) },
-    { title: 'Seen', cell: (guess) => keysText([guess]) },
+    { title: 'Seen', cell: ({ seen }) => seen },
     { title: 'Doubt', cell: ({ reason }) => plainText(reason) },
   ]);
   return html`<h2>Guesses <small>${amount(guesses.length, 'pattern')} that may be locks, and ${guesses.length === 1 ? 'is' : 'are'} not monitored</small></h2>
@@ -97,7 +93,7 @@ ${rows}
 <p class="note">If one is a lock, select it with <code>--key-pattern</code>. <code>--ignore</code> hides one that is not.</p>`;
 }
 
-function patterns({ locks }: Pick<DiscoveredResource, 'locks'>): Html {
+function patterns({ locks }: Pick<FoundResource, 'locks'>): Html {
   const shapes = [...new Set(locks.map(({ family }) => family.shape))];
   const shown = shapes
     .slice(0, MAX_PATTERNS)
@@ -105,7 +101,7 @@ function patterns({ locks }: Pick<DiscoveredResource, 'locks'>): Html {
   return html`${shown}${shapes.length > MAX_PATTERNS && ` and ${shapes.length - MAX_PATTERNS} more`}`;
 }
 
-function libraryText({ locks, isOfLibrary }: DiscoveredResource): Part {
+function libraryText({ locks, isOfLibrary }: FoundResource): Part {
   const titles = [...new Set(locks.map(({ library }) => library?.title ?? 'not known'))];
   const isGuess = !isOfLibrary && locks.every(({ library }) => library !== undefined);
   return html`${titles.join(', ')}${isGuess && html`<small>guessed from its values</small>`}`;

@@ -1,7 +1,7 @@
-import { MAX_CPU } from '../inference/trace/auto-mode.js';
-import { coreText, sizeText } from '../inference/trace/stopped.js';
 import { groupBy } from '../model/basics.js';
+import { MAX_CPU } from '../model/source-states.js';
 import type { StoreStatus } from '../store/answers/status.js';
+import { coreText, sizeText } from '../text/plain.js';
 import { type Html, html } from './html.js';
 
 const NAMED_STORES = 5;

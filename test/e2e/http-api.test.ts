@@ -134,7 +134,7 @@ describe('the fields of the JSON pages', () => {
         owner: `${n}`.repeat(16),
         keyBase64: key.toString('base64'),
       });
-      store.applyEvents([grant], BATCH);
+      store.clientEvents.applyEvents([grant], BATCH);
     }
     await clock.advance(60_000);
     expectFields(answers.hot(2).locks as unknown as Json[], HOT_LOCK_FIELDS);

@@ -1,11 +1,12 @@
 // A score is only worth something if a wrong exporter gets a worse one.
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ConnectionWatch } from '../../exporter/inference/connections/connection-watch.js';
 import * as discovery from '../../exporter/inference/discovery/judge.js';
 import { LiveRuns } from '../../exporter/inference/holds/live-runs.js';
+import { TracedEnds } from '../../exporter/inference/holds/traced-ends.js';
 import { NodeTracing } from '../../exporter/inference/trace/node-tracing.js';
 import * as troubles from '../../exporter/store/troubles/troubles.js';
-import { UnreleasedHolds } from '../../exporter/store/unreleased/unreleased-holds.js';
 import { requireBinary } from '../support/require-binary.js';
 import { alertsOf, STARTER_RULES } from './alerts.js';
 import { MINUTE } from './clock.js';
@@ -33,7 +34,7 @@ function rulesWith(right: string, wrong: string): string {
 
 describe('the score gets worse if', () => {
   it('a holder that comes back with its token is ignored', async () => {
-    vi.spyOn(UnreleasedHolds.prototype, 'traced').mockImplementation(() => {});
+    vi.spyOn(TracedEnds.prototype, 'apply').mockImplementation(() => {});
     expect(await newFailures('cache-evicts-control')).toEqual(
       expect.arrayContaining(['missed loss', 'false Yes']),
     );

@@ -1,6 +1,7 @@
 import { systemClock } from '../../contract/clock.js';
-import type { TracePort, TraceState } from '../../exporter/inference/trace/events.js';
+import type { TracePort } from '../../exporter/inference/trace/events.js';
 import { LargeValues } from '../../exporter/inference/trace/large-values.js';
+import type { TraceState } from '../../exporter/model/source-states.js';
 import type { TracedEvent } from '../../exporter/model/traced-events.js';
 
 /** A store's side of tracing that keeps all it receives. Expiries of the resource `cron` are by design, and those of `throttle` seem so. */

@@ -2,13 +2,14 @@ import type { Clock, Timer } from '../../../contract/clock.js';
 import { groupBy } from '../../model/basics.js';
 import type { ConnectionEvidence, TimeSpan } from '../../model/events.js';
 import type { Log } from '../../model/log.js';
+import { MAX_CLIENTS } from '../../redis/client-list.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { COMMANDS } from '../../redis/rights.js';
+import { OTHER_EXPORTERS, type OtherExporters, TWIN } from '../../sources/other-exporters.js';
 import type { Connection, ConnectionLog } from './connection-log.js';
-import { type ConnectionsState, MAX_CLIENTS, NodeConnections, type TimingNeed } from './node-connections.js';
-import { OTHER_EXPORTERS, type OtherExporters, TWIN } from './other-exporters.js';
+import { type ConnectionsState, NodeConnections, type TimingNeed } from './node-connections.js';
 
 export interface ConnectionWatchOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;

@@ -1,13 +1,13 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
-import { parseClientList } from '../../redis/client-list.js';
+import { MAX_CLIENTS, parseClientList } from '../../redis/client-list.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isTransient, redisReasonOf } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
 import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
+import { findOtherExporters, type OtherExporters } from '../../sources/other-exporters.js';
 import { msToMultiple } from '../../sources/schedule.js';
 import { ConnectionLog } from './connection-log.js';
-import { findOtherExporters, type OtherExporters } from './other-exporters.js';
 
 /**
  * Whether the exporter can track the server's client connections:
@@ -45,8 +45,6 @@ export interface NodeConnectionsOptions {
   readonly onInternalError: (error: unknown) => void;
 }
 
-/** CLIENT LIST is not sent above this number of clients, because it would block Redis for several milliseconds. */
-export const MAX_CLIENTS = 2000;
 /**
  * Interval for polling the connection counters in INFO. If a connection opens and closes between two polls, it may have
  * been the holder of any lock taken between them. So polling is faster after such a connection was seen. `coarse` applies

@@ -13,6 +13,7 @@ import {
 import { lockMatcher, matcherOf } from '../../libraries/patterns.js';
 import { groupBy } from '../../model/basics.js';
 import { isJavaString } from '../../model/serialized.js';
+import type { UnselectedLocks } from '../../store/records/coverage.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
 import { areNearlyAllReleased, isDeletedLikeData, isSureLock, mayBeMeantToExpire } from './confirmation.js';
 import { evictedResources, redundantLocks, resourcesOf, unusedLocks } from './eviction.js';
@@ -65,15 +66,6 @@ export interface DiscoveredResource extends Resource {
   readonly example: string;
   /** Monotonic time at which a key pattern was last added for this resource. */
   readonly selectedMs: number;
-}
-
-/** Keys that are certainly locks, but are not monitored because no key pattern can select them. */
-export interface UnselectedLocks {
-  /** The resource name that these locks would have. */
-  readonly name: string;
-  readonly why: string;
-  /** Losing one would page if the keys were monitored, because they are proven to be locks or named like locks. */
-  readonly mayPage: boolean;
 }
 
 /** The exporter's record of each monitored resource, by name. Lists only the fields that discovery reads. */

@@ -2,15 +2,13 @@ import { serverKey } from '../../config/redis-url.js';
 import { discovers, type Settings } from '../../config/settings.js';
 import { groupBy } from '../../model/basics.js';
 import { createLog } from '../../model/log.js';
-import { accessKey } from '../../sources/shared-servers.js';
-import type { Tracing } from '../trace/events.js';
+import type { StoreInference } from '../store-inference.js';
+import { accessKey } from '../watch/shared-streams.js';
 import { DiscoveryLoop, type DiscoveryLoopContext, type ScanReport } from './discovery-loop.js';
-import type { StoreDiscovery } from './store-discovery.js';
 
 interface Member {
-  readonly settings: Settings;
-  readonly discovery: StoreDiscovery;
-  readonly sampling?: { readonly tracing: Pick<Tracing, 'state'> } | undefined;
+  readonly state: { readonly settings: Settings };
+  readonly inference: StoreInference | undefined;
 }
 
 /**
@@ -35,16 +33,23 @@ export class DiscoveryManager {
     const wanted = this.#discoveringStores();
     const ended = [...this.#running].filter(([key]) => !wanted.has(key));
     for (const [key] of ended) this.#running.delete(key);
-    for (const [key, [{ settings }]] of wanted)
+    for (const [
+      key,
+      [
+        {
+          state: { settings },
+        },
+      ],
+    ] of wanted)
       if (!this.#running.has(key)) this.#running.set(key, this.#start(key, settings));
     await Promise.all(ended.map(([, loop]) => loop.stop()));
   }
 
   #discoveringStores() {
-    const discoveringStores = this.#members.filter(({ settings }) => discovers(settings));
+    const discoveringStores = this.#members.filter(({ state: { settings } }) => discovers(settings));
     return groupBy(
       discoveringStores,
-      ({ settings }) => `${serverKey(settings.redisUrl)} ${accessKey(settings)}`,
+      ({ state: { settings } }) => `${serverKey(settings.redisUrl)} ${accessKey(settings)}`,
     );
   }
 
@@ -55,20 +60,22 @@ export class DiscoveryManager {
   #start(key: string, settings: Settings): DiscoveryLoop {
     const server = serverKey(settings.redisUrl);
     const onReport = (report: ScanReport) => {
-      const urls = this.#members.map((member) => member.settings.redisUrl);
+      const urls = this.#members.map((member) => member.state.settings.redisUrl);
       const hasStore = (db: number) => urls.some((url) => url.db === db && serverKey(url) === server);
-      for (const [at, { discovery }] of (this.#discoveringStores().get(key) ?? []).entries())
-        discovery.apply(report, (db) => at === 0 && !hasStore(db));
+      for (const [at, { inference }] of (this.#discoveringStores().get(key) ?? []).entries())
+        inference?.discovery.apply(report, (db) => at === 0 && !hasStore(db));
     };
     const traced = () =>
       this.#members.filter(
         (one) =>
-          one.sampling?.tracing.state().mode === 'always' && serverKey(one.settings.redisUrl) === server,
+          one.inference?.sources?.tracing.state().mode === 'always' &&
+          serverKey(one.state.settings.redisUrl) === server,
       );
     const traceOf = (db: number) =>
-      traced().find((one) => one.settings.redisUrl.db === db && discovers(one.settings))?.discovery.traced;
+      traced().find((one) => one.state.settings.redisUrl.db === db && discovers(one.state.settings))
+        ?.inference?.discovery.traced;
     const traceBudget = () => {
-      const budgets = traced().map((one) => one.settings.traceBudgetBytesPerS);
+      const budgets = traced().map((one) => one.state.settings.traceBudgetBytesPerS);
       return budgets.length > 0 ? Math.min(...budgets) : undefined;
     };
     return new DiscoveryLoop(settings, this.#context, { onReport, traceBudget, traceOf });

@@ -5,6 +5,7 @@ import { OPTIONS } from '../../config/options.js';
 import { writeResources } from '../../config/policy.js';
 import { writeRedisAddress, writeRedisTarget } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
+import { storeOfDatabase } from '../../config/settings.js';
 import { CAUSES } from '../../findings/causes.js';
 import { type LateHolderSigns, lateHolderSigns } from '../../libraries/late-holder.js';
 import { selectedPatterns } from '../../libraries/selection.js';
@@ -163,11 +164,6 @@ function evictionLines({ evictionPolicy }: Discovery): string[] {
     `Warning: with maxmemory-policy ${evictionPolicy}, Redis evicts held locks when its memory is full.`,
     CAUSES.eviction.fix,
   ];
-}
-
-/** The store name for a database in which discovery found locks, other than the database in the Redis URL. */
-export function storeOfDatabase(db: number): string {
-  return `db${db}`;
 }
 
 function databasesText(numbers: readonly number[]): string {

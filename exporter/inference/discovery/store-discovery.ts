@@ -5,14 +5,15 @@ import { discovers, type Settings } from '../../config/settings.js';
 import { type FoundSelection, NOTHING_FOUND } from '../../libraries/live-selection.js';
 import { type Log, MESSAGES } from '../../model/log.js';
 import { DISCOVER_RIGHTS } from '../../redis/rights.js';
+import type { DiscoveryView } from '../../store/answers/discovery-view.js';
+import type { Discovery, FoundStanding } from '../../store/inference-port.js';
+import type { UnselectedLocks } from '../../store/records/coverage.js';
 import type { KeyUses } from '../trace/events.js';
-import type { LockCandidate } from './candidate.js';
 import { mayBeMeantToExpire } from './confirmation.js';
 import {
   DiscoveredLocks,
   type DiscoveredLocksContext,
   type DiscoveredResource,
-  type UnselectedLocks,
   type WatchedResources,
 } from './discovered-locks.js';
 import type { ScanReport } from './discovery-loop.js';
@@ -20,7 +21,7 @@ import type { Gap } from './keyspace-scan.js';
 import type { TraceKnowledge } from './novelty.js';
 import type { SavedDiscovery } from './saved-discovery.js';
 import type { KeyFamily } from './seen-keys.js';
-import { settingsText, storeOfDatabase } from './settings-text.js';
+import { keysText, settingsText } from './settings-text.js';
 import { TracedShapes } from './traced-shapes.js';
 
 /** Warnings for the reasons why discovery may miss locks, limited to those that last until the user acts. */
@@ -44,22 +45,6 @@ interface Problem {
   readonly advice: string;
 }
 
-/** The result of `--discover`, as shown to users. */
-export interface DiscoveryView {
-  /** False until discovery has evaluated its first sample of keys. */
-  readonly hasScanned: boolean;
-  /** Number of resources in the user's own settings. */
-  readonly listed: number;
-  readonly resources: readonly (DiscoveredResource & { readonly policy: ResourcePolicy })[];
-  readonly guesses: readonly LockCandidate[];
-  /** Locks found in databases that this exporter does not monitor. */
-  readonly otherDatabases: readonly {
-    readonly db: number;
-    readonly resources: readonly DiscoveredResource[];
-  }[];
-  readonly problems: readonly Problem[];
-}
-
 interface StoreDiscoveryContext extends Omit<DiscoveredLocksContext, 'watched'> {
   readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
   readonly log: Log;
@@ -78,11 +63,11 @@ interface StoreDiscoveryContext extends Omit<DiscoveredLocksContext, 'watched'> 
 }
 
 /** Applies discovery's scan results to one store (monitored database), and logs newly found resources and problems. */
-export class StoreDiscovery {
+export class StoreDiscovery implements Discovery {
   /** Policies of the discovered resources, by name. */
   policies: ReadonlyMap<string, ResourcePolicy> = new Map();
-  /** Entries of {@link databases} that no longer have discovered locks. After a restart they are not monitored. */
-  idleDatabases: readonly number[] = [];
+  /** Those of the stores that were added for further databases. */
+  added: readonly StoreDiscovery[] = [];
   readonly #context: StoreDiscoveryContext;
   readonly #others = new Map<number, DiscoveredLocks>();
   readonly #logged = new Set<string>();
@@ -138,10 +123,13 @@ export class StoreDiscovery {
     };
   }
 
-  /** Whether the resource is a discovered mutex that is not yet confirmed as a lock. */
-  isUnconfirmed(resource: string): boolean {
+  standingOf(resource: string): FoundStanding {
     const found = this.unlisted(resource);
-    return found?.kind === 'mutex' && !found.isConfirmed;
+    return {
+      isUnconfirmed: found?.kind === 'mutex' && !found.isConfirmed,
+      mayBeData: found?.mayBeData === true,
+      wasMutex: this.#context.clock.monoMs() < (found?.mutexUntilMs ?? -Infinity),
+    };
   }
 
   /** A discovered resource for which the settings have no policy. */
@@ -149,11 +137,7 @@ export class StoreDiscovery {
     return this.policies.has(resource) ? this.#discovered.resources.get(resource) : undefined;
   }
 
-  /**
-   * Whether the resource's keys have expired so often that the user must say whether the application intends that.
-   * @param isByDefault the key is monitored by default, not because a setting of the user selects or names it
-   */
-  isKindInQuestion(resource: string, isByDefault: boolean): boolean {
+  isKindInQuestion(resource: string, { isByDefault }: { readonly isByDefault: boolean }): boolean {
     const { coverage } = this.#context;
     const record = coverage.all.get(resource);
     const policy = this.policies.get(resource);
@@ -162,11 +146,6 @@ export class StoreDiscovery {
       ? policy.kind === 'unknown'
       : isByDefault && !record.isMarked && record.ends.released === 0;
     return isKindUnknown && mayBeMeantToExpire(record.ends);
-  }
-
-  wasMutex(resource: string): boolean {
-    const untilMs = this.#discovered.resources.get(resource)?.mutexUntilMs ?? -Infinity;
-    return this.policies.has(resource) && this.#context.clock.monoMs() < untilMs;
   }
 
   /**
@@ -238,9 +217,11 @@ export class StoreDiscovery {
     const { clock } = this.#context;
     const wallOf = (monoMs: number) => Math.round((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
     if (!discovers(this.#settings)) return undefined;
+    // A database that no longer has locks is not monitored after a restart.
+    const idle = this.added.filter(({ isIdle }) => isIdle).map((one) => one.#settings.redisUrl.db);
     return {
       ...this.#discovered.save(this.#settings, wallOf),
-      databases: this.databases.filter((db) => !this.idleDatabases.includes(db)),
+      databases: this.databases.filter((db) => !idle.includes(db)),
     };
   }
 
@@ -268,20 +249,16 @@ export class StoreDiscovery {
         const policy = this.policies.get(resource.name);
         return policy ? [{ ...resource, policy }] : [];
       }),
-      guesses: this.#discovered.guesses,
+      guesses: this.#discovered.guesses.map((guess) => ({ ...guess, seen: keysText([guess]) })),
       otherDatabases,
       problems: (this.#report?.gaps ?? []).flatMap((gap) => BLIND_SPOTS[gap] ?? []),
     };
   }
 
-  /**
-   * The keys that the user selected plus the discovered locks, as a file for `--config`.
-   * @param added the `StoreDiscovery` of each store that the exporter added for one of {@link databases}
-   */
-  settingsText(added: readonly StoreDiscovery[] = []): string {
+  settingsText(): string {
     const settings = this.#settings;
     const databases = [
-      ...[this, ...added].map((one) => ({
+      ...[this, ...this.added].map((one) => ({
         db: one.#settings.redisUrl.db,
         plan: one.#discovered.plan(one.#settings),
       })),
@@ -294,17 +271,6 @@ export class StoreDiscovery {
     const discovered = this.#others.get(db) ?? new DiscoveredLocks();
     this.#others.set(db, discovered);
     return discovered;
-  }
-
-  /** Settings for monitoring another database in which locks were found. The user's rules and policies apply there. */
-  settingsFor(db: number): Settings {
-    const settings = this.#settings;
-    return {
-      ...settings,
-      store: storeOfDatabase(db),
-      redisUrl: { ...settings.redisUrl, db },
-      isDatabaseNamed: true,
-    };
   }
 
   /**

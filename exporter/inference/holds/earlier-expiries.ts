@@ -1,26 +1,25 @@
-import type { Clock } from '../../../contract/clock.js';
-import type { Findings } from '../../findings/findings.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
-import type { RedisSources } from '../../sources/redis-sources.js';
+import type { StoreState } from '../../store/state.js';
 import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js';
+import type { Tracing } from '../trace/events.js';
 
 /**
  * After the exporter restarts, resumes looking in MONITOR for the holders of recently expired locks, in case they come
  * back. Works only for saved findings that include the lock's key.
  */
 export function awaitEarlierHolders(
-  { findings, sampling }: { readonly findings: Findings; readonly sampling: RedisSources | undefined },
-  unreleased: Pick<UnreleasedHolds, 'restore'>,
-  clock: Pick<Clock, 'wallMs'>,
+  { findings, sampling, clock }: StoreState,
+  unreleased: UnreleasedHolds,
+  tracing: Tracing,
 ): void {
   for (const finding of findings.shown()) {
     const expiry = clock.wallMs() - finding.foundAtMs < RECENT_MS ? expiryOf(finding) : undefined;
     if (expiry === undefined || !sampling?.selects(expiry.key)) continue;
     unreleased.restore(finding, expiry);
-    sampling.tracing.awaitHolder(expiry);
+    tracing.awaitHolder(expiry);
   }
 }
 

@@ -1,24 +1,17 @@
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import { shortTime } from '../../model/durations.js';
-import type { Paging } from '../../model/figures.js';
-import type { PagingReason } from '../../model/paging.js';
+import { type Evidence, FEW_RELEASES, type LateHolderEvidence, no, yes } from '../../store/records/paging.js';
 import type { ResourceRecord } from '../../store/records/record.js';
 import { CLOSING_MS, CONNECTION_HINTS, type ConnectionWatch } from '../connections/connection-watch.js';
 import type { TimingNeed } from '../connections/node-connections.js';
 import type { WindowReach } from '../trace/events.js';
 
-/** Whether the exporter would notice a holder that outlives its lock. `text` gives the condition, or the obstacle. */
-export interface Evidence extends Paging {
-  readonly reason: PagingReason;
-}
-
 /** Settings and Redis state that decide how the exporter can notice a holder that outlives its lock. */
 export interface StoreFacts {
   /** `--trace` is already set, so the advice must not suggest it. */
   readonly isTraceAsked: boolean;
-  /** `--sample-mode` is `watch`. */
-  readonly isWatchAsked: boolean;
+  readonly hasUnfollowed: boolean;
   readonly isReplica: boolean;
   /** Whether the holders of any of the resource's keys normally release them. */
   readonly isNormallyReleased: boolean;
@@ -38,19 +31,17 @@ export interface StoreFacts {
  */
 const MIN_STABLE_SHARE = 0.9;
 
-export const FEW_RELEASES = no(
-  'few_releases',
-  'it needs three releases first, and more releases than expiries',
-);
+export function lateHolderEvidence(record: ResourceRecord, facts: StoreFacts): LateHolderEvidence {
+  return { byCommand: tokenEvidence(record, facts), bySignOfLife: () => livenessEvidence(record, facts) };
+}
 
 /**
  * Whether MONITOR would prove a lock lost, by showing a command of its holder after the expiry. Undefined if MONITOR
  * does not cover the resource, or would not recognise the holder.
  */
-export function tokenEvidence(
+function tokenEvidence(
   { sources = [], library, trace }: ResourceRecord,
-  { isReplica, windowReach }: StoreFacts,
-  { hasUnfollowed }: { readonly hasUnfollowed: boolean },
+  { isReplica, windowReach, hasUnfollowed }: StoreFacts,
 ): Evidence | undefined {
   const isByConnection = trace?.isKnownByConnection && sources.includes('trace_always');
   if (!sources.includes('trace') || !(isByConnection || lateHolderSigns(libraryById(library)).token))
@@ -73,7 +64,7 @@ export function tokenEvidence(
  * Whether the exporter would see that the holder of an expired lock is still alive: because its process uses another
  * lock, or because its connections stay open.
  */
-export function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evidence {
+function livenessEvidence(record: ResourceRecord, facts: StoreFacts): Evidence {
   const signs = lateHolderSigns(libraryById(record.library));
   const canTrace = signs.token && !facts.isTraceAsked;
   const byConnections = signs.connections ? connectionEvidence(record, facts, canTrace) : undefined;
@@ -131,12 +122,4 @@ function connectionEvidence(
   }
   const proxy = connections.hasOneAddress ? '; all clients have one address, which may be a proxy’s' : '';
   return { ...yes(`if all connections stay open, as they did ${shareText}${proxy}`), calmShare: stableShare };
-}
-
-export function yes(text: string): Evidence {
-  return { pages: 'yes', reason: 'ok', text, calmShare: null };
-}
-
-export function no(reason: Exclude<PagingReason, 'ok'>, text: string): Evidence {
-  return { pages: 'no', reason, text, calmShare: null };
 }

@@ -23,7 +23,7 @@ export class WrongTokens {
   }
 
   /** The holder has used its lock since, so the release was another's. */
-  acquit(hold: Hold): void {
+  usedAgain(hold: Hold): void {
     if (this.#holds.size > 0) this.#holds.delete(idOf(hold));
   }
 

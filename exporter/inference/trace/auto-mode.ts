@@ -1,9 +1,8 @@
-import type { TraceCost } from './events.js';
-import { coreText, overBudget, type Stopped } from './stopped.js';
+import { MAX_CPU, type TraceCost } from '../../model/source-states.js';
+import { coreText } from '../../text/plain.js';
+import { overBudget, type Stopped } from './stopped.js';
 import { MEAN_MS, RECENT_INTERVALS, type StreamCost } from './stream-cost.js';
 
-/** Shares of one core: what the trace may add as a mean and at any time, and what Redis may then use in all. */
-export const MAX_CPU = { mean: 0.05, added: 0.4, total: 0.8 };
 /** No larger stream stays open for good, however cheap it is for Redis, because traffic costs money. */
 const MAX_LASTING_BYTES_PER_S = 5e6;
 /** A stream that stays open may use this share of `--trace-budget`, which leaves room for its peaks. */

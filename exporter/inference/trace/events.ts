@@ -1,5 +1,6 @@
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
-import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo, TraceMode } from '../../model/events.js';
+import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo } from '../../model/events.js';
+import type { TraceCost, TracedParties, TraceState, TraceStop } from '../../model/source-states.js';
 import type { TraceAnswer, TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
 import type { LargeValues } from './large-values.js';
 
@@ -237,32 +238,6 @@ export interface TracerOptions {
   readonly onEvicted?: () => void;
 }
 
-/** A caller that was refused, and has neither got the lock nor given up. */
-export interface TracedWaiter {
-  /** Digest of its token. */
-  readonly owner: string;
-  readonly ownerInfo: OwnerInfo | undefined;
-  readonly address: string;
-  /** Times since its first and its last attempt. */
-  readonly waitedMs: number;
-  readonly askedMs: number;
-  /** It waits for a message, and does not poll. */
-  readonly isListening: boolean;
-  /** Its attempts are those of a thread that does nothing else. */
-  readonly isBlocked: boolean;
-}
-
-/** The holders of a lock and its waiters, as far as the stream has shown them. */
-export interface TracedParties {
-  readonly holders: readonly {
-    readonly owner: string;
-    readonly address: string | undefined;
-    /** Undefined if the time of the grant is not known. */
-    readonly heldMs: number | undefined;
-  }[];
-  readonly waiters: readonly TracedWaiter[];
-}
-
 /** The rules, for the stream of one server. */
 export interface Tracer {
   apply(command: ClientCommand): void;
@@ -297,37 +272,11 @@ export interface Tracer {
   interrupt(): void;
 }
 
-/** Why a server is not traced. */
-export type TraceStop =
-  // MONITOR is not allowed, or does not exist.
-  | 'refused'
-  // The server does not end the stream by itself, and shows no limit on a stalled reader's buffer.
-  | 'no_server_limit'
-  | 'low_memory'
-  // The traffic is above the budget, Redis is short of CPU, or the reader cannot keep up.
-  | 'over_budget'
-  | 'connection'
-  // A bug of the exporter.
-  | 'internal_error';
-
 /**
  * Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master.
  * `short_wait`: it has had the 30 s that `auto` promises on a costly server.
  */
 export type UnfollowedReason = TraceStop | 'time_share' | 'short_wait' | 'moved' | 'starting';
-
-/** The mode that is in effect on all masters of a store. `reason` says why it is below what `--trace` allows. */
-export interface TraceState {
-  readonly mode: TraceMode;
-  readonly reason: 'ok' | 'starting' | TraceStop;
-}
-
-/** The load that an open stream causes on one server, or would cause, as a mean of the last minute. */
-export interface TraceCost {
-  /** The share of a core that it adds to Redis. */
-  readonly share: number;
-  readonly bytesPerS: number;
-}
 
 /**
  * How long the budgets let the trace wait for the holder of a lock that expires now, the shortest first. `no_cpu`,

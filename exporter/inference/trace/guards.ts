@@ -5,6 +5,7 @@ import type { SampledNode } from '../../redis/deployment.js';
 import { redisReasonOf } from '../../redis/errors.js';
 import type { Info } from '../../redis/info.js';
 import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
+import { sizeText } from '../../text/plain.js';
 import type { LargeValues } from './large-values.js';
 import { LEASE_MS } from './lease.js';
 import { isTooLarge, judgeMemory, type Room, roomOf } from './room.js';
@@ -16,7 +17,6 @@ import {
   MB,
   overBudget,
   type Stopped,
-  sizeText,
   tooMuchTraffic,
 } from './stopped.js';
 

@@ -1,12 +1,13 @@
 import type { Clock } from '../../../contract/clock.js';
+import { MAX_CPU, type TraceCost } from '../../model/source-states.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { SAME_TICK_MS } from '../../redis/info-reader.js';
 import { nextMultiple } from '../../sources/schedule.js';
 import { AnswerTimes } from './answer-times.js';
-import { AutoMode, MAX_CPU } from './auto-mode.js';
+import { AutoMode } from './auto-mode.js';
 import { Budget, FIRST_WAIT_MS, type WindowNeed } from './budget.js';
-import type { TraceCost, TracePort, WindowReach } from './events.js';
+import type { TracePort, WindowReach } from './events.js';
 import type { readTotals } from './server-load.js';
 import type { Stopped } from './stopped.js';
 import { StreamCost, type StreamUse } from './stream-cost.js';

@@ -1,3 +1,4 @@
+import { sizeText } from '../../text/plain.js';
 import {
   type DrainEnd,
   type DrainJob,
@@ -9,15 +10,7 @@ import {
   workerError,
 } from './drain-worker.js';
 import type { Words } from './lease.js';
-import {
-  connectionFailed,
-  internalError,
-  MB,
-  overBudget,
-  type Stopped,
-  sizeText,
-  tooMuchTraffic,
-} from './stopped.js';
+import { connectionFailed, internalError, MB, overBudget, type Stopped, tooMuchTraffic } from './stopped.js';
 
 /** Most bytes that may wait for a busy event loop. */
 export const MAX_BACKLOG_BYTES = 32 * MB;

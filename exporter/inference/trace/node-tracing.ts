@@ -1,17 +1,15 @@
 import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
+import type { TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import { AwaitedHolds } from './awaited-holds.js';
 import type { WindowNeed } from './budget.js';
 import type {
-  TraceCost,
-  TracedParties,
   TraceEvent,
   TracePort,
   Tracer,
   TraceSelection,
-  TraceState,
   UnfollowedReason,
   WindowReach,
 } from './events.js';

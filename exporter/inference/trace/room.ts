@@ -1,5 +1,6 @@
 import type { Info } from '../../redis/info.js';
-import { MB, type Stopped, sizeText } from './stopped.js';
+import { sizeText } from '../../text/plain.js';
+import { MB, type Stopped } from './stopped.js';
 
 /** The memory that the buffer of a stream may take on one server. */
 export interface Room {

@@ -1,5 +1,6 @@
+import type { TraceStop } from '../../model/source-states.js';
 import { isTransient, redisReasonOf } from '../../redis/errors.js';
-import type { TraceStop } from './events.js';
+import { sizeText } from '../../text/plain.js';
 
 /** Why a trace did not start, or has ended. */
 export interface Stopped {
@@ -13,17 +14,6 @@ export interface Stopped {
 }
 
 export const MB = 1024 * 1024;
-
-/** A size for a message, such as `1.5 MB`. */
-export function sizeText(bytes: number): string {
-  if (bytes < 1000) return `${Math.max(0, Math.round(bytes))} bytes`;
-  return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / 1e6).toFixed(1))} MB`;
-}
-
-/** A share of CPU time for a message, such as `3.7% of a core`. */
-export function coreText(share: number): string {
-  return `${Number(Math.max(0.1, share * 100).toFixed(share < 0.1 ? 1 : 0))}% of a core`;
-}
 
 export function connectionFailed(cause: string): Stopped {
   return { reason: 'connection', message: `The trace has no connection to Redis: ${cause}.` };

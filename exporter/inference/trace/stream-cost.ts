@@ -1,5 +1,5 @@
 import { MS_PER_SECOND, sumBy, US_PER_MS } from '../../model/basics.js';
-import type { TraceCost } from './events.js';
+import type { TraceCost } from '../../model/source-states.js';
 import { type ServerTotals, streamBytesOf, type Traffic, trafficOfBytes } from './server-load.js';
 
 /** This trace's use of one server between two samples. */

@@ -9,6 +9,7 @@ import {
   TRACE_MODES,
 } from '../../model/events.js';
 import type { Log } from '../../model/log.js';
+import type { TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
@@ -18,16 +19,7 @@ import type { KnownKey } from '../../sources/keys/known-key.js';
 import { msToMultiple } from '../../sources/schedule.js';
 import type { StartDrain } from './drain-worker.js';
 import { EndingLeases } from './ending-leases.js';
-import {
-  type KeyUses,
-  type TraceCost,
-  type TracedParties,
-  type TracePort,
-  type TraceState,
-  type Tracing,
-  WINDOW_REACHES,
-  type WindowReach,
-} from './events.js';
+import { type KeyUses, type TracePort, type Tracing, WINDOW_REACHES, type WindowReach } from './events.js';
 import { checkServer, openMonitor } from './monitor.js';
 import { type NodeState, NodeTracing, type NodeTracingOptions } from './node-tracing.js';
 import { blindSpotOf } from './observations.js';

@@ -1,4 +1,5 @@
 import type { Timer } from '../../../contract/clock.js';
+import type { WatchReason } from '../../model/source-states.js';
 import type { HostPort } from '../../redis/connection-options.js';
 import { type DataSet, readOrigin } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
@@ -12,22 +13,6 @@ import type { UnreadGrant } from './change-reader.js';
 import type { ChangeStream } from './change-stream.js';
 import { Follower, type FollowerOptions } from './follower.js';
 import type { FormerMasters } from './former-masters.js';
-
-/**
- * State of the watch. `starting`: connecting or reconnecting. `refused`: the user lacks permission, or the server lacks
- * support. `lagging`: changes are read late. `too_many_changes`: more than `--watch-limit`, or than the budget allows.
- * `patterns`: no prefix is known. `partly`: some keys are watched, and others only swept. `learned`: a pattern begins
- * with `*`, and the prefixes of all its locks that were found so far are watched.
- */
-export type WatchReason =
-  | 'ok'
-  | 'learned'
-  | 'partly'
-  | 'lagging'
-  | 'starting'
-  | 'refused'
-  | 'too_many_changes'
-  | 'patterns';
 
 /** Options shared by the watches of all nodes. */
 export interface NodeWatchOptions extends FollowerOptions {

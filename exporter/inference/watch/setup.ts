@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.js';
 import type { Log } from '../../model/log.js';
-import type { WatchReason } from './node-watch.js';
-import { LiveWatch, type LiveWatchOptions, type WatchPort } from './watch.js';
+import type { WatchPort, WatchReason } from '../../model/source-states.js';
+import { LiveWatch, type LiveWatchOptions } from './watch.js';
 import { MAX_PREFIXES } from './watched-prefixes.js';
 
 type SharedOption =

@@ -1,20 +1,13 @@
 import type { Timer } from '../../../contract/clock.js';
 import type { KeyPattern } from '../../libraries/patterns.js';
+import type { WatchPort, WatchReason } from '../../model/source-states.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { InterruptedHold } from '../../sources/keys/interruption.js';
 import { FormerMasters } from './former-masters.js';
-import { NodeWatch, type NodeWatchOptions, type WatchReason } from './node-watch.js';
+import { NodeWatch, type NodeWatchOptions } from './node-watch.js';
 import { WatchedPrefixes } from './watched-prefixes.js';
-
-/** Receives the state of the watch. */
-export interface WatchPort {
-  /** @param sinceMs wall time since which no change was missed; undefined unless `reason` is `ok`, `learned` or `partly` */
-  watchChanged(reason: WatchReason, sinceMs: number | undefined): void;
-  /** Locks may have been lost unseen from this monotonic time until now. A gap that lasts is reported again and again. */
-  watchWasBlind(sinceMs: number): void;
-}
 
 export interface LiveWatchOptions
   extends Omit<

@@ -37,7 +37,7 @@ export interface IngestOptions {
   readonly epoch: string;
   readonly clock: Clock;
   /** By store; it may change. If a call throws, only the report of that call is lost. */
-  readonly ports: ReadonlyMap<string, ReportPort>;
+  readonly ports: Pick<ReadonlyMap<string, ReportPort>, 'get' | 'keys'>;
   /** The store of a database, for a client whose user chose none. Undefined: the store that the batch names. */
   readonly portOfDatabase?: (db: number) => StorePort | undefined;
   /** @param labels values in the order of the catalogue */

@@ -12,9 +12,11 @@ import { judgeFindingPaging } from '../records/paging.js';
 import type { Store } from '../store.js';
 import { lockWarnings } from '../troubles/lock-warnings.js';
 import { withRunningHolds } from '../troubles/running-holds.js';
+import { sampledStore } from '../troubles/sampled-store.js';
 import { findTroubles } from '../troubles/troubles.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
+import { describeResource } from './resource-figures.js';
 import { heldKeysMatching, keyShownAs, type Matcher } from './search.js';
 import type { StoreStatus } from './status.js';
 import { judgeStore, type Verdict } from './verdict.js';
@@ -38,8 +40,9 @@ export function createAnswers(
   clock: Pick<Clock, 'monoMs' | 'wallMs'>,
   digestOf = createTextDigest(),
 ) {
-  const { ledger, findings, sampling, sinceAtMs } = of;
-  const { store, revealKeys, showsSessionIds, traceLink } = of.settings;
+  const { state } = of;
+  const { ledger, findings, sampling, sinceAtMs } = state;
+  const { store, revealKeys, showsSessionIds, traceLink } = state.settings;
   const masked = <T>(answer: T) => (showsSessionIds ? answer : withMasks(answer));
   const linked = <T extends ShownFinding>(finding: T): T => {
     const { traceId } = finding.holder;
@@ -49,7 +52,7 @@ export function createAnswers(
     ...(revealKeys ? masked(answer) : withoutNames(answer)),
     keysRevealed: revealKeys,
   });
-  const timeline = (lock: string, name = of.keyOf(lock)) => {
+  const timeline = (lock: string, name = state.keyOf(lock)) => {
     const kept = findings.list.ofLock(lock);
     const { key, keyBase64 }: ShownKey = name === undefined ? (kept.at(-1)?.shown ?? {}) : keepKey(name);
     const ids = kept.map(({ shown }) => shown.id).reverse();
@@ -70,7 +73,7 @@ export function createAnswers(
         }) =>
           holderAliveUs === undefined ? [] : [{ holder: { owner, grantUs }, suspectFromUs, holderAliveUs }],
       ),
-      ...withEvidence(of.timelines.read(lock), kept),
+      ...withEvidence(state.timelines.read(lock), kept),
     });
   };
   const locks = (query: LocksQuery) =>
@@ -78,7 +81,7 @@ export function createAnswers(
       answerLocks(query, store, sampling?.sampler, {
         revealKeys,
         digestOf,
-        sampled: of.sampled(),
+        sampled: sampledStore(state),
         holderOf: (owner) => ledger.holderOf(owner),
         clientsOf: (lock) => ledger.clientsOf(lock),
       }),
@@ -99,67 +102,67 @@ export function createAnswers(
       const kept = findings.list.find(id);
       if (kept === undefined) return undefined;
       const paging = withOpenPage(kept.shown, findings.shown(), (finding) =>
-        judgeFindingPaging(finding, of.coverage.all.get(finding.resource), {
-          ...of.policyFacts(finding.resource),
-          wasMutex: of.discovery.wasMutex(finding.resource),
+        judgeFindingPaging(finding, state.coverage.all.get(finding.resource), {
+          ...state.policies.factsOf(finding.resource),
+          wasMutex: state.policies.wasMutex(finding.resource),
         }),
       );
       return reveal({ ...linked(wholeFinding(kept)), paging });
     },
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (key: Buffer) => {
-      const name = keyShownAs(of, key.toString('latin1'));
+      const name = keyShownAs(state, key.toString('latin1'));
       return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
     },
     resources: () =>
       withRunningHolds(
-        of.history.figures(clock.monoMs()).map((figures) => of.describe(figures)),
-        of.sampled(),
+        state.history.figures(clock.monoMs()).map((figures) => describeResource(of, figures)),
+        sampledStore(state),
       ),
     verdict: (status: StoreStatus, resource?: string): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
-      const recent = of.history.recent(monoMs);
-      const policyOf = (name: string) => of.policyOf(name);
-      const sampled = of.sampled();
+      const recent = state.history.recent(monoMs);
+      const policyOf = (name: string) => state.policies.of(name);
+      const sampled = sampledStore(state);
       const troubles = findTroubles({ store, recent, policyOf, sampled });
-      const resources = of.history.followed(monoMs);
+      const resources = state.history.followed(monoMs);
       const kindOf = (name: string) => policyOf(name).kind;
       const verdict = judgeStore({
         status,
         resources,
         recent,
-        records: of.coverage.all,
+        records: state.coverage.all,
         findings: findings.shown(),
         troubles,
         warnings: sampled && lockWarnings(sampled),
-        hasGuessedExpiries: (name) => monoMs - of.coverage.of(name).guessedExpiryMs < RECENT_MS,
+        hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
         kindOf,
-        discovery: of.discovery.view(),
+        discovery: state.inference?.discovery.view(),
         nowMs,
         resource,
       });
       return revealKeys ? masked(verdict) : withoutNames(verdict);
     },
     hot: (limit: number) => {
-      const { endedMonoMs, nextMonoMs, locks, ...report } = of.hotLocks();
+      const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();
       const wallOf = (monoMs: number) => clock.wallMs() - clock.monoMs() + monoMs;
       return reveal({
         store,
         ...report,
-        ...(of.settings.sampleMode === 'held' && { isPartial: true as const }),
+        ...(state.settings.sampleMode === 'held' && { isPartial: true as const }),
         endedAtMs: endedMonoMs === undefined ? null : wallOf(endedMonoMs),
         windowComplete: endedMonoMs !== undefined,
         nextAtMs: wallOf(nextMonoMs),
-        locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(of.keyOf(hot.lock)) })),
+        locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),
       });
     },
     locks,
     heldLocksMatching: (matches: Matcher, limit: number) => {
-      const { keys, matching } = heldKeysMatching(of, matches, limit);
+      const { keys, matching } = heldKeysMatching(state, matches, limit);
       const answer = locks({ keys });
       return answer.sample === 'ok' ? { ...answer, matching } : answer;
     },
-    leaseUse: (resource?: string) => of.leaseUse.read(clock.wallMs(), resource),
+    leaseUse: (resource?: string) => state.leaseUse.read(clock.wallMs(), resource),
   };
 }
 

@@ -3,7 +3,7 @@ import type { Party } from '../../findings/finding.js';
 import { commandKey, keepKey, revealedKey, type ShownKey } from '../../model/revealed.js';
 import { storedForms } from '../../model/serialized.js';
 import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
-import type { Store } from '../store.js';
+import type { StoreState } from '../state.js';
 
 /** The searchable fields of a finding, a lock or a resource. */
 interface Searched extends ShownKey {
@@ -35,7 +35,7 @@ function textsOf(party: Searched['holder']): (string | undefined)[] {
 }
 
 /** The remembered key that is shown as this text, masked or without its serializer's bytes; else the text itself. */
-export function keyShownAs(store: Store, text: string): string {
+export function keyShownAs(store: StoreState, text: string): string {
   const { settings, findings, timelines, sampling } = store;
   if (MASK.test(text)) {
     const held = Array.from(sampling?.view.values() ?? [], ({ name }) => name);
@@ -54,7 +54,11 @@ export function keyShownAs(store: Store, text: string): string {
 /**
  * Searches all locks currently known in Redis. Lock ids are not searched, because that would mean hashing every key.
  */
-export function heldKeysMatching({ sampling, ledger, settings }: Store, matches: Matcher, limit: number) {
+export function heldKeysMatching(
+  { sampling, ledger, settings }: StoreState,
+  matches: Matcher,
+  limit: number,
+) {
   const keys: Buffer[] = [];
   let matching = 0;
   for (const { name, resource, owner, facts } of sampling?.view.values() ?? []) {

@@ -1,4 +1,5 @@
 import { sampledBy } from '../../config/settings.js';
+import type { TraceCost, TraceState } from '../../model/source-states.js';
 import type { LedgerSize } from '../../sources/client/ledger.js';
 import type { Store } from '../store.js';
 
@@ -32,17 +33,15 @@ export function statusOfStores(chosen: readonly Store[], producers: ReadonlyMap<
   };
 }
 
-function statusOf({ settings, sampling, ledger }: Store, producers: ReadonlyMap<string, number>) {
-  const cost = sampling?.tracing.cost();
+function statusOf({ state }: Store, producers: ReadonlyMap<string, number>) {
+  const { settings, sampling, ledger } = state;
+  const inferred = state.inference?.reach.status();
+  const trace: TraceState & { readonly cost?: TraceCost } = inferred?.trace ?? { mode: 'off', reason: 'ok' };
   return {
     store: settings.store,
     sampler: { mode: sampledBy(settings), ...sampling?.sampler.state() },
-    watchesAll: sampling?.watch.isComplete ?? false,
-    trace: {
-      setting: settings.trace,
-      ...(sampling?.tracing.state() ?? ({ mode: 'off', reason: 'ok' } as const)),
-      ...(cost && { cost }),
-    },
+    watchesAll: inferred?.watchesAll ?? false,
+    trace: { setting: settings.trace, ...trace },
     producers: producers.get(settings.store) ?? 0,
     ledger: ledger.size(),
   };

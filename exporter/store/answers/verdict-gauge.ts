@@ -21,14 +21,14 @@ export function publishVerdicts(
 ): void {
   const all = [...stores.byName.values()];
   // If judging fails, no old "safe" may stay behind.
-  for (const store of all) store.metrics.publishVerdict([]);
+  for (const store of all) store.state.metrics.publishVerdict([]);
   const each = all.flatMap((store) =>
     statusOfStores([store], producers).stores.map((status) => createAnswers(store, clock).verdict(status)),
   );
   const verdicts = all.some((store) => stores.isAdded(store)) ? withoutEmpty(each) : each;
   for (const [at, store] of all.entries()) {
     const verdict = verdicts[at];
-    if (verdict) store.metrics.publishVerdict(reasonsByResource(verdict, store, clock.monoMs()));
+    if (verdict) store.state.metrics.publishVerdict(reasonsByResource(verdict, store, clock.monoMs()));
   }
 }
 
@@ -47,14 +47,14 @@ function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [str
     .filter((one) => !resources.some(({ resource }) => concerns(one, one.store, resource)))
     // Findings may name resources beyond the limit on series.
     .map(({ resource = WHOLE_STORE, code }): [string, ReasonCode] => [
-      store.coverage.all.has(resource) ? resource : WHOLE_STORE,
+      store.state.coverage.all.has(resource) ? resource : WHOLE_STORE,
       code,
     ]);
   return [...groupBy([...ofResources, ...others], String).values()].map(([first]) => first);
 }
 
 /** Whether "safe" covers less than the usual period. */
-function isNew({ history, coverage }: Store, resource: string, monoMs: number): boolean {
+function isNew({ state: { history, coverage } }: Store, resource: string, monoMs: number): boolean {
   const followedMs = monoMs - (coverage.of(resource).watchedSinceMs ?? monoMs);
   return Math.min(history.periodMs(monoMs), followedMs) < RECENT_MS - STEP_MS;
 }
@@ -63,8 +63,8 @@ function isNew({ history, coverage }: Store, resource: string, monoMs: number): 
 function saturatedResources({ troubles }: Verdict, store: Store): Set<string> {
   const hanging = new Set(troubles.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
   return new Set(
-    store
-      .hotLocks()
+    store.state.hotKeys
+      .publish()
       .locks.filter(({ isSaturated, holds, lock }) => isSaturated && holds > 1 && !hanging.has(lock))
       .map(({ resource }) => resource),
   );

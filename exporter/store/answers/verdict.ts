@@ -2,7 +2,6 @@ import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
 import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
-import type { DiscoveryView } from '../../inference/discovery/store-discovery.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy } from '../../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../../model/figures.js';
@@ -11,6 +10,7 @@ import { ANSWERS, type Answer, VERDICT_COUNTERS } from '../../model/verdict.js';
 import { type RecentCounts, sumOf } from '../records/count-history.js';
 import type { ResourceRecord } from '../records/record.js';
 import { byUrgency, type Trouble } from '../troubles/troubles.js';
+import type { DiscoveryView } from './discovery-view.js';
 import type { StoreStatus } from './status.js';
 
 /** The answer of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */

@@ -1,4 +1,4 @@
-import { setBounded } from '../../inference/trace/rules/operations.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { Hearing } from '../records/hearing.js';
@@ -23,10 +23,10 @@ export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
  */
 export class ClientReports {
   readonly ledgers = new Set<Ledger>();
-  readonly #ends = new Map<string, 'given_up' | 'end'>();
+  readonly #ends = new BoundedMap<string, 'given_up' | 'end'>(MAX_ENDS);
   /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
-  readonly #unused = new Map<string, TimeSpan>();
-  readonly #awaited = new Map<string, Hearing>();
+  readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
+  readonly #awaited = new BoundedMap<string, Hearing>(MAX_ENDS);
 
   of(owner: string | undefined): Reported {
     if (owner === undefined) return 'nothing';
@@ -51,7 +51,7 @@ export class ClientReports {
   await(hearing: Hearing, owner: string, nowMs: number): void {
     if (hearing.awaited) this.#awaited.delete(hearing.awaited.owner);
     hearing.awaited = { owner, sinceMs: nowMs };
-    setBounded(this.#awaited, owner, hearing, MAX_ENDS);
+    this.#awaited.set(owner, hearing);
   }
 
   heard(owner: string, wallMs: number): void {
@@ -70,17 +70,11 @@ export class ClientReports {
   #gaveUp(call: ClientEvent & { readonly kind: 'acquire' }): void {
     const { lock, atMs, waitMs } = call;
     if ('owner' in call && call.owner !== undefined) this.#ended(call.owner, 'end');
-    else
-      setBounded(
-        this.#unused,
-        lock,
-        { fromMs: atMs - waitMs - CLOCKS_MS, untilMs: atMs + CLOCKS_MS },
-        MAX_ENDS,
-      );
+    else this.#unused.set(lock, { fromMs: atMs - waitMs - CLOCKS_MS, untilMs: atMs + CLOCKS_MS });
   }
 
   #ended(owner: string, how: 'given_up' | 'end'): void {
-    setBounded(this.#ends, owner, how, MAX_ENDS);
+    this.#ends.set(owner, how);
   }
 }
 

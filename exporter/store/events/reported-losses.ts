@@ -1,18 +1,14 @@
-import type { Clock } from '../../../contract/clock.js';
 import { lockId, ownerDigest } from '../../../contract/lock-id.js';
 import { ResourceCap } from '../../../contract/resource.js';
 import { type Settings, selectionOf } from '../../config/settings.js';
-import type { Findings } from '../../findings/findings.js';
-import type { FindingLog } from '../../findings/log.js';
 import { isCountedAsLost, matchReport } from '../../findings/loss-report.js';
 import type { ReportFacts, ShownFinding } from '../../findings/shown-finding.js';
 import type { TimelineEntry } from '../../findings/timeline.js';
 import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
-import type { StoreMetrics } from '../../metrics/recorder.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { Paging } from '../../model/figures.js';
 import { storedForms } from '../../model/serialized.js';
-import type { Coverage } from '../records/coverage.js';
+import type { StoreState } from '../state.js';
 
 /** A report waits this long, so that the expiry and the trace's proof of its hold usually come first. */
 const WAIT_MS = 2000;
@@ -37,28 +33,12 @@ interface PendingReport extends Pick<LossReport, 'key' | 'holder'> {
   readonly dueMs: number;
 }
 
-interface ReportingStore {
-  readonly settings: Settings;
-  readonly findings: Findings;
-  readonly coverage: Coverage;
-  readonly discovery: { readonly selection: FoundSelection };
-  keyOf(lock: string): string | undefined;
-}
-
-interface ReportedLossesContext {
-  readonly clock: Pick<Clock, 'monoMs' | 'wallMs'>;
-  readonly metrics: Pick<StoreMetrics, 'countDropped' | 'names'>;
-  readonly findingLog: FindingLog;
-  readonly note: (lock: string, entry: TimelineEntry, key: string) => void;
-}
-
 /**
  * Counts the losses that applications report, and joins each to the finding of its hold. Only the findings remember
  * earlier reports, so repeats are recognised after a restart too.
  */
 export class ReportedLosses {
-  readonly #store: ReportingStore;
-  readonly #context: ReportedLossesContext;
+  readonly #state: StoreState;
   readonly #newResources = new ResourceCap(MAX_NEW_RESOURCES);
   /** The oldest first. */
   readonly #pending: PendingReport[] = [];
@@ -67,21 +47,20 @@ export class ReportedLosses {
   /** A selection of its own, because the one that reads Redis has a limited number of names. */
   #naming: { settings: Settings; found: FoundSelection; selection: LiveSelection } | undefined;
 
-  constructor(store: ReportingStore, context: ReportedLossesContext) {
-    this.#store = store;
-    this.#context = context;
+  constructor(state: StoreState) {
+    this.#state = state;
   }
 
   /** Notes the present time by Redis's clock, which dates the holds that reports are matched with. */
   clockRead(serverUs: number): void {
-    this.#redisAheadUs = serverUs - this.#context.clock.wallMs() * US_PER_MS;
+    this.#redisAheadUs = serverUs - this.#state.clock.wallMs() * US_PER_MS;
   }
 
   /** Ranks this store for a report that names none: 3 if it has the finding, 2 the key, 1 the resource, otherwise 0. */
   rank(report: LossReport): number {
     const { key, lock } = this.#locate(report.key);
     if (this.#match(lock, this.#factsOf(report))) return 3;
-    if (this.#store.keyOf(lock) !== undefined) return 2;
+    if (this.#state.keyOf(lock) !== undefined) return 2;
     return Number(this.#isKnown(this.#classify(key)));
   }
 
@@ -90,7 +69,7 @@ export class ReportedLosses {
     const { key, lock } = this.#locate(report.key);
     const facts = this.#factsOf(report);
     const resource = this.#match(lock, facts)?.resource ?? this.#resourceOf(key);
-    const dueMs = this.#context.clock.monoMs() + WAIT_MS;
+    const dueMs = this.#state.clock.monoMs() + WAIT_MS;
     this.#pending.push({ key, lock, resource, facts, dueMs, holder: report.holder });
     this.tick();
     return { resource, lock };
@@ -98,7 +77,7 @@ export class ReportedLosses {
 
   /** Applies the reports that are due. Call it every second. */
   tick(): void {
-    const nowMs = this.#context.clock.monoMs();
+    const nowMs = this.#state.clock.monoMs();
     for (let [next] = this.#pending; next; [next] = this.#pending) {
       if (next.dueMs > nowMs && this.#pending.length <= this.#maxPending) return;
       this.#pending.shift();
@@ -114,21 +93,20 @@ export class ReportedLosses {
 
   /** Amends whether a loss would page. A report does not show that all code reports, so it never gives a yes. */
   amendPaging(resource: string, paging: Paging): Paging {
-    if (paging.pages === 'yes' || !this.#store.coverage.all.get(resource)?.hasReportedLoss) return paging;
+    if (paging.pages === 'yes' || !this.#state.coverage.all.get(resource)?.hasReportedLoss) return paging;
     const text = `when the application reports it, as it has before. Without a report: ${paging.text}`;
     return { ...paging, pages: 'at_times', text };
   }
 
   #apply(report: PendingReport): void {
-    const { clock, metrics, findingLog, note } = this.#context;
-    const { findings, coverage } = this.#store;
+    const { clock, metrics, findingLog, findings, coverage } = this.#state;
     const { key, lock, facts, holder } = report;
     const known = this.#match(lock, facts);
     if (known?.report) {
       if ((facts.holdMs ?? 0) > (known.report.holdMs ?? 0)) findings.addReport(report, known.id);
       return;
     }
-    note(lock, entryOfReport(facts, holder, known), key);
+    this.#state.note(lock, entryOfReport(facts, holder, known), key);
     const finding = findings.addReport(report, known?.id);
     const record = coverage.all.get(finding.resource);
     if (record) record.hasReportedLoss = true;
@@ -139,23 +117,23 @@ export class ReportedLosses {
   }
 
   #match(lock: string, facts: ReportFacts): ShownFinding | undefined {
-    const ofLock = this.#store.findings.list.ofLock(lock).map(({ shown }) => shown);
+    const ofLock = this.#state.findings.list.ofLock(lock).map(({ shown }) => shown);
     return matchReport(facts, ofLock);
   }
 
   #factsOf({ holder, holdMs, leaseMs }: LossReport): ReportFacts {
-    const atMs = this.#context.clock.wallMs();
+    const atMs = this.#state.clock.wallMs();
     const serverUs = Math.round(atMs * US_PER_MS + this.#redisAheadUs);
     return { atMs, serverUs, holdMs, leaseMs, holder: holder && ownerDigest(holder) };
   }
 
   /** Prefers a serialized form of the key that was seen in Redis, because an application knows only its text. */
   #locate(text: string): { readonly key: string; readonly lock: string } {
-    const { settings, findings } = this.#store;
+    const { settings, findings } = this.#state;
     const withId = (key: string) => ({ key, lock: lockId(settings.store, Buffer.from(key, 'latin1')) });
     const seen = storedForms(text)
       .map(withId)
-      .find(({ lock }) => this.#store.keyOf(lock) !== undefined || findings.list.ofLock(lock).length > 0);
+      .find(({ lock }) => this.#state.keyOf(lock) !== undefined || findings.list.ofLock(lock).length > 0);
     return seen ?? withId(text);
   }
 
@@ -165,12 +143,11 @@ export class ReportedLosses {
   }
 
   #isKnown(resource: string): boolean {
-    return this.#store.coverage.all.has(resource) || this.#store.settings.policies.has(resource);
+    return this.#state.coverage.all.has(resource) || this.#state.settings.policies.has(resource);
   }
 
   #classify(key: string): string {
-    const { settings, discovery } = this.#store;
-    const found = discovery.selection;
+    const { settings, found } = this.#state;
     if (this.#naming?.settings !== settings || this.#naming.found !== found)
       this.#naming = { settings, found, selection: new LiveSelection(selectionOf(settings), found) };
     return this.#naming.selection.classify(Buffer.from(key, 'latin1'));

@@ -1,7 +1,7 @@
-import type { UnselectedLocks } from '../../inference/discovery/discovered-locks.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
-import type { Reports, Source } from '../../model/events.js';
+import type { Observation, Reports, Source } from '../../model/events.js';
 import { followsHolds, RECENT_MS } from '../../model/figures.js';
+import type { InferenceReach } from '../inference-port.js';
 import { ResourceRecord } from './record.js';
 
 /** Maximum number of resources with a record. It is far above the cardinality limit of the metrics. */
@@ -22,13 +22,17 @@ export interface Reading {
   readonly isSweeping: boolean;
   /** Whether this key, which was seen earlier, still matches the key patterns to monitor. */
   selects(key: string): boolean;
-  watches(key: string): boolean;
-  /**
-   * Monotonic time since which Redis has notified the exporter of every change to this key. Undefined if it does not,
-   * or if the key was added to the monitored keys later, as by `--discover`.
-   */
-  watchedSinceMs(key: string): number | undefined;
-  traces(resource: string, key: string): readonly Source[];
+  /** Undefined without the inference. */
+  readonly inferred: Pick<InferenceReach, 'sourcesOf' | 'watchedSinceMs'> | undefined;
+}
+
+/** Keys that are certainly locks, but are not monitored because no key pattern can select them. */
+export interface UnselectedLocks {
+  /** The resource name that these locks would have. */
+  readonly name: string;
+  readonly why: string;
+  /** Losing one would page if the keys were monitored, because they are proven to be locks or named like locks. */
+  readonly mayPage: boolean;
 }
 
 interface CoverageContext {
@@ -84,6 +88,11 @@ export class Coverage implements Reports {
   hasResource(resource: string): boolean {
     const record = this.#records.get(resource);
     return record !== undefined && (record.hasClient || (record.isMarked && !record.hearing.standsIn));
+  }
+
+  /** Whether the calls, hold time and renewals of a hold count from Redis, and not where its lock client reports them. */
+  isMeasuredHere({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
+    return reports !== 'yes' || this.of(resource).hearing.standsIn;
   }
 
   remove(resource: string): void {
@@ -159,8 +168,7 @@ export class Coverage implements Reports {
       byName.set(name, sources);
       if (hasClient) sources.add('client');
       if (key === undefined || !reading.selects(key)) continue;
-      for (const source of reading.traces(resource, key)) sources.add(source);
-      if (reading.watches(key)) sources.add('watch');
+      for (const source of reading.inferred?.sourcesOf(resource, key) ?? []) sources.add(source);
       if (reading.isSweeping) sources.add('sweep');
     }
     return byName;
@@ -193,5 +201,7 @@ function updateWatchedSince(record: ResourceRecord, nowMs: number, reading: Read
   if (!followsHolds(sources)) Object.assign(record, { watchedSinceMs: undefined, wasUnwatched: true });
   else if (wasUnwatched) record.watchedSinceMs ??= nowMs;
   else if (sources.includes('client')) record.watchedSinceMs ??= Number.NEGATIVE_INFINITY;
-  else record.watchedSinceMs ??= (key === undefined ? undefined : reading.watchedSinceMs(key)) ?? nowMs;
+  else
+    record.watchedSinceMs ??=
+      (key === undefined ? undefined : reading.inferred?.watchedSinceMs(key)) ?? nowMs;
 }

@@ -1,18 +1,10 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import { isGivenUp } from '../../findings/kinds.js';
 import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
-import {
-  type Evidence,
-  FEW_RELEASES,
-  livenessEvidence,
-  no,
-  type StoreFacts,
-  tokenEvidence,
-  yes,
-} from '../../inference/holds/evidence.js';
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
-import { LOSS_ALERTS, type LossAlert, OBSTACLES } from '../../model/paging.js';
+import type { Paging } from '../../model/figures.js';
+import { LOSS_ALERTS, type LossAlert, OBSTACLES, type PagingReason } from '../../model/paging.js';
 import type { ResourceRecord } from './record.js';
 
 /** The policy of a resource, and whether it comes from the settings, from `--discover` or from the defaults. */
@@ -34,6 +26,33 @@ export interface PolicyFacts {
   readonly wasMutex?: boolean;
 }
 
+/** Whether the exporter would notice a holder that outlives its lock. `text` gives the condition, or the obstacle. */
+export interface Evidence extends Paging {
+  readonly reason: PagingReason;
+}
+
+/** The two ways in which the inference notices such a holder. */
+export interface LateHolderEvidence {
+  /** Undefined if the trace does not cover the resource, or would not recognise the holder. */
+  readonly byCommand: Evidence | undefined;
+  bySignOfLife(): Evidence;
+}
+
+interface PagingFacts extends PolicyFacts {
+  /** `--trace` is already set, so the advice must not suggest it. */
+  readonly isTraceAsked: boolean;
+  /** `--sample-mode` is `watch`. */
+  readonly isWatchAsked: boolean;
+  /** Whether the holders of any of the resource's keys normally release them. */
+  readonly isNormallyReleased: boolean;
+  /** Undefined without the inference. */
+  readonly lateHolders: LateHolderEvidence | undefined;
+}
+
+export const FEW_RELEASES = no(
+  'few_releases',
+  'it needs three releases first, and more releases than expiries',
+);
 const NEVER_RELEASED =
   'it has not been seen released, or often expires, which may be meant; if not, give it kind: mutex';
 const NO_HOLDER =
@@ -61,17 +80,14 @@ function whyMuted(alert: LossAlert, facts: PolicyFacts): string | undefined {
  * Whether the shipped alerts would page now for a holder that outlives its lock. If not, the text says what to
  * change.
  */
-export function judgePaging(
-  record: ResourceRecord,
-  facts: PolicyFacts & StoreFacts & { readonly hasUnfollowed: boolean },
-): Evidence {
+export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidence {
   const { sources = [], unselected } = record;
   const muted = whyMuted('RedisLockLost', facts);
   if (muted) return no('settings', muted);
   if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
   if (sources.includes('client')) return yes('its lock client reports losses');
   if (facts.policy.kind === 'cron') return no('settings', 'set kind: mutex if its holders should release it');
-  const token = tokenEvidence(record, facts, facts);
+  const token = facts.lateHolders?.byCommand;
   if (token?.pages === 'yes') return token;
   const liveness = judgeOverruns(record, facts);
   if (liveness.pages === 'yes') return liveness;
@@ -89,14 +105,14 @@ export function judgePaging(
     : liveness;
 }
 
-function judgeOverruns(record: ResourceRecord, facts: PolicyFacts & StoreFacts): Evidence {
+function judgeOverruns(record: ResourceRecord, facts: PagingFacts): Evidence {
   const muted = whyMuted('RedisLockOverrun', facts);
-  if (!record.sources?.includes('watch')) {
+  if (facts.lateHolders === undefined || !record.sources?.includes('watch')) {
     const reason = muted || !facts.isWatchAsked ? 'settings' : 'not_watched';
     return no(reason, 'Redis does not report changes of its keys; the log says why');
   }
   if (muted === undefined) {
-    const liveness = livenessEvidence(record, facts);
+    const liveness = facts.lateHolders.bySignOfLife();
     return liveness.pages === 'yes' && facts.isFound && !facts.isNormallyReleased ? FEW_RELEASES : liveness;
   }
   const canTrace = !facts.isTraceAsked && lateHolderSigns(libraryById(record.library)).token;
@@ -136,4 +152,12 @@ function pagesOnExpiries(record: ResourceRecord | undefined, { policy, isListed 
   const { kind, pageOn } = policy;
   const separatesOverruns = pageOn === 'overruns' || record?.sources?.includes('trace');
   return isListed && (kind === 'mutex' || kind === 'try') && !separatesOverruns;
+}
+
+export function yes(text: string): Evidence {
+  return { pages: 'yes', reason: 'ok', text, calmShare: null };
+}
+
+export function no(reason: Exclude<PagingReason, 'ok'>, text: string): Evidence {
+  return { pages: 'no', reason, text, calmShare: null };
 }

@@ -1,5 +1,5 @@
-import type { TracedWaiter } from '../../inference/trace/events.js';
 import type { OwnerInfo } from '../../model/events.js';
+import type { TracedWaiter } from '../../model/source-states.js';
 
 /** A long-held lock, with the callers that still wait for it. */
 export interface WaitedLock {

@@ -1,7 +1,8 @@
-import type { TracedWaiter } from '../../inference/trace/events.js';
 import type { OwnerInfo } from '../../model/events.js';
+import type { TracedWaiter } from '../../model/source-states.js';
 import { type KnownKey, storedWaiters } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
+import type { InferenceReach } from '../inference-port.js';
 
 /** Maximum number of waiters listed for one lock in an API response. Further ones are only counted. */
 const MAX_NAMED = 10;
@@ -25,14 +26,16 @@ export interface LockParties {
   readonly waiting: readonly Waiter[];
 }
 
-type Sources = Pick<RedisSources, 'tracing' | 'names'>;
+export interface PartySources extends Pick<RedisSources, 'names'> {
+  readonly tracing: Pick<InferenceReach, 'partiesOf'> | undefined;
+}
 
 /**
  * Lower bound of the current hold's age. Uses the age from MONITOR if that is lower, because change notifications miss
  * a release when the same holder takes the lock again at once.
  */
-export function heldMsOf(key: KnownKey, { tracing }: Sources, monoMs: number): number {
-  const traced = tracing.partiesOf(key.name)?.holders.find(({ owner }) => owner === key.owner);
+export function heldMsOf(key: KnownKey, { tracing }: PartySources, monoMs: number): number {
+  const traced = tracing?.partiesOf(key.name)?.holders.find(({ owner }) => owner === key.owner);
   return Math.min(monoMs - key.heldSince.monoMs, traced?.heldMs ?? Infinity);
 }
 
@@ -40,9 +43,9 @@ export function heldMsOf(key: KnownKey, { tracing }: Sources, monoMs: number): n
  * The callers that MONITOR showed waiting for the lock, and that still wait. Those that wait on the lock's Pub/Sub
  * channel are dropped once it has no subscribers, because MONITOR shows nothing when a caller is killed.
  */
-export function waitersOf(key: KnownKey, { tracing }: Sources, monoMs: number): readonly TracedWaiter[] {
+export function waitersOf(key: KnownKey, { tracing }: PartySources, monoMs: number): readonly TracedWaiter[] {
   const emptyForMs = key.listeners?.count === 0 ? monoMs - key.listeners.readMs : Infinity;
-  return (tracing.partiesOf(key.name)?.waiters ?? []).filter(
+  return (tracing?.partiesOf(key.name)?.waiters ?? []).filter(
     ({ isListening, askedMs }) => !isListening || askedMs < emptyForMs + SUBSCRIBING_MS,
   );
 }
@@ -51,17 +54,17 @@ export function waitersOf(key: KnownKey, { tracing }: Sources, monoMs: number): 
  * Number of callers that wait for a lock: the higher of the count from MONITOR and the count read from Redis. Undefined
  * if MONITOR shows none and Redis has no count.
  */
-export function countWaiters(key: KnownKey, sources: Sources, monoMs: number): number | undefined {
+export function countWaiters(key: KnownKey, sources: PartySources, monoMs: number): number | undefined {
   const stored = storedWaiters(key);
   return Math.max(waitersOf(key, sources, monoMs).length, stored ?? 0) || stored;
 }
 
-export function partiesOf(key: KnownKey, sources: Sources, monoMs: number): LockParties {
+export function partiesOf(key: KnownKey, sources: PartySources, monoMs: number): LockParties {
   const { name, owner, facts, lastSeen } = key;
   const named = (ownerInfo: OwnerInfo | undefined, address: string | undefined) =>
     sources.names.named({ kind: 'held', key: name, serverId: lastSeen.serverId, ownerInfo, address })
       .ownerInfo;
-  const { address } = sources.tracing.partiesOf(name)?.holders.find((one) => one.owner === owner) ?? {};
+  const { address } = sources.tracing?.partiesOf(name)?.holders.find((one) => one.owner === owner) ?? {};
   const longest = waitersOf(key, sources, monoMs).toSorted((a, b) => b.waitedMs - a.waitedMs);
   return {
     ownerInfo: named(facts.owner, address),

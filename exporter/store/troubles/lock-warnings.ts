@@ -1,9 +1,9 @@
-import { TWIN } from '../../inference/connections/other-exporters.js';
 import { worksWithoutExpiry } from '../../libraries/all.js';
 import { groupBy } from '../../model/basics.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { TROUBLES } from '../../model/verdict.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
+import { TWIN } from '../../sources/other-exporters.js';
 import type { Warning } from '../answers/verdict.js';
 import { type SampledStore, showLock } from './troubles.js';
 
@@ -44,8 +44,8 @@ function unheard({ store, records }: SampledStore): Warning[] {
     .map(([resource]) => ({ store, resource, ...UNHEARD }));
 }
 
-function twins({ store, sources }: SampledStore): Warning[] {
-  return sources.connections?.others === 'twin' ? [{ store, ...TWIN }] : [];
+function twins({ store, hasTwin }: SampledStore): Warning[] {
+  return hasTwin ? [{ store, ...TWIN }] : [];
 }
 
 function oldMarkers(sampled: SampledStore): Warning[] {

@@ -14,7 +14,7 @@ import type { RefusedCallers } from '../uses/refused-callers.js';
 import type { KeyUse, Uses } from '../uses/uses.js';
 import { findDeadlocks } from './deadlocks.js';
 import { hasFallenSilent, holdLimitMs, isOneRunningHold, MUCH_LEFT_MS } from './hold-limits.js';
-import { heldMsOf, waitersOf } from './lock-parties.js';
+import { heldMsOf, type PartySources, waitersOf } from './lock-parties.js';
 
 /** A held lock that needs attention. */
 export interface TroubledKey {
@@ -26,7 +26,7 @@ export interface TroubledKey {
 }
 
 export interface LockJudge {
-  readonly sources: Pick<RedisSources, 'tracing' | 'names' | 'view'>;
+  readonly sources: PartySources & Pick<RedisSources, 'view'>;
   readonly records: ReadonlyMap<string, ResourceRecord>;
   readonly uses: Pick<Uses, 'ofKey'>;
   readonly refused: Pick<RefusedCallers, 'of' | 'suffers'>;

@@ -1,6 +1,5 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
-import type { WrongTokens } from '../../inference/holds/wrong-tokens.js';
 import { TRACED_MODE } from '../../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
@@ -12,6 +11,7 @@ import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
+import type { Inference } from '../inference-port.js';
 import { leaseUseOf, type RecentCounts, sumOf } from '../records/count-history.js';
 import { usualHoldMs } from './hold-limits.js';
 import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
@@ -59,10 +59,10 @@ export interface TroubledLock extends ShownKey, LockParties {
 /** The current locks of one Redis database, with the policies and statistics needed to find stuck ones. */
 export interface SampledStore extends LockJudge {
   readonly store: string;
-  readonly sources: LockJudge['sources'] &
-    Pick<RedisSources, 'blocks'> &
-    Partial<Pick<RedisSources, 'connections'>>;
-  readonly wrongTokens: Pick<WrongTokens, 'recent'>;
+  readonly sources: LockJudge['sources'] & Pick<RedisSources, 'blocks'>;
+  /** Another exporter reads the same locks. */
+  readonly hasTwin: boolean;
+  readonly wrongTokens: Pick<Inference['wrongTokens'], 'recent'>;
   /** Whether the trace shows the refused calls of a resource now. */
   readonly knowsCalls: (resource: string) => boolean;
 }

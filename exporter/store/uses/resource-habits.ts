@@ -45,6 +45,11 @@ export class ResourceHabits {
     return [this.whole, ...this.groups.map(({ habit }) => habit)];
   }
 
+  /** Whether the holders of any of the keys normally release them. */
+  isAnyReleased(nowMs: number): boolean {
+    return this.all.some((habit) => habit.isNormallyReleased(nowMs));
+  }
+
   find({ id }: KeyGroup): UsedGroup | undefined {
     return this.#groups.get(id);
   }

@@ -50,7 +50,7 @@ function reports(...events: object[]) {
   return ({ store, producers, metrics, clock }: Bench) => {
     producers.set('default', 1);
     metrics.setProducers(1);
-    store.applyEvents(events as LockEvent[], { ...BATCH, receivedMonoMs: clock.monoMs() });
+    store.clientEvents.applyEvents(events as LockEvent[], { ...BATCH, receivedMonoMs: clock.monoMs() });
   };
 }
 
@@ -82,7 +82,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       reports({ ...acquired(), ...hold }, { ...acquired(), mode: 'try', outcome: 'contended' })(bench);
       for (let atMs = 3000; atMs < 27_000; atMs += 3000)
         bench.clock.setTimer(
-          () => bench.store.heartbeat({ ...BATCH, receivedMonoMs: bench.clock.monoMs() }),
+          () => bench.store.clientEvents.heartbeat({ ...BATCH, receivedMonoMs: bench.clock.monoMs() }),
           atMs,
         );
       bench.clock.setTimer(() => reports({ ...IN_TIME, ...hold, holdMs: 27_000 })(bench), 27_000);

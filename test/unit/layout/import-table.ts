@@ -23,11 +23,11 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   findings: ['zod'],
   text: ['string-width'],
   sources: ['node-cron', 'zod'],
-  discovery: ['yaml', 'zod'],
   metrics: ['prom-client'],
   store: ['zod'],
   http: ['bcryptjs', 'express'],
   web: ['express'],
+  inference: ['yaml', 'zod'],
   cli: ['yaml'],
 };
 

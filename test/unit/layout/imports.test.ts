@@ -48,7 +48,7 @@ describe('the gate can fail', () => {
     ['exporter/sources/client/a.ts', "import { performance } from 'node:perf_hooks'"],
     ['exporter/metrics/a.ts', "const x = await import('express')"],
     ['exporter/http/a.ts', "import type { Registry } from 'prom-client'"],
-    ['exporter/inference/watch/a.ts', "import '../../store/store.js'"],
+    ['exporter/sources/sweep/a.ts', "import '../../store/store.js'"],
     ['elsewhere/a.ts', "import 'node:fs'"],
   ])('%s: %s is refused', (file, text) => {
     expect(judge(file, text)).toEqual([expect.stringContaining(file)]);

@@ -1,14 +1,7 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
-import type {
-  ClientCommand,
-  KnownHold,
-  ProvenHold,
-  TracedKey,
-  TracedParties,
-  Tracer,
-  TracerOptions,
-} from '../events.js';
+import type { TracedParties } from '../../../model/source-states.js';
+import type { ClientCommand, KnownHold, ProvenHold, TracedKey, Tracer, TracerOptions } from '../events.js';
 import { Calls } from './calls.js';
 import { applyCommand } from './command-rules.js';
 import { describe, InferredHolds } from './holds.js';

@@ -1,5 +1,5 @@
 import { US_PER_MS } from '../../../model/basics.js';
-import type { TracedParties, TracedWaiter } from '../events.js';
+import type { TracedParties, TracedWaiter } from '../../../model/source-states.js';
 import type { Lock, OpenCall } from './state.js';
 import { digestOf } from './tokens.js';
 

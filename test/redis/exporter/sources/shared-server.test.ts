@@ -2,6 +2,8 @@ import type { Redis } from 'ioredis';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { loadConfig } from '../../../../exporter/config/load.js';
+import { connectInference } from '../../../../exporter/inference/sources.js';
+import { SharedStreams } from '../../../../exporter/inference/watch/shared-streams.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { Ledger } from '../../../../exporter/sources/client/ledger.js';
 import { connectSources } from '../../../../exporter/sources/redis-sources.js';
@@ -22,13 +24,15 @@ const WAYS = { redirect: [], push: ['-client|id'], notifications: ['-client|trac
 
 let server: RedisServer;
 let admin: Redis;
+let streams: SharedStreams;
 let servers: SharedServers;
 let stops: (() => Promise<void>)[];
 let faults: unknown[];
 beforeEach(async () => {
   server = await startRedis();
   admin = server.client();
-  [servers, stops, faults] = [new SharedServers({ keys: new Quota(), unread: new Quota() }), [], []];
+  streams = new SharedStreams();
+  [servers, stops, faults] = [new SharedServers(new Quota()), [], []];
   await allow('redirect');
 });
 afterEach(async () => {
@@ -63,7 +67,17 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
     log: createLog('error', () => {}, clock),
     onInternalError: (fault) => void faults.push(fault),
     emit: seen.events.emit,
-    trace: recordTrace().port,
+    connectFollowers: (redis) =>
+      connectInference(
+        redis,
+        {
+          watch: { watchWasBlind() {}, watchChanged: (reason) => seen.watchChanged(reason) },
+          trace: recordTrace().port,
+          timingNeed: () => 'decisive',
+          countUnchecked() {},
+        },
+        { streams },
+      ),
     heldKeys: new Ledger({}, 'test').heldKeys,
     heldPort: { heldKeysRead() {}, heldSampleEnded() {}, endingLocks: () => [], leaseEndsRead() {} },
     port: {
@@ -71,8 +85,6 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
       withdrawSample: (reason) => samples.withdrawSample(reason),
       sampleError() {},
       sampleSkipped() {},
-      watchWasBlind: () => {},
-      watchChanged: (reason) => seen.watchChanged(reason),
     },
   });
   const stop = () => sampling.stop().then(sampling.close);

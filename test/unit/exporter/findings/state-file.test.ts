@@ -60,7 +60,7 @@ const asJson = (value: unknown) => JSON.parse(JSON.stringify(value));
 it('findings come back with their timelines and later facts, but no counter does', async () => {
   const first = await saveExpiries('order:1');
   first.watch('order:1', redisson(HOLDER, 1000));
-  first.store.applyEvents([acquired(), lost()], BATCH);
+  first.store.clientEvents.applyEvents([acquired(), lost()], BATCH);
   await first.save();
   const second = await start(HOUR_MS);
   const { findings } = first.answers.findings();
@@ -174,7 +174,7 @@ describe('costs only history, and says so:', () => {
     const lines: string[] = [];
     let unsaved = 0;
     const file = new StateFile({
-      ...{ dir, store: 'orders', maxAgeMs: HOUR_MS, revealKeys: true, findings: store.findings, clock },
+      ...{ dir, store: 'orders', maxAgeMs: HOUR_MS, revealKeys: true, findings: store.state.findings, clock },
       log: createLog('warn', (line) => lines.push(line), clock),
       onState: () => {},
       onUnsaved: () => {
@@ -183,14 +183,14 @@ describe('costs only history, and says so:', () => {
       limits: { maxBytes: 1_000_000, bytesPerSave: 100_000 },
     });
     await file.restore();
-    store.applyEvents([acquired(), lost()], BATCH);
+    store.clientEvents.applyEvents([acquired(), lost()], BATCH);
     for (let second = 0; second < 15; second += 1) {
-      const before = store.findings.list.all();
+      const before = store.state.findings.list.all();
       const keys = Array.from({ length: 300 }, (_, n) => `throttle:${second}:${n}`);
       for (const key of keys) watch(key, redisson(HOLDER, 500));
       await clock.advance(1000);
       for (const key of keys) watch(key);
-      for (const kept of before) if (!store.findings.list.find(kept.shown.id)) file.evicted(kept);
+      for (const kept of before) if (!store.state.findings.list.find(kept.shown.id)) file.evicted(kept);
       await file.save();
       expect(statSync(path).size).toBeLessThanOrEqual(1_000_000);
       expect(readFileSync(path, 'utf8')).toMatch(/"kind":"lost".*"entries":\[\{/);
@@ -261,8 +261,8 @@ describe('a file that another process has claimed', () => {
       await second.store.stateFile?.close();
       const saved = readFileSync(path, 'utf8');
       const bench = await saveExpiries();
-      bench.store.findings.list.limitTo({ grave: 9, expiries: 0 });
-      bench.store.findings.list.limitTo({ grave: 9, expiries: 9 });
+      bench.store.state.findings.list.limitTo({ grave: 9, expiries: 0 });
+      bench.store.state.findings.list.limitTo({ grave: 9, expiries: 9 });
       writeFileSync(`${path}.lock`, 'another process');
       await bench.expire('order:3');
       await bench.save();

@@ -69,7 +69,7 @@ async function play({ holds, faults, evictions }: Story) {
     ...bench,
     total,
     answer: bench.answers().verdict().answer,
-    open: [...(bench.store.sampling?.view.all() ?? [])].length,
+    open: [...(bench.store.state.sampling?.view.all() ?? [])].length,
   };
   await bench.store.close();
   expect(bench.faults).toEqual([]);
@@ -155,7 +155,7 @@ it('no time with a loss is called safe, whenever the search finds the locks and 
       let knewOfLoss = false;
       if (restart) {
         await clock.advance(restart.atMs);
-        knewOfLoss = bench.store.findings.shown().length > 0;
+        knewOfLoss = bench.store.state.findings.shown().length > 0;
         const earlier = bench.end();
         await clock.advance(restart.forMs);
         bench = simulatedStore(config, earlier);

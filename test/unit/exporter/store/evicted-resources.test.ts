@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_FINDING_LIMITS } from '../../../../exporter/findings/list.js';
-import { saveWatch } from '../../../../exporter/store/saved-watch.js';
+import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { range, Story, UUID } from '../inference/discovery/story.js';
 import { readPage } from '../metrics/page-reader.js';
-import { makeStore, redisson } from './make-store.js';
+import { inferenceOf, makeStore, redisson } from './make-store.js';
 
 const DAY_MS = 86_400_000;
 const queue = (at: number) => `q${String(at).replace(/\d/g, (digit) => 'ghijmnpqrs'.charAt(Number(digit)))}`;
@@ -21,7 +21,10 @@ async function start() {
       queues.map((name) => `bull:${name}:1:lock`),
       () => `${UUID}:7`,
     );
-    store.discovery.apply({ databases: [[0, story.seen.families()]], gaps: [], unread: [] }, () => true);
+    inferenceOf(store).discovery.apply(
+      { databases: [[0, story.seen.families()]], gaps: [], unread: [] },
+      () => true,
+    );
     for (const name of queues) {
       watch(`${name}:1`, redisson(`${UUID}:7`, 30_000));
       watch(`${name}:1`);
@@ -41,9 +44,9 @@ it('evicted resources give their names, series and records to new ones', async (
   for (const name of queues) await discover([name]);
   expect(queues.map(metrics.nameOf)).toEqual(queues);
   expect([await hasSeries(OLDEST), await hasSeries('__other__')]).toEqual([false, false]);
-  expect(store.coverage.all.size).toBe(100);
-  expect(saveWatch(store, { clock, metrics }).resources).toHaveLength(100);
-  expect(store.leaseUse.read(clock.wallMs())).toHaveLength(100);
+  expect(store.state.coverage.all.size).toBe(100);
+  expect(new SavedWatch(store.state).save().resources).toHaveLength(100);
+  expect(store.state.leaseUse.read(clock.wallMs())).toHaveLength(100);
 });
 
 it('the finding of an evicted resource stays, and never asks for its name again', async () => {
@@ -52,7 +55,7 @@ it('the finding of an evicted resource stays, and never asks for its name again'
   expect(answers.findings().findings).toMatchObject([{ resource: OLDEST }]);
   for (const at of range(2 * DEFAULT_FINDING_LIMITS.expiries)) await expire(`mail:${at}`);
   store.tick();
-  expect([metrics.names.distinct, store.coverage.all.has(OLDEST)]).toEqual([100, false]);
+  expect([metrics.names.distinct, store.state.coverage.all.has(OLDEST)]).toEqual([100, false]);
 });
 
 it('a resource that comes back counts from zero', async () => {
@@ -72,7 +75,7 @@ it('a resource with a recent finding keeps its series, so that its alert fires',
 
 it('a resource that a lock client reports keeps its series', async () => {
   const { discover, hasSeries, store } = await start();
-  store.coverage.of(OLDEST).hasClient = true;
+  store.state.coverage.of(OLDEST).hasClient = true;
   await discover(['mail']);
-  expect([store.discovery.policies.has(OLDEST), await hasSeries(OLDEST)]).toEqual([false, true]);
+  expect([inferenceOf(store).discovery.policies.has(OLDEST), await hasSeries(OLDEST)]).toEqual([false, true]);
 });

@@ -13,7 +13,7 @@ const lock = lockId('orders', 'lock:stock:1');
 function busyLock() {
   const bench = makeStore({ argv: ['--reveal-keys'] });
   let serverUs = START_MS * 1000;
-  const apply = (...events: LockEvent[]) => bench.store.applyEvents(events, BATCH);
+  const apply = (...events: LockEvent[]) => bench.store.clientEvents.applyEvents(events, BATCH);
   const grant = (more = {}) => {
     serverUs += 1000;
     const hold = { lock, owner: serverUs.toString(16).padStart(16, '0'), fence: serverUs };

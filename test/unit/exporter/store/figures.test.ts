@@ -32,8 +32,12 @@ function createBench() {
     });
   const figuresAt = (nowMs: number, source: Source = 'watch', sinceMs: number | null = 0) => {
     coverage.tick(nowMs, {
-      ...{ isSweeping: true, selects: () => true, watches: () => source === 'watch', traces: () => [] },
-      watchedSinceMs: () => sinceMs ?? undefined,
+      isSweeping: true,
+      selects: () => true,
+      inferred: {
+        sourcesOf: () => (source === 'watch' ? ['watch'] : []),
+        watchedSinceMs: () => sinceMs ?? undefined,
+      },
     });
     history.tick(nowMs);
     return history.figures(nowMs)[0];

@@ -32,7 +32,7 @@ it('a storm in one store yields its findings to another, down to an equal share'
   const [stormy, other] = [makeStore({ memory }), makeStore({ memory })];
   const kept = () => {
     for (const { store } of [stormy, other]) store.tick();
-    return [stormy, other].map(({ store }) => store.findings.list.all().length);
+    return [stormy, other].map(({ store }) => store.state.findings.list.all().length);
   };
   for (let at = 0; at < 600; at += 1) await stormy.expire(`order:${at}`);
   for (let at = 0; at < 20; at += 1) await other.expire(`order:${at}`);

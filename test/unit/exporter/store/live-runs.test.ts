@@ -1,18 +1,14 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
-import { FindingLog } from '../../../../exporter/findings/log.js';
 import { readFinding, writeFinding } from '../../../../exporter/findings/state-format.js';
+import { type LiveHolderLimits, LiveHolders } from '../../../../exporter/inference/holds/live-holders.js';
 import { MEMORY_MS, RELEASE_DELAY_MS } from '../../../../exporter/inference/holds/live-runs.js';
 import type { ExpiredEvent, ObservedEvent } from '../../../../exporter/model/events.js';
-import { createLog } from '../../../../exporter/model/log.js';
-import {
-  UnreleasedHolds,
-  type UnreleasedLimits,
-} from '../../../../exporter/store/unreleased/unreleased-holds.js';
+import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { makeMetrics, readSeries } from '../metrics/page-reader.js';
-import { makeStore, redisson } from './make-store.js';
+import { applySeen, makeStore, redisson } from './make-store.js';
 
 const EXPIRED_US = 1000;
 
@@ -22,32 +18,15 @@ function event(kind: ObservedEvent['kind'], atUs: number, fields: object = {}) {
 }
 
 /** Lists the resource of each overrun, and each eviction. Each expiry has a resource and a lock of its own. */
-function makeOverruns(limits: UnreleasedLimits = {}) {
+function makeOverruns(limits: LiveHolderLimits = {}) {
   const seen: string[] = [];
   const { store, metrics, clock } = makeStore();
   let monoMs = 0;
-  const holds = new UnreleasedHolds(
-    {
-      clock: { monoMs: () => monoMs, wallMs: () => 0 },
-      metrics: {
-        ...metrics,
-        countOverruns: (resource, count) => void (count > 0 && seen.push(resource)),
-        count: () => void seen.push('evicted'),
-      },
-      findings: store.findings,
-      findingLog: new FindingLog(createLog('info', () => {}, clock)),
-      leaseUse: store.leaseUse,
-      kindOf: () => 'mutex',
-      meaningOf: () => 'unreleased',
-      mayBeData: () => false,
-      isMutex: () => true,
-      onProven: () => {},
-      onGuessedExpiry: () => {},
-      isGuess: () => false,
-      note: () => {},
-    },
-    limits,
-  );
+  vi.spyOn(clock, 'monoMs').mockImplementation(() => monoMs);
+  metrics.countOverruns = (resource, count) => void (count > 0 && seen.push(resource));
+  metrics.count = () => void seen.push('evicted');
+  const { unreleased } = store.redisEvents;
+  const holds = new LiveHolders(store.state, unreleased, limits);
   const overruns = {
     observed: (change: ObservedEvent, nowMs: number) => {
       monoMs = nowMs;
@@ -58,7 +37,7 @@ function makeOverruns(limits: UnreleasedLimits = {}) {
   };
   const expire = (name: string, fields: object = {}) => {
     const expiry = event('expired', EXPIRED_US, { resource: name, key: name, ...fields }) as ExpiredEvent;
-    holds.expiryRead(name, expiry, { isFollowed: false });
+    holds.check(unreleased.addExpiry(expiry), expiry);
   };
   return { overruns, seen, expire };
 }
@@ -161,7 +140,9 @@ describe('a store', () => {
 
   it('saves the mark', async () => {
     const { store } = await overrun();
-    const lines = store.findings.list.all().map((kept) => writeFinding(wholeFinding(kept), store.settings));
+    const lines = store.state.findings.list
+      .all()
+      .map((kept) => writeFinding(wholeFinding(kept), store.settings));
     expect(lines.map((line) => readFinding(line)?.holderSeenAlive)).toEqual([true, undefined]);
   });
 
@@ -187,14 +168,15 @@ describe('a store', () => {
     const { store, expire, watch, metrics, clock } = makeStore();
     watch('order:2', redisson(`${ALIVE}:2`, 60_000));
     await expire('order:1', `${ALIVE}:1`);
-    store.applyObserved(
+    applySeen(
+      store,
       event('release', clock.wallMs() * 1000, {
         ...{ resource: 'order', key: 'order:2', outcome: 'released' },
         ...{ owner: ownerDigest(`${ALIVE}:2`), ownerInfo: { process: ALIVE } },
       }),
     );
     store.tick();
-    if (who === 'a person') store.freedByPerson(ownerDigest(`${ALIVE}:2`));
+    if (who === 'a person') freedByPerson(store.state, ownerDigest(`${ALIVE}:2`));
     await clock.advance(RELEASE_DELAY_MS);
     store.tick();
     expect((await readSeries(metrics)).get(COUNTER)).toBe(count);

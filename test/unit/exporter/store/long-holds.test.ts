@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { troubleLines } from '../../../../exporter/cli/trouble-lines.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
+import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { simulatedStore } from './simulated-store.js';
 
@@ -109,7 +110,7 @@ describe('a running hold', () => {
       await hang(300_000);
       server.release(KEY, TOKEN);
       if (when === 'after') await clock.advance(1000);
-      store.freedByPerson(ownerDigest(TOKEN));
+      freedByPerson(store.state, ownerDigest(TOKEN));
       await clock.advance(1000);
       await hang(61_000);
       expect(kinds()).toEqual(['overdue']);

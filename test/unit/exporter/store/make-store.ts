@@ -1,14 +1,17 @@
 import { loadConfig } from '../../../../exporter/config/load.js';
+import type { InferenceSources } from '../../../../exporter/inference/sources.js';
+import { StoreInference } from '../../../../exporter/inference/store-inference.js';
 import type { TraceEvent } from '../../../../exporter/inference/trace/events.js';
 import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
+import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
-import type { StreamMode } from '../../../../exporter/model/traced-events.js';
+import type { StreamMode, TracedEvent } from '../../../../exporter/model/traced-events.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import { KeyspaceView } from '../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
-import type { RedisSources, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
+import type { RedisSources, SampledRedis, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
 import { createAnswers } from '../../../../exporter/store/answers/answers.js';
 import { MemoryLimits } from '../../../../exporter/store/limits.js';
 import { Store } from '../../../../exporter/store/store.js';
@@ -70,6 +73,12 @@ export function makeStore(options: TestStoreOptions = {}) {
     partiesOf: () => undefined,
     observed: () => ({ tracedSinceUs: trace.sinceUs, isFollowed: trace.follows, confirmed: [] }),
   };
+  const sources = {
+    watch: { isComplete: true, watches: () => redis.isWatched, openHolds: () => [] },
+    tracing,
+    watchedSinceMs: () => 0,
+    start() {},
+  } as unknown as InferenceSources;
   let ports: SourcePorts | undefined;
   const store = new Store(reading.config.settings, {
     clock,
@@ -82,24 +91,23 @@ export function makeStore(options: TestStoreOptions = {}) {
         throw error;
       }),
     memory: options.memory ?? new MemoryLimits(),
+    attachInference: (state, events) =>
+      new StoreInference(state, events, { connect: () => sources, onDiscoveryReport() {} }),
     connect: (_, given) => {
       ports = given;
       const sampler = { state: () => redis, sweptKeys: sampledKeys };
-      const watch = { isComplete: true, watches: () => redis.isWatched, openHolds: () => [] };
+      const followers = given.connectFollowers({} as SampledRedis);
       const names = { named: (event: unknown) => event, ofProcess: () => undefined };
       return {
         sampler,
-        watch,
-        tracing,
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         resourceOf: (name: string) => name.split(':')[0],
         selects: () => true,
         view: { restore() {}, all: () => [], values: () => [], find() {} },
         setFound() {},
-        watchedSinceMs: () => 0,
         isNamedByUser: () => true,
-        start() {},
+        start: () => followers?.start(),
         async stop() {},
         close() {},
       } as unknown as RedisSources;
@@ -124,7 +132,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     sampled: () => ports?.port.publishSample(sampleReport()),
     /** The tracer concludes this from a stream. */
     conclude: (event: TraceEvent, streamMode: StreamMode) =>
-      emitTraced(event, { streamMode, serverId: 's1' }, (traced) => store.applyObserved(traced)),
+      emitTraced(event, { streamMode, serverId: 's1' }, (traced) => applySeen(store, traced)),
     /** A sweep finds these keys, and no other. */
     sweep: (keys: Record<string, LiveKey>) => {
       part.beginRound();
@@ -139,4 +147,14 @@ export function makeStore(options: TestStoreOptions = {}) {
       watch(key);
     },
   };
+}
+
+export function inferenceOf(store: Store): StoreInference {
+  return store.state.inference as StoreInference;
+}
+
+/** Passes an event to the store as its source would. */
+export function applySeen(store: Store, event: ObservedEvent | TracedEvent): void {
+  if ('streamMode' in event) inferenceOf(store).traced.apply(event);
+  else store.redisEvents.apply(event);
 }

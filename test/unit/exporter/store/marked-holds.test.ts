@@ -4,7 +4,7 @@ import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import type { ClientEvent } from '../../../../exporter/model/events.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, lost, release } from '../sources/client/events.js';
-import { makeStore, START_MS } from './make-store.js';
+import { inferenceOf, makeStore, START_MS } from './make-store.js';
 
 const KEY = 'stock:1';
 const TOKEN = `${REPORTING_MARK}abcdefghijklmnopqrstuvwx`;
@@ -26,8 +26,8 @@ const LATE = {
 function bench(others = 'some') {
   const { store, clock, watch, conclude, metrics, answers, trace } = makeStore();
   Object.assign(trace, { mode: 'always', sinceUs: at(-1) });
-  Object.assign(store.sampling ?? {}, { connections: { others, state: 'starting', ask() {} } });
-  const report = (...events: ClientEvent[]) => store.applyEvents(events, BATCH);
+  Object.assign(inferenceOf(store).sources ?? {}, { connections: { others, state: 'starting', ask() {} } });
+  const report = (...events: ClientEvent[]) => store.clientEvents.applyEvents(events, BATCH);
   const wait = async (ms = 3000) => {
     await clock.advance(ms);
     store.tick();

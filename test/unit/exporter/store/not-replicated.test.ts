@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
-import { makeStore, START_MS } from './make-store.js';
+import { applySeen, makeStore, START_MS } from './make-store.js';
 
 const CONFIG = 'resources:\n  order:\n    kind: mutex\n';
 
@@ -38,7 +38,7 @@ it.each<[string, string, Case]>([
   (kind, _, { releasedMs, ageMs, outageMs, isTraced = false }) => {
     const { store, trace, answers } = makeStore({ config: CONFIG });
     const end = (owner: string, holdMs: number | undefined, fields: object) =>
-      store.applyObserved({
+      applySeen(store, {
         ...{
           source: 'watch',
           reports: 'no',

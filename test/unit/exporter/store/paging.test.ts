@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
+import { lateHolderEvidence, type StoreFacts } from '../../../../exporter/inference/holds/evidence.js';
 import { judgeFindingPaging, judgePaging } from '../../../../exporter/store/records/paging.js';
 import { ResourceRecord } from '../../../../exporter/store/records/record.js';
 
-type Facts = Parameters<typeof judgePaging>[1];
+type Facts = Omit<Parameters<typeof judgePaging>[1], 'lateHolders'> & StoreFacts;
 type Connections = NonNullable<Facts['connections']>;
 type Case = Partial<Facts> & { record?: Partial<ResourceRecord> };
 
@@ -23,6 +24,8 @@ const AS_DISCOVERED: Facts = {
     isNormallyReleased: true,
   },
 };
+const judge = (record: ResourceRecord, facts: Facts) =>
+  judgePaging(record, { ...facts, lateHolders: lateHolderEvidence(record, facts) });
 const recordOf = (own: Partial<ResourceRecord> = {}) =>
   Object.assign(new ResourceRecord(), { sources: ['watch'], library: 'redis-py', leaseMs: 6000 }, own);
 const connected = (own: Partial<Connections>): Case => ({ connections: { ...CALM, ...own } });
@@ -101,7 +104,7 @@ it.each<[string, Case, string, RegExp]>([
   ['a trace that gave up', { ...traced(), hasUnfollowed: true }, 'at_times unfollowed', /did not wait/],
   ['a traced plain DEL', traced('shedlock'), 'no needs_trace', /^add --watch-connections$/],
 ])('says whether a lost lock would page, with %s', (_, { record, ...facts }, answer, words) => {
-  const { pages, reason, text } = judgePaging(recordOf(record), { ...AS_DISCOVERED, ...facts });
+  const { pages, reason, text } = judge(recordOf(record), { ...AS_DISCOVERED, ...facts });
   expect([`${pages} ${reason}`, text]).toEqual([answer, expect.stringMatching(words)]);
 });
 

@@ -4,7 +4,7 @@ import { withoutNames } from '../../../../exporter/model/revealed.js';
 import { asJavaString } from '../../../../exporter/model/serialized.js';
 import type { Store } from '../../../../exporter/store/store.js';
 import { labelOf, movedBy, readPage, readSeries } from '../metrics/page-reader.js';
-import { makeStore } from './make-store.js';
+import { applySeen, makeStore } from './make-store.js';
 import { simulatedStore } from './simulated-store.js';
 
 const KEY = 'lock:stock:1';
@@ -33,7 +33,9 @@ async function start(...options: Parameters<typeof simulatedStore>) {
     result: async () => {
       await clock.advance(5000);
       expect(world.faults).toEqual([]);
-      const findings = store.findings.shown().sort((a, b) => (a.hold?.sinceUs ?? 0) - (b.hold?.sinceUs ?? 0));
+      const findings = store.state.findings
+        .shown()
+        .sort((a, b) => (a.hold?.sinceUs ?? 0) - (b.hold?.sinceUs ?? 0));
       return { lost: metrics.readTotals().get('stock')?.lost ?? 0, findings };
     },
   };
@@ -70,7 +72,7 @@ describe.each([
     store.reportedLosses.stopWaiting();
     for (const total of [1, 1, 2]) {
       post({ key: KEY, ...fields }, store);
-      expect(store.findings.total).toBe(total);
+      expect(store.state.findings.total).toBe(total);
       await clock.advance(8 * 60_000);
     }
   });
@@ -82,7 +84,7 @@ describe.each([
     };
     const first = await start();
     await first.hold();
-    const findings = [{ kind: 'lost', id: first.store.findings.shown()[0]?.id }];
+    const findings = [{ kind: 'lost', id: first.store.state.findings.shown()[0]?.id }];
     const second = await restart(first);
     second.report(fields);
     expect(await second.result()).toMatchObject({ lost: 1, findings });
@@ -149,7 +151,7 @@ it.each([
     serverId: 's1',
     leaseMs: 2000,
   } as const;
-  store.applyObserved({
+  applySeen(store, {
     ...hold,
     kind: 'acquire',
     outcome: 'acquired',
@@ -160,8 +162,8 @@ it.each([
   post({ key: KEY, ...FULL }, store);
   store.reportedLosses.stopWaiting();
   const end = { sinceUs, serverUs: sinceUs + 2e6, holdMs: 2000, renewals: 0, peakUse: 1 };
-  store.applyObserved({ ...hold, ...end, kind: 'expired', mayBeRelease: false });
-  expect(store.findings.shown()).toMatchObject([{ kind: 'lost', source: 'watch', hold: { sinceUs } }]);
+  applySeen(store, { ...hold, ...end, kind: 'expired', mayBeRelease: false });
+  expect(store.state.findings.shown()).toMatchObject([{ kind: 'lost', source: 'watch', hold: { sinceUs } }]);
 });
 
 it('does not doubt the name of a resource that is known only from a report', async () => {

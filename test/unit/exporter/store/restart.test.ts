@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { restoreWatch } from '../../../../exporter/store/saved-watch.js';
+import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { simulatedStore } from './simulated-store.js';
 
 const CONFIG = '{ reveal-keys: true, watch-connections: true, resources: { stock: {} } }';
@@ -71,7 +71,7 @@ it('keeps the history of releases, and for their time the counts that have no fi
   first.metrics.countDropped('stock', 'watch');
   await clock.advance(1000);
   const next = simulatedStore(CONFIG, first.end());
-  expect(next.store.coverage.of('stock').habits.whole.isNormallyReleased(clock.wallMs())).toBe(true);
+  expect(next.store.state.coverage.of('stock').habits.whole.isNormallyReleased(clock.wallMs())).toBe(true);
   const last = simulatedStore(CONFIG, next.end());
   await clock.advance(500);
   await last.healthy();
@@ -87,9 +87,9 @@ it('takes nothing from the file of another Redis, or from a damaged one', async 
   await first.clock.advance(500);
   await first.healthy();
   const earlier = first.end();
-  const { store, clock, metrics } = simulatedStore('redis-url: redis://127.0.0.1/3', earlier);
-  expect(restoreWatch(store, { resources: 1 }, { clock, metrics, isStillWatched: false })).toBe(false);
-  expect(store.coverage.all.size).toBe(0);
+  const { store } = simulatedStore('redis-url: redis://127.0.0.1/3', earlier);
+  expect(new SavedWatch(store.state).restore({ resources: 1 }, { isStillWatched: false })).toBe(false);
+  expect(store.state.coverage.all.size).toBe(0);
   void store.close();
 });
 
@@ -159,7 +159,7 @@ it('opens a watch of format 1', async () => {
     findings: [],
   });
   await clock.advance(3000);
-  expect(next.store.policyOf('pay')).toMatchObject({ kind: 'mutex', page: true });
+  expect(next.store.state.policies.of('pay')).toMatchObject({ kind: 'mutex', page: true });
   expect(next.answers().findings().findings).toMatchObject([
     { resource: 'pay', key: 'pay:7', certain: false },
   ]);

@@ -2,13 +2,14 @@ import { loadConfig } from '../../../../exporter/config/load.js';
 import { policiesOf } from '../../../../exporter/config/settings.js';
 import { type WholeFinding, wholeFinding } from '../../../../exporter/findings/list.js';
 import { answersFrom } from '../../../../exporter/http/answers.js';
+import { createInference } from '../../../../exporter/inference/plugin.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { connectSources } from '../../../../exporter/sources/redis-sources.js';
 import { intervalSchedule } from '../../../../exporter/sources/schedule.js';
 import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
 import { statusOfStores } from '../../../../exporter/store/answers/status.js';
 import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
-import { restoreWatch, saveWatch } from '../../../../exporter/store/saved-watch.js';
+import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { Stores } from '../../../../exporter/store/stores.js';
 import { connectorOf } from '../../../simulation/redis/connector.js';
@@ -16,7 +17,7 @@ import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { ObservedEvents } from '../../../support/observed-events.js';
 import { Story } from '../inference/discovery/story.js';
 import { makeMetrics } from '../metrics/page-reader.js';
-import { START_MS } from './make-store.js';
+import { inferenceOf, START_MS } from './make-store.js';
 import { StagedRedis } from './staged-redis.js';
 
 const SWEEP_MS = 7000;
@@ -44,7 +45,7 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   const events = new ObservedEvents();
   const faults: unknown[] = [];
   const producers = new Map<string, number>();
-  const servers = new SharedServers({ keys: new Quota(), unread: new Quota() });
+  const servers = new SharedServers(new Quota());
   const context = {
     ...{ clock, random: seededRandom(1), log: createLog('error', () => {}, clock), readFile: () => '' },
     connector: connectorOf(server.network),
@@ -53,6 +54,7 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   };
   const store = new Store(settings, {
     ...{ ...context, metrics, memory: new MemoryLimits() },
+    attachInference: (state, redisEvents) => createInference(context).attach(state, redisEvents, () => {}),
     connect: (current, ports) => {
       const emit: typeof ports.emit = (event) => {
         events.emit(event);
@@ -68,8 +70,8 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
     uptimeS: 60,
   });
   let reloads = Promise.resolve();
-  for (const finding of earlier?.findings ?? []) store.findings.restore(finding);
-  if (earlier) restoreWatch(store, JSON.parse(earlier.watch), { clock, metrics, isStillWatched: false });
+  for (const finding of earlier?.findings ?? []) store.state.findings.restore(finding);
+  if (earlier) new SavedWatch(store.state).restore(JSON.parse(earlier.watch), { isStillWatched: false });
   store.start();
   return {
     ...{ clock, server, store, metrics, events, faults, producers },
@@ -77,14 +79,17 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
     /** Ends this exporter. Pass the result to the next. */
     end: (): EarlierRun => {
       void store.close();
-      const watch = JSON.stringify(saveWatch(store, { clock, metrics }));
-      return { clock, server, watch, findings: store.findings.list.all().map(wholeFinding) };
+      const watch = JSON.stringify(new SavedWatch(store.state).save());
+      return { clock, server, watch, findings: store.state.findings.list.all().map(wholeFinding) };
     },
     /** The search reports that it has seen these keys taken and released. */
     find: (...keys: string[]) => {
       const story = new Story();
       story.use(keys);
-      store.discovery.apply({ databases: [[0, story.seen.families()]], gaps: [], unread: [] }, () => false);
+      inferenceOf(store).discovery.apply(
+        { databases: [[0, story.seen.families()]], gaps: [], unread: [] },
+        () => false,
+      );
     },
     reload: (next: string) => {
       reloads = reloads.then(() => store.reconfigure(settingsOf(next)));

@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { lockId } from '../../../../contract/lock-id.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import type { BatchFacts } from '../../../../exporter/sources/client/read-batch.js';
+import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import type { FakeClock } from '../../../support/clocks.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, HOLD, lost } from '../sources/client/events.js';
@@ -37,20 +38,20 @@ function makeBench(sampledKeys: () => SweptKey[] = () => [], onInternalError = r
   };
   const acquire = (attempts: number, change = {}, closing = false) => {
     const batch = batchOf(closing);
-    store.applyEvents([acquired({ attempts, ...change })], batch);
-    store.heartbeat(batch);
+    store.clientEvents.applyEvents([acquired({ attempts, ...change })], batch);
+    store.clientEvents.heartbeat(batch);
   };
   /** Holds that are lost in one batch. */
   const loseMany = (count: number) => {
     const batch = batchOf(false);
     for (let n = 0; n < count; n += 1) {
       const hold = { owner: String(n).padStart(16, '0'), fence: n + 1 };
-      store.applyEvents([acquired(hold)], batch);
-      store.applyEvents([lost(hold)], batch);
+      store.clientEvents.applyEvents([acquired(hold)], batch);
+      store.clientEvents.applyEvents([lost(hold)], batch);
     }
   };
   const shown = async () => (await readSeries(metrics)).get(SERIES);
-  const lose = () => store.applyEvents([lost({})], batchOf(false));
+  const lose = () => store.clientEvents.applyEvents([lost({})], batchOf(false));
   return { clock, batchOf, store, acquire, lose, loseMany, shown, warnings, metrics, answers, sampled };
 }
 
@@ -168,7 +169,7 @@ it('how many findings were not logged is told when the exporter stops', () => {
 it('the loss of a lock that a person freed is on the timeline, and is counted and reported nowhere', async () => {
   const { answers, store, acquire, lose, loseMany, metrics, warnings } = makeBench();
   acquire(1);
-  expect([store.freedByPerson(HOLD.owner), store.freedByPerson('ffffffffffffffff')]).toEqual([
+  expect([freedByPerson(store.state, HOLD.owner), freedByPerson(store.state, 'ffffffffffffffff')]).toEqual([
     expect.objectContaining({ lock: HOLD.lock }),
     undefined,
   ]);
@@ -189,7 +190,7 @@ it('a finding follows its event in the timeline, before the rest of the batch', 
   const { answers, store, batchOf } = makeBench();
   const grant = (n: number, fence: number) =>
     acquired({ owner: String(n).repeat(16), serverUs: n * 1000, fence });
-  store.applyEvents([grant(1, 5), grant(2, 4), grant(3, 6)], batchOf(false));
+  store.clientEvents.applyEvents([grant(1, 5), grant(2, 4), grant(3, 6)], batchOf(false));
   const kinds = answers.timeline(HOLD.lock).entries.map(({ kind }) => kind);
   expect(kinds).toEqual(['acquire', 'acquire', 'fence_regression', 'acquire']);
 });
@@ -202,10 +203,10 @@ it('an event that triggers a bug does not lose the rest of its batch', () => {
   );
   const bug = new Error('bug');
   const record = vi.spyOn(metrics, 'recordEvent').mockImplementationOnce(() => rethrow(bug));
-  store.applyEvents([acquired({}), acquired({ owner: '2'.repeat(16) })], batchOf(false));
+  store.clientEvents.applyEvents([acquired({}), acquired({ owner: '2'.repeat(16) })], batchOf(false));
   expect(faults).toEqual([bug]);
   expect(record).toHaveBeenCalledTimes(2);
-  expect(store.ledger.size().holds).toBe(2);
+  expect(store.state.ledger.size().holds).toBe(2);
 });
 
 it('a rule for one key also names the events that a lock client reports as default', async () => {

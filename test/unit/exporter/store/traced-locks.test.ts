@@ -226,7 +226,7 @@ describe('with --trace always', () => {
     // Another master of a cluster is still traced all the time.
     see(granted, released);
     expect(await totals()).toEqual([undefined, undefined, 2]);
-    expect(store.history.figures(0)).toMatchObject([{ calls: null, failedCalls: null }]);
+    expect(store.state.history.figures(0)).toMatchObject([{ calls: null, failedCalls: null }]);
     trace.mode = 'always';
     await sources();
     see(granted, released);

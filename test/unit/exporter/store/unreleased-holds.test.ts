@@ -3,7 +3,7 @@ import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trac
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import type { StreamMode } from '../../../../exporter/model/traced-events.js';
 import { readSeries } from '../metrics/page-reader.js';
-import { makeStore, START_MS } from './make-store.js';
+import { applySeen, makeStore, START_MS } from './make-store.js';
 
 const at = (ms: number) => (START_MS + ms) * 1000;
 const LOCK = { key: 'order:1', resource: 'order', library: 'redisson', leaseMs: 1000 };
@@ -161,7 +161,7 @@ async function play(events: readonly (ObservedEvent | TraceEvent)[], mode: Strea
   Object.assign(trace, { mode, follows: true, sinceUs: mode === 'always' ? at(-1) : undefined });
   sampled();
   for (const event of events)
-    if ('source' in event) store.applyObserved(event);
+    if ('source' in event) applySeen(store, event);
     else conclude(event, mode);
   store.tick();
   const { findings } = answers.findings();
@@ -169,7 +169,7 @@ async function play(events: readonly (ObservedEvent | TraceEvent)[], mode: Strea
   return {
     series: Object.fromEntries(await readSeries(metrics)),
     findings,
-    found: store.findings.total,
+    found: store.state.findings.total,
     expiryEntries: entries.filter(({ kind }) => kind === 'expired').length,
   };
 }
@@ -194,7 +194,7 @@ it.each(['after-expiry', 'always'] as const)(
       await clock.advance(1500);
       for (const step of steps)
         if (step === 'report') store.reportedLosses.add({ ...LOCK, holder: 'web-7', holdMs: 1500 });
-        else if ('source' in step) store.applyObserved(step);
+        else if ('source' in step) applySeen(store, step);
         else conclude(step, mode);
 
       const series = Object.fromEntries(await readSeries(metrics));
@@ -202,7 +202,7 @@ it.each(['after-expiry', 'always'] as const)(
       const families = ['lost_total', 'release_not_owned_total', ...Object.keys(ONE_EXPIRY)];
       for (const family of families) expect(totalOf(series, family), `${family} after ${order}`).toBe(1);
       const holder = { owner: 'ann', address: HOLD.client, ownerInfo: { name: 'web-7' } };
-      expect(store.findings.shown(), order).toMatchObject([
+      expect(store.state.findings.shown(), order).toMatchObject([
         { kind: 'lost', provenBy: 'release', holder, report: { holdMs: 1500 } },
       ]);
     }

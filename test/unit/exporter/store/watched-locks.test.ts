@@ -154,7 +154,7 @@ describe('an expiry is a finding', () => {
   it('a storm of them evicts neither a graver finding, nor its timeline, nor the expiry of another resource', async () => {
     const bench = makeStore();
     const { store, answers, watch, clock } = bench;
-    store.applyEvents([acquired(), lost()], BATCH);
+    store.clientEvents.applyEvents([acquired(), lost()], BATCH);
     await bench.expire('order:1');
     const keys = Array.from({ length: 11_000 }, (_, n) => `throttle:${n}`);
     for (const key of keys) watch(key, token(key, 1000));
@@ -163,7 +163,7 @@ describe('an expiry is a finding', () => {
     const { findings, total } = answers.findings();
     expect([total, findings.length]).toEqual([11_002, 501]);
     expect(findings.slice(-2).map(({ resource }) => resource)).toEqual(['order', 'stock']);
-    expect(store.timelines.read(HOLD.lock).entries).toEqual([]);
+    expect(store.state.timelines.read(HOLD.lock).entries).toEqual([]);
     expect(answers.timeline(HOLD.lock).entries.map(({ kind }) => kind)).toEqual(['acquire', 'lost']);
   });
 });
@@ -174,7 +174,7 @@ describe('a hold counts once, by its best source', () => {
     ['its owner was reported', 'an older client', true],
   ])('the client, if %s', async (_, text, isReported) => {
     const bench = makeStore();
-    if (isReported) bench.store.applyEvents([acquired({ owner: ownerDigest(text) })], BATCH);
+    if (isReported) bench.store.clientEvents.applyEvents([acquired({ owner: ownerDigest(text) })], BATCH);
     bench.watch('stock:1', token(text, 1000));
     await bench.clock.advance(1100);
     bench.watch('stock:1');
@@ -186,7 +186,7 @@ describe('a hold counts once, by its best source', () => {
 
   it('a lock whose token was not read is left to the clients that report its resource', async () => {
     const bench = makeStore();
-    bench.store.applyEvents([acquired()], BATCH);
+    bench.store.clientEvents.applyEvents([acquired()], BATCH);
     for (const key of ['stock:1', 'order:1']) {
       bench.watch(key, { state: 'there', type: 'string', leftMs: 1000, owner: null });
       bench.watch(key);
@@ -201,7 +201,7 @@ describe('a hold counts once, by its best source', () => {
     const bench = makeStore();
     const owner = ownerDigest('kept');
     bench.watch('stock:1', token('kept', 1000));
-    bench.store.applyEvents(
+    bench.store.clientEvents.applyEvents(
       [acquired({ owner }), release({ owner, outcome: 'released', lost: false })],
       BATCH,
     );
@@ -239,7 +239,7 @@ describe('what no source knows is absent', () => {
       );
     expect(await totalOf(bench, 'foreign_keys', 'order')).toBe(1);
     expect(await shown()).toEqual([]);
-    bench.store.applyEvents([acquired({ resource: 'order' })], BATCH);
+    bench.store.clientEvents.applyEvents([acquired({ resource: 'order' })], BATCH);
     for (const family of [
       'lost_total',
       'overlaps_total',
@@ -280,7 +280,7 @@ describe('what no source knows is absent', () => {
       );
     };
     await bench.expire('order:1');
-    bench.store.applyEvents([acquired()], BATCH);
+    bench.store.clientEvents.applyEvents([acquired()], BATCH);
     expect([await sourcesOf('order'), await sourcesOf('stock')]).toEqual([['watch', 'sweep'], ['client']]);
     bench.redis.isWatched = false;
     expect(await sourcesOf('order')).toEqual(['sweep']);

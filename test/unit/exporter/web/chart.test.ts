@@ -66,7 +66,7 @@ describe('the chart', () => {
 
   it('still counts the losses whose findings a storm has evicted', async () => {
     const bench = makeStore();
-    bench.store.findings.list.limitTo({ grave: 2, expiries: 2 });
+    bench.store.state.findings.list.limitTo({ grave: 2, expiries: 2 });
     for (const key of ['order:1', 'order:2', 'order:3', 'order:4', 'order:5'])
       await bench.expire(key, HOLDER);
     const listed = bench.answers.findings().findings;

@@ -3,6 +3,8 @@ import { Mutex } from 'redis-semaphore';
 import { expect } from 'vitest';
 import { systemClock } from '../../../../../contract/clock.js';
 import { loadConfig } from '../../../../../exporter/config/load.js';
+import { connectInference, type InferenceSources } from '../../../../../exporter/inference/sources.js';
+import { SharedStreams } from '../../../../../exporter/inference/watch/shared-streams.js';
 import type { ObservedEvent } from '../../../../../exporter/model/events.js';
 import { createLog } from '../../../../../exporter/model/log.js';
 import type { TraceAnswer } from '../../../../../exporter/model/traced-events.js';
@@ -41,21 +43,30 @@ export async function trace(url: string, ...flags: string[]) {
   const watched: ObservedEvent[] = [];
   const answers = new Map<ObservedEvent, TraceAnswer>();
   const warnings: string[] = [];
+  let inferred: InferenceSources;
   const sampling: RedisSources = connectSources(reading.config.settings, {
     clock,
-    servers: new SharedServers({ keys: new Quota(), unread: new Quota() }),
+    servers: new SharedServers(new Quota()),
     ...{ shortestLeaseMs: () => undefined, countDropped: () => {}, usesLibrary: () => false },
     random: seededRandom,
     readFile: () => '',
     log: createLog('warn', (line) => void (line.includes('trac') && warnings.push(line)), clock),
     onInternalError: (fault) => void faults.push(fault),
     emit: (event) => {
-      const answer = sampling.tracing.observed(event);
+      const answer = inferred.tracing.observed(event);
       answers.set(event, answer);
       seen.events.push(...answer.confirmed);
       watched.push(event);
     },
-    trace: port,
+    connectFollowers: (redis) => {
+      const watch = { watchChanged() {}, watchWasBlind() {} };
+      inferred = connectInference(
+        redis,
+        { watch, trace: port, timingNeed: () => 'decisive', countUnchecked() {} },
+        { streams: new SharedStreams() },
+      );
+      return inferred;
+    },
     heldKeys: new Ledger({}, 'test').heldKeys,
     heldPort: { heldKeysRead() {}, heldSampleEnded() {}, endingLocks: () => [], leaseEndsRead() {} },
     port: {
@@ -63,13 +74,11 @@ export async function trace(url: string, ...flags: string[]) {
       withdrawSample() {},
       sampleError() {},
       sampleSkipped() {},
-      watchChanged() {},
-      watchWasBlind() {},
     },
   });
   const { stop } = stopLater({ stop: () => sampling.stop().then(sampling.close) });
   sampling.start();
-  await waitFor(() => sampling.watch.isComplete, { what: 'the watch' });
+  await waitFor(() => inferred.watch.isComplete, { what: 'the watch' });
   const until = (mode: string, reason = 'ok') =>
     waitFor(() => seen.states.at(-1)?.mode === mode && seen.states.at(-1)?.reason === reason, {
       what: `the state ${mode} ${reason}`,

@@ -1,12 +1,8 @@
 import { expect, vi } from 'vitest';
 import { systemClock } from '../../../../../contract/clock.js';
-import type { WatchReason } from '../../../../../exporter/inference/watch/node-watch.js';
-import {
-  LiveWatch,
-  type LiveWatchOptions,
-  type WatchPort,
-} from '../../../../../exporter/inference/watch/watch.js';
+import { LiveWatch, type LiveWatchOptions } from '../../../../../exporter/inference/watch/watch.js';
 import { lockKeys, prefixPattern, readPattern } from '../../../../../exporter/libraries/patterns.js';
+import type { WatchPort, WatchReason } from '../../../../../exporter/model/source-states.js';
 import type { Deployment } from '../../../../../exporter/redis/deployment.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { loneStream } from '../../../../support/lone-stream.js';

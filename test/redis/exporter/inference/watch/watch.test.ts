@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { WatchReason } from '../../../../../exporter/inference/watch/node-watch.js';
 import { readPattern } from '../../../../../exporter/libraries/patterns.js';
+import type { WatchReason } from '../../../../../exporter/model/source-states.js';
 import { singleServer } from '../../../../../exporter/redis/deployment.js';
 import { type RedisServer, startRedis } from '../../../../support/redis-server.js';
 import { waitFor } from '../../../../support/wait-for.js';

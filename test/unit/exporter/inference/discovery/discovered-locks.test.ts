@@ -124,7 +124,10 @@ describe('policies', () => {
     });
     expect(policyOf('order')).toMatchObject({ kind: 'mutex', page: true, pageOn: 'overruns' });
     expect(policyOf('upload')).toMatchObject({ kind: 'unknown', page: true, pageOn: DEFAULT_POLICY.pageOn });
-    expect(['order', 'upload'].map((name) => discovery.isUnconfirmed(name))).toEqual([false, true]);
+    expect(['order', 'upload'].map((name) => discovery.standingOf(name).isUnconfirmed)).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it.each([
@@ -150,7 +153,7 @@ describe('policies', () => {
     end('upload', { released: 20 });
     see(using('upload:1'));
     expect(end('upload', { released: 20, expired: 30 })).toBe('mutex');
-    expect(discovery.isKindInQuestion('upload', true)).toBe(false);
+    expect(discovery.isKindInQuestion('upload', { isByDefault: true })).toBe(false);
   });
 
   it('long-lived tokens that were all used up earn nothing', () => {
@@ -175,7 +178,7 @@ describe('policies', () => {
     const { see, end, discovery } = start();
     see(using('tick:1'));
     end('tick', ends);
-    expect(discovery.isKindInQuestion('tick', true)).toBe(isAsked);
+    expect(discovery.isKindInQuestion('tick', { isByDefault: true })).toBe(isAsked);
   });
 
   it('an eviction is no release', () => {
@@ -197,12 +200,12 @@ describe('policies', () => {
       return policyOf('settle')?.kind;
     };
     expect(kindAfter((story) => story.set('settle:1:lock', token(), 600_000))).toBe('unknown');
-    expect(discovery.wasMutex('settle')).toBe(false);
+    expect(discovery.standingOf('settle').wasMutex).toBe(false);
     state.nowMs += 30_000;
     expect(kindAfter(() => {})).toBe('mutex');
     coverage.of('settle').ended('expired');
     expect(kindAfter(() => {})).toBe('unknown');
-    expect(discovery.wasMutex('settle')).toBe(true);
+    expect(discovery.standingOf('settle').wasMutex).toBe(true);
     expect(kindAfter(released)).toBe('mutex');
     expect(kindAfter((story) => story.set('settle:3:lock', token(), 600_000))).toBe('mutex');
   });

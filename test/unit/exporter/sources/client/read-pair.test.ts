@@ -238,7 +238,7 @@ function makeExporter() {
   const { ingest } = makeIngest(
     {},
     {},
-    { ports: new Map([['orders', store]]), count: metrics.count, onInternalError: fail },
+    { ports: new Map([['orders', store.clientEvents]]), count: metrics.count, onInternalError: fail },
   );
   const receive = (seq: number, events: (Pair | LockEvent)[]) =>
     answerOf(ingest.receive(batch({ seq, serverId: 's1', events })));

@@ -1,7 +1,7 @@
-import { ownerDigest } from '../../../contract/lock-id.js';
-import { type Settings, sampledBy } from '../../config/settings.js';
-import type { ListedClient } from '../../redis/client-list.js';
-import { CONNECTION_NAME } from '../../redis/connection-options.js';
+import { ownerDigest } from '../../contract/lock-id.js';
+import { type Settings, sampledBy } from '../config/settings.js';
+import type { ListedClient } from '../redis/client-list.js';
+import { CONNECTION_NAME } from '../redis/connection-options.js';
 
 /** The other exporters on a Redis, the closest first. A `twin` reads the same locks; `some` may be sidecars. */
 export const OTHER_EXPORTERS = ['twin', 'some', 'none'] as const;

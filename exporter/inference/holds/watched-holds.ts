@@ -1,0 +1,135 @@
+import { observedParty } from '../../findings/shown-finding.js';
+import { entryOfObserved } from '../../findings/timeline.js';
+import { libraryById } from '../../libraries/all.js';
+import { lateHolderSigns } from '../../libraries/late-holder.js';
+import {
+  asExpiry,
+  type DroppedEvent,
+  type ExpiredEvent,
+  type ObservedEvent,
+  type PossibleExpiry,
+} from '../../model/events.js';
+import type { TraceAnswer } from '../../model/traced-events.js';
+import type { ConnectionWatch } from '../connections/connection-watch.js';
+import type { HoldsContext } from './context.js';
+import { LiveHolders } from './live-holders.js';
+
+/**
+ * Applies the changes of locks that were read from Redis, beside a trace. While the trace shows all commands for a key,
+ * only its events count for that key, so that no hold counts twice.
+ */
+export class WatchedHolds {
+  readonly #context: HoldsContext;
+  readonly liveHolders: LiveHolders;
+
+  constructor(context: HoldsContext) {
+    this.#context = context;
+    this.liveHolders = new LiveHolders(context.state, context.events.unreleased);
+  }
+
+  apply(event: ObservedEvent, trace: TraceAnswer): void {
+    const { state, events, reach, unknownEnds, wrongTokens } = this.#context;
+    const { clock, metrics, coverage } = state;
+    const { resource } = event;
+    // An unknown end has the time of the last reading, which may be from before the stream that shows the release.
+    const change = (event.kind === 'unwatched' && event.early?.release) || event;
+    const isTraced = reach.covers(change, trace.tracedSinceUs);
+    const hadWrongToken = event.kind === 'expired' && wrongTokens.expired(event, clock.monoMs());
+    if (!hadWrongToken) events.observed.learn(event);
+    this.liveHolders.changeRead(event);
+    const connections = this.#connectionsFor(event);
+    if (connections?.state === 'ok') metrics.countOverruns(resource, 0);
+    // A new counter stays at 0 for `--first-increment-hold`, which would delay the failover's page. Without the trace it
+    // is not created early, because a `lost_total` of 0 would claim that late holders are seen.
+    if (event.kind === 'acquire' && event.hasReplicas && coverage.of(resource).sources?.includes('trace'))
+      metrics.countDropped(resource, 'failover', 0);
+    if (event.kind === 'unwatched' && event.hasEnded) {
+      const early = trace.mayExplain ? event.early : undefined;
+      unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs(), early);
+    }
+    if (event.kind === 'unwatched' && event.lapse) this.#mayHaveExpired(event, event.lapse, trace);
+    if (event.kind === 'dropped') this.#dropped(event, trace);
+    else if (event.kind === 'expired') {
+      if (!isTraced) events.observed.endBusyTime(event);
+      this.#expired(event, { ...trace, isFollowed: isTraced || trace.isFollowed }, connections);
+      if (!hadWrongToken) events.observed.learnExpiry(event);
+    } else if (!isTraced) events.observed.count(event);
+  }
+
+  /** Applies an expiry only if Redis's connections show that its holder lives, and if it is still `isUnexplained` then. */
+  applyIfAlive(expiry: ExpiredEvent, trace: TraceAnswer, isUnexplained: () => boolean): void {
+    if (expiry.mayBeRelease || expiry.disturbedBy) return;
+    this.#connectionsFor(expiry)?.ask(expiry.lastWrite, (evidence) => {
+      if (evidence === 'open' && isUnexplained())
+        this.#expired(expiry, trace, { ask: (_, answer) => answer(evidence) });
+    });
+  }
+
+  #expired(expiry: ExpiredEvent, trace: TraceAnswer, connections?: Pick<ConnectionWatch, 'ask'>): void {
+    const unfollowed = trace.isUnfollowed ? 'unfollowed' : undefined;
+    const hold = this.#context.events.unreleased.addExpiry(expiry, trace.isFollowed ? 'awaited' : unfollowed);
+    this.liveHolders.check(hold, expiry, connections);
+  }
+
+  #mayHaveExpired(
+    event: ObservedEvent,
+    { expiry, openMs }: PossibleExpiry,
+    { isFollowed }: TraceAnswer,
+  ): void {
+    const { state, events } = this.#context;
+    const mayHaveExpired = openMs > state.uses.ofEvent(event).habit.longestMs;
+    const hold = events.unreleased.holdOf(expiry);
+    events.unreleased.add(hold, {
+      end: expiry,
+      facts: { mayHaveExpired, disturbedBy: expiry.disturbedBy },
+      details: isFollowed && mayHaveExpired ? { trace: hold.details.trace ?? { holder: 'awaited' } } : {},
+    });
+  }
+
+  #dropped(drop: DroppedEvent, { isFollowed }: TraceAnswer): void {
+    const { state, events, reach } = this.#context;
+    const { resource, library, cause, failover, rival, holdMs = 0, outageMs } = drop;
+    events.observed.endBusyTime(drop);
+    const awaitsToken =
+      isFollowed && lateHolderSigns(libraryById(library)).token && reach.knowsTokens(resource);
+    const hadHolder =
+      state.uses.isNormallyReleased(drop) &&
+      state.policies.of(resource).kind === 'mutex' &&
+      !drop.mayBeOrphan;
+    const mayHaveFinished =
+      outageMs !== undefined && state.coverage.of(resource).mayEndWithin(holdMs, outageMs);
+    const other =
+      rival && observedParty({ ...rival, kind: 'acquire', outcome: 'acquired', isHandover: false });
+    const end = asExpiry(drop);
+    const hold = events.unreleased.holdOf(end, { isDrop: true });
+    hold.endUs = end.serverUs;
+    const isNews = !hold.counted.has('lost');
+    const entry = entryOfObserved(end, state.clock.wallMs());
+    if (isNews) state.note(hold.lock, { ...entry, kind: 'lost', outcome: 'dropped', cause }, drop.key);
+    events.unreleased.add(hold, {
+      end,
+      facts: {
+        drop: { cause, failover },
+        hadHolder,
+        isDropCertain: hadHolder && failover !== 'missing' && failover !== 'not_replicated',
+        outlastedFailover: hadHolder && failover === 'not_replicated' && !mayHaveFinished,
+        // The token is awaited only after a time without a master, in which the holder may have finished.
+        isUntraced: !awaitsToken || outageMs === undefined,
+      },
+      details: awaitsToken && isNews ? { trace: hold.details.trace ?? { holder: 'awaited' } } : {},
+      parties: other && { other, others: [other] },
+    });
+  }
+
+  /**
+   * Redis's connections, if they can show that this lock's holder is alive. They cannot if the key may be meant to
+   * expire, or if the library's connections do not close when the holder exits.
+   */
+  #connectionsFor(event: ObservedEvent): ConnectionWatch | undefined {
+    const { policies, uses } = this.#context.state;
+    const connections = this.#context.connections();
+    if (connections === undefined || policies.of(event.resource).kind !== 'mutex') return undefined;
+    const isJudged = uses.isNormallyReleased(event);
+    return isJudged && lateHolderSigns(libraryById(event.library)).connections ? connections : undefined;
+  }
+}

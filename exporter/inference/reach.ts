@@ -1,0 +1,54 @@
+import type { InferenceReach } from '../store/inference-port.js';
+import type { StoreState } from '../store/state.js';
+import { lateHolderEvidence } from './holds/evidence.js';
+import type { TraceReach } from './holds/trace-reach.js';
+import type { InferenceSources } from './sources.js';
+
+/**
+ * Answers the core's questions about what the inference can see.
+ * @param sources the present ones; undefined while Redis is not read
+ */
+export function reachOf(
+  state: StoreState,
+  trace: TraceReach,
+  sources: () => InferenceSources | undefined,
+): InferenceReach {
+  const { clock, coverage, history } = state;
+  const watches = (key: string) => sources()?.watch.watches(key) ?? false;
+  return {
+    status: () => {
+      const { watch, tracing, connections } = sources() ?? {};
+      const cost = tracing?.cost();
+      return {
+        watchesAll: watch?.isComplete ?? false,
+        trace: { mode: 'off', reason: 'ok', ...tracing?.state(), ...(cost && { cost }) },
+        otherExporters: connections?.others,
+      };
+    },
+    sourcesOf: (resource, key) => {
+      const tracing = sources()?.tracing;
+      const budget = tracing?.reach();
+      const isWatched = watches(key);
+      const isSpent = budget === 'no_cpu' || budget === 'no_time';
+      const traced = trace.sourcesOf(resource, tracing?.state().mode ?? 'off', { isWatched, isSpent });
+      return isWatched ? [...traced, 'watch'] : traced;
+    },
+    watches,
+    watchedSinceMs: (key) => sources()?.watchedSinceMs(key),
+    partiesOf: (key) => sources()?.tracing.partiesOf(key),
+    knowsCalls: (resource) => trace.knowsCalls(resource),
+    hasUnfollowed: (resource) => trace.hasUnfollowed(resource),
+    lateHolders: (resource) => {
+      const record = coverage.of(resource);
+      return lateHolderEvidence(record, {
+        isTraceAsked: state.settings.trace !== 'off',
+        isReplica: sources()?.watch.isOnReplica === true,
+        windowReach: sources()?.tracing.reach(),
+        isNormallyReleased: record.habits.isAnyReleased(clock.wallMs()),
+        periodMs: history.periodMs(clock.monoMs()),
+        connections: sources()?.connections,
+        hasUnfollowed: trace.hasUnfollowed(resource),
+      });
+    },
+  };
+}

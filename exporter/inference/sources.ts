@@ -1,0 +1,102 @@
+import { discovers } from '../config/settings.js';
+import type { Observation } from '../model/events.js';
+import { asPart } from '../model/internal-errors.js';
+import type { WatchPort } from '../model/source-states.js';
+import type { Followers, SampledRedis } from '../sources/redis-sources.js';
+import { ConnectionWatch } from './connections/connection-watch.js';
+import type { TimingNeed } from './connections/node-connections.js';
+import { DeposedMaster } from './failover/deposed-master.js';
+import type { StartDrain } from './trace/drain-worker.js';
+import type { KeyUses, TracePort, Tracing } from './trace/events.js';
+import { makeTracing } from './trace/tracing.js';
+import { makeWatch } from './watch/setup.js';
+import type { SharedStreams } from './watch/shared-streams.js';
+import type { LiveWatch } from './watch/watch.js';
+
+/** Connects the inference's sources to their store. */
+export interface InferencePorts {
+  readonly watch: WatchPort;
+  readonly trace: TracePort;
+  /** With `--discover`, learns from the trace which keys are locks. */
+  readonly uses?: KeyUses;
+  readonly timingNeed: () => TimingNeed;
+  /** Counts an expiry whose holder's connections were not checked, because too many were waiting. */
+  readonly countUnchecked: () => void;
+}
+
+/** Shared by all stores of the process. */
+export interface SourceTools {
+  readonly streams: SharedStreams;
+  /** Opens and reads the socket of the trace. Default: a worker thread does. */
+  readonly startDrain?: StartDrain | undefined;
+}
+
+/** The watch, the trace and the connections of one store. */
+export interface InferenceSources extends Followers {
+  readonly watch: LiveWatch;
+  readonly tracing: Tracing;
+  /** Undefined without `--watch-connections`. */
+  readonly connections: ConnectionWatch | undefined;
+  /** Since when every change of this key is read. Undefined unless the user's own settings have it watched. */
+  watchedSinceMs(name: string): number | undefined;
+}
+
+/** Sends nothing to Redis before `start()`. */
+export function connectInference(
+  redis: SampledRedis,
+  ports: InferencePorts,
+  tools: SourceTools,
+): InferenceSources {
+  const { settings, selection, emit, connectionName, sweepSoon, ...shared } = redis;
+  const { timingNeed } = ports;
+  const isWatching = settings.sampleMode === 'watch';
+  let deposed: DeposedMaster | undefined;
+  const watch = makeWatch(settings, {
+    ...asPart('watch', shared),
+    port: ports.watch,
+    needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
+    streamOf: tools.streams.of(settings, shared.clock),
+    sweepSoon,
+    onDeposed: ({ address, ...old }, options) => {
+      const node = shared.deployment.connectTo?.(address);
+      deposed?.close();
+      const onStranded = (hold: Observation) => tracing.awaitStranded(hold);
+      deposed = node && new DeposedMaster({ ...options, ...old, node, log: shared.log, emit, onStranded });
+    },
+  });
+  const tracing = makeTracing(settings, {
+    ...asPart('trace', shared),
+    patterns: () => selection.allPatterns,
+    port: ports.trace,
+    startDrain: tools.startDrain,
+    uses: discovers(settings) ? ports.uses : undefined,
+    recognizer: selection.recognizer,
+    watches: (key) => watch.watches(key),
+  });
+  const connections =
+    isWatching && settings.watchConnections
+      ? new ConnectionWatch({
+          ...asPart('connections', shared),
+          connectionName,
+          timingNeed,
+          onTooMany: ports.countUnchecked,
+        })
+      : undefined;
+  const running = [isWatching ? watch : undefined, tracing, connections];
+  return {
+    watch,
+    tracing,
+    connections,
+    watchedSinceMs: (name) => (selection.isGiven(name) ? watch.watchedSinceMs(name) : undefined),
+    emit: (event) => (deposed ? deposed.holds.fromNew(event) : emit(event)),
+    swept: () => watch.swept(),
+    selectionChanged: () => watch.setFound(selection.foundToWatch),
+    start: () => {
+      for (const source of running) source?.start();
+    },
+    stop: async () => {
+      deposed?.close();
+      await Promise.all(running.map((source) => source?.stop()));
+    },
+  };
+}

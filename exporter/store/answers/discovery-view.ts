@@ -1,0 +1,34 @@
+import type { ResourcePolicy } from '../../config/policy.js';
+import type { Library } from '../../libraries/library.js';
+
+/** The result of `--discover`, as shown to users. */
+export interface DiscoveryView {
+  /** False until discovery has evaluated its first sample of keys. */
+  readonly hasScanned: boolean;
+  /** Number of resources in the user's own settings. */
+  readonly listed: number;
+  readonly resources: readonly (FoundResource & { readonly policy: ResourcePolicy })[];
+  /** Keys that may be locks. `seen` says how many there are. */
+  readonly guesses: readonly (FoundKeys & { readonly seen: string })[];
+  /** Locks found in databases that this exporter does not monitor. */
+  readonly otherDatabases: readonly { readonly db: number; readonly resources: readonly FoundResource[] }[];
+  readonly problems: readonly { readonly statement: string; readonly advice: string }[];
+}
+
+export interface FoundResource {
+  readonly name: string;
+  readonly kind: ResourcePolicy['kind'];
+  /** One of its keys, as a latin1 string. */
+  readonly example: string;
+  /** Its library is known from the names of its keys, and not guessed from their values. */
+  readonly isOfLibrary: boolean;
+  readonly locks: readonly FoundKeys[];
+}
+
+/** Keys with similar names, such as `order:*`. */
+interface FoundKeys {
+  readonly family: { readonly shape: string };
+  readonly library: Library | undefined;
+  /** Why they were taken for locks, or why that is uncertain. */
+  readonly reason: string;
+}

@@ -1,0 +1,41 @@
+import { isGuess } from '../../libraries/advice.js';
+import { PagingReport } from '../records/paging-report.js';
+import type { StoreState } from '../state.js';
+
+/** Publishes the metrics that follow from a store's state, and not from one event or sample. */
+export class StateGauges {
+  readonly #state: StoreState;
+  readonly #paging: PagingReport;
+  /** Evictions already added to `exporter_ledger_evicted_total`, by table. */
+  readonly #countedEvictions = new Map<string, number>();
+
+  constructor(state: StoreState) {
+    this.#state = state;
+    this.#paging = new PagingReport(state);
+  }
+
+  /** Call it every second. */
+  publish(nowMs: number): void {
+    const { settings, metrics, ledger, refused, coverage, hotKeys } = this.#state;
+    metrics.publishHolders(ledger.holders());
+    metrics.publishExpectedRefusals(
+      refused.resources(nowMs).map((name) => [name, !refused.suffers(name, nowMs)]),
+    );
+    metrics.publishSources(
+      coverage.shown().flatMap(([name, { sources = [] }]) => sources.map((one) => [name, one] as const)),
+      (resource) => coverage.of(resource).library,
+      (library) => isGuess(library, settings.locksOf),
+    );
+    this.#paging.tick(nowMs);
+    hotKeys.publish();
+    this.#countEvicted();
+  }
+
+  #countEvicted(): void {
+    const { metrics, ledger, timelines } = this.#state;
+    for (const [table, total] of Object.entries({ ...ledger.size().evicted, timeline: timelines.evicted })) {
+      metrics.count('exporter_ledger_evicted_total', total - (this.#countedEvictions.get(table) ?? 0), table);
+      this.#countedEvictions.set(table, total);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import { isGuess } from '../../libraries/advice.js';
+import { sumBy } from '../../model/basics.js';
+import type { CountedFigures, FixedName, ResourceFigures } from '../../model/figures.js';
+import { keepKey } from '../../model/revealed.js';
+import { pagingOf } from '../records/paging-report.js';
+import type { StoreState } from '../state.js';
+import type { Store } from '../store.js';
+
+/** Adds to a resource's counts its library, its longest hold, any problem of the trace, and whether a loss would page. */
+export function describeResource({ state, reportedLosses }: Store, figures: CountedFigures): ResourceFigures {
+  const { clock, inference, policies } = state;
+  const { resource, notOwned, lost, expired } = figures;
+  // No counter has these expiries, because the alerts could page for them.
+  const unfreed = inference?.wrongTokens.recent(clock.monoMs()) ?? [];
+  const reason = inference?.reach.status().trace.reason ?? 'ok';
+  const { library } = state.coverage.of(resource);
+  const { reason: _, ...paging } = pagingOf(state, resource);
+  const fixedNames = fixedNamesOf(state, resource);
+  return {
+    ...figures,
+    ...(inference?.reach.hasUnfollowed(resource) && { notOwned: notOwned || null, lost: lost || null }),
+    expired: expired === null ? null : expired + sumBy(unfreed, (name) => Number(name === resource)),
+    traceProblem: reason === 'ok' ? null : reason,
+    library: library ?? null,
+    ...(isGuess(library, state.settings.locksOf) && { isLibraryGuessed: true }),
+    longestHold: state.leaseUse.longest(resource, clock.wallMs()),
+    paging: policies.of(resource).page ? reportedLosses.amendPaging(resource, paging) : paging,
+    uses: state.uses.ofResource(resource),
+    ...(fixedNames.length > 0 && { fixedNames }),
+  };
+}
+
+/** Leaves out the keys that a reload has moved to another resource. */
+function fixedNamesOf(state: StoreState, resource: string): FixedName[] {
+  return state.uses
+    .fixedNames(resource)
+    .filter(({ key }) => state.sampling?.resourceOf(key) === resource)
+    .map(({ key, ...facts }) => ({
+      lock: state.lockOf(key),
+      ...(state.settings.revealKeys && keepKey(key)),
+      ...facts,
+    }))
+    .sort((a, b) => (a.key ?? a.lock).localeCompare(b.key ?? b.lock));
+}

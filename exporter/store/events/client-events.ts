@@ -1,0 +1,155 @@
+import type { Wishes } from '../../../contract/wire/batch.js';
+import type { Finding, Loss } from '../../findings/finding.js';
+import { amendEntries, entryOfEvent, entryOfFinding } from '../../findings/timeline.js';
+import type { ClientEvent } from '../../model/events.js';
+import type { ReportPort } from '../../sources/client/ingest.js';
+import type { BatchFacts, HoldsPart } from '../../sources/client/read-batch.js';
+import type { StoreState } from '../state.js';
+import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
+import { mayLeaveGrant } from './client-reports.js';
+
+/** Turns the events of lock clients into metrics, hot locks, timelines and findings. */
+export class ClientEvents implements ReportPort {
+  readonly #state: StoreState;
+  /** Knows the losses that Redis has shown before their reports came. */
+  readonly #unreleased: Pick<UnreleasedHolds, 'countedOf'>;
+
+  constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'countedOf'>) {
+    this.#state = state;
+    this.#unreleased = unreleased;
+  }
+
+  /**
+   * Each step takes the whole batch before the next begins, because that keeps its tables in the CPU cache; the ingest
+   * benchmark shows the difference.
+   */
+  applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
+    const state = this.#state;
+    const wallMs = state.clock.wallMs();
+    const events = state.clientNames.ofEvents(reported, batch);
+    const found = new Map<number, readonly (Finding | Loss)[]>();
+    this.#forEach(events, (event) => {
+      this.#noteHeard(event, wallMs);
+      this.#count(event, wallMs);
+    });
+    this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
+    this.#forEach(events, (event, index) => {
+      const findings = this.#detect(event, batch);
+      if (findings.length > 0) found.set(index, findings);
+    });
+    this.#forEach(events, (event, index) => {
+      state.note(event.lock, entryOfEvent(event, batch));
+      if (event.kind === 'release' && event.lost && event.settledUs !== undefined)
+        state.findings.settled(event.lock, event.owner, event.settledUs, event.serverId ?? batch.serverId);
+      const findings = found.get(index);
+      if (findings) this.publish(findings);
+    });
+  }
+
+  applyHolds(part: HoldsPart, batch: BatchFacts): void {
+    const { clientNames, coverage, ledger } = this.#state;
+    const holds = clientNames.ofHolds(part.holds, batch);
+    for (const { resource } of holds) coverage.of(resource).hasClient = true;
+    this.publish(ledger.applyHolds({ ...part, holds }, batch));
+  }
+
+  heartbeat(batch: BatchFacts): void {
+    this.publish(this.#state.ledger.heartbeat(batch));
+  }
+
+  wishes(batch: BatchFacts): Wishes {
+    return this.#state.ledger.wishes(batch);
+  }
+
+  /** Counts, lists and logs findings of the ledger. A loss was already counted and noted with its event. */
+  publish(found: readonly (Finding | Loss)[]): void {
+    const { clock, metrics, findings, findingLog } = this.#state;
+    for (const finding of found) {
+      if (
+        finding.kind === 'ghost_holder' &&
+        this.#unreleased.countedOf(finding.lock, finding.holder.owner)?.loss
+      )
+        continue;
+      const wallMs = clock.wallMs();
+      if (finding.kind !== 'lost') {
+        metrics.recordFinding(finding);
+        this.#noteFinding(finding, wallMs);
+      }
+      const news = findings.add(finding, wallMs);
+      if (news) findingLog.write(news, clock.monoMs());
+    }
+  }
+
+  /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
+  #noteHeard(event: ClientEvent, wallMs: number): void {
+    const { coverage, reports, uses } = this.#state;
+    const record = coverage.of(event.resource);
+    record.hasClient = true;
+    record.hearing.standDown(wallMs);
+    if (mayLeaveGrant(event) && !record.hearing.isUnheard) record.hearing.heard(wallMs);
+    reports.apply(event, wallMs);
+    if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
+      record.ended('released');
+      uses.reported(event, wallMs);
+    }
+  }
+
+  /** Counts an event in the metrics, except for what Redis has shown first. */
+  #count(event: ClientEvent, wallMs: number): void {
+    const { metrics, coverage, leaseUse } = this.#state;
+    const wasUnheard = coverage.of(event.resource).hearing.stoodInAt(event.atMs);
+    if (wasUnheard && isShownByRedis(event)) return;
+    if (event.kind === 'release') {
+      const isCounted = event.lost && this.#unreleased.countedOf(event.lock, event.owner)?.lateRelease;
+      if (isCounted && wasUnheard) return;
+      metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
+      leaseUse.add(event, wallMs);
+    } else if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
+  }
+
+  /** Whether the lock client reports a loss that the exporter has already found in Redis and counted. */
+  #isCountedLoss(event: ClientEvent): boolean {
+    if (event.kind !== 'lost') return false;
+    const { lock, owner } = event;
+    return (
+      this.#state.ledger.hasReportedLoss(owner) || this.#unreleased.countedOf(lock, owner)?.loss === true
+    );
+  }
+
+  #detect(event: ClientEvent, batch: BatchFacts): readonly (Finding | Loss)[] {
+    const { ledger, findings } = this.#state;
+    const found = ledger.applyEvent(event, batch);
+    const loss = event.kind === 'lost' ? ledger.describeLoss(event, batch) : undefined;
+    if (loss === undefined) return found;
+    if (!this.#isCountedLoss(event)) return [loss, ...found];
+    findings.complete(loss);
+    return found;
+  }
+
+  #noteFinding(finding: Finding, wallMs: number): void {
+    const { timelines, findings } = this.#state;
+    const { lock } = finding;
+    const copies = [timelines.read(lock), ...findings.followed(lock).map(({ evidence }) => evidence)];
+    const isAmended = copies.some(({ entries }) => amendEntries(entries, finding, wallMs));
+    if (finding.kind !== 'overlap_other' && !(isAmended && finding.kind === 'split_brain'))
+      this.#state.note(lock, entryOfFinding(finding, wallMs));
+  }
+
+  /** Calls `apply` for each event and catches its errors, so that the rest of the batch is still applied. */
+  #forEach(events: readonly ClientEvent[], apply: (event: ClientEvent, index: number) => void): void {
+    events.forEach((event, index) => {
+      try {
+        apply(event, index);
+      } catch (error) {
+        this.#state.onInternalError(error, 'client');
+      }
+    });
+  }
+}
+
+/** Whether such an event is counted from Redis while its client is not heard. */
+function isShownByRedis(event: ClientEvent): boolean {
+  return (
+    'outcome' in event && ['acquired', 'contended', 'timeout', 'renewed', 'released'].includes(event.outcome)
+  );
+}

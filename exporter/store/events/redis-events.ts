@@ -1,0 +1,79 @@
+import {
+  countingSource,
+  type ExpiredEvent,
+  mayHaveHadNoHolder,
+  type Observation,
+  type ObservedEvent,
+} from '../../model/events.js';
+import type { FollowedEvent } from '../inference-port.js';
+import type { StoreState } from '../state.js';
+import { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
+import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
+import { MarkedHolds } from './marked-holds.js';
+import { ObservedHolds } from './observed-holds.js';
+import type { ReportedLosses } from './reported-losses.js';
+
+type SeenEvent = Pick<Observation, 'resource' | 'key' | 'reports'> &
+  Partial<Observation> & { readonly kind: string };
+
+/** Applies the changes of locks that were read from Redis, so that no hold counts again which a lock client reports. */
+export class RedisEvents {
+  readonly unreleased: UnreleasedHolds;
+  readonly observed: ObservedHolds;
+  readonly marked: MarkedHolds;
+  readonly #state: StoreState;
+  readonly #reportedLosses: ReportedLosses;
+
+  constructor(state: StoreState, reportedLosses: ReportedLosses) {
+    this.#state = state;
+    this.#reportedLosses = reportedLosses;
+    this.unreleased = new UnreleasedHolds(state, (expiry) => this.#meaningOf(expiry));
+    this.observed = new ObservedHolds(state, this.unreleased);
+    this.marked = new MarkedHolds(state, (event) => this.#follow(event));
+  }
+
+  apply(read: ObservedEvent): void {
+    const { settings, ledger, coverage, findings, metrics, uses, sampling } = this.#state;
+    const seen = this.admit(read);
+    if (seen.kind === 'acquire') {
+      this.#reportedLosses.clockRead(seen.serverUs);
+      sampling?.blocks.granted(seen.key);
+      findings.holderSeen(seen);
+    }
+    if (seen.kind === 'release' && seen.owner !== undefined) ledger.freed(seen.owner);
+    // To enforce a minimum hold time, the lock client reports a release and leaves the key to expire.
+    const isReturned = seen.kind === 'expired' && seen.owner !== undefined && ledger.hasReturned(seen.owner);
+    const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
+    const isCounted = countingSource(event, coverage) === event.source;
+    if (!(isCounted && mayHaveHadNoHolder(event))) metrics.recordObserved(event);
+    // A sidecar reads a key only while its own clients hold it, so it cannot tell how the holds of others end.
+    if (event.reports === 'yes' && settings.sampleMode !== 'held') this.marked.apply(event);
+    else if (!isCounted) uses.observed(event, { isReported: true });
+    else {
+      const followed = this.#follow(event);
+      followed.apply(event);
+      followed.done?.();
+    }
+  }
+
+  /** Notes an event in the record of its resource, and returns it with its holder's name. */
+  admit<Event extends SeenEvent>(event: Event): Event {
+    const { settings, coverage, sampling, clock } = this.#state;
+    // A lock client's app and instance are shown without `--reveal-keys`, as they are from its reports.
+    const needsName = settings.revealKeys || (event.reports === 'yes' && !coverage.hasClient(event.resource));
+    const named = (needsName && sampling?.names.named(event)) || event;
+    coverage.of(named.resource).observed(named, clock.monoMs());
+    return named;
+  }
+
+  #follow(event: ObservedEvent): FollowedEvent {
+    return this.#state.inference?.follow(event) ?? this.observed;
+  }
+
+  #meaningOf(expiry: ExpiredEvent): ExpiryMeaning {
+    const { policies, inference, clock } = this.#state;
+    if (inference?.wrongTokens.expired(expiry, clock.monoMs())) return 'meant';
+    const meaning = policies.meaningOf(expiry);
+    return meaning !== 'meant' && this.marked.mayBeMinimumHold(expiry) ? 'guessed' : meaning;
+  }
+}

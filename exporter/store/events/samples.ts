@@ -1,0 +1,46 @@
+import type { SourcePorts } from '../../sources/redis-sources.js';
+import type { StoreState } from '../state.js';
+import { waitedLocks } from '../troubles/running-holds.js';
+import { locksOfSources } from '../troubles/sampled-store.js';
+import { publishTroubles } from '../troubles/trouble-gauges.js';
+import type { ClientEvents } from './client-events.js';
+import type { KeyJoin } from './key-join.js';
+
+/** Applies each finished sample of `SCAN` and `PTTL`: publishes its gauges, and compares its keys with the ledger. */
+export function samplePort(state: StoreState, keyJoin: KeyJoin): SourcePorts['port'] {
+  const { metrics, hotKeys } = state;
+  return {
+    ...metrics,
+    publishSample: (sample) => {
+      metrics.publishSample(sample);
+      const sampled = state.sampling && locksOfSources(state, state.sampling);
+      publishTroubles(sampled, metrics);
+      for (const lock of sampled ? waitedLocks(sampled) : []) hotKeys.waitedFor(lock);
+      keyJoin.sampled();
+    },
+    withdrawSample: (reason) => {
+      metrics.withdrawSample(reason);
+      publishTroubles(undefined, metrics);
+      keyJoin.sampleWithdrawn();
+    },
+  };
+}
+
+/** Applies the readings of the keys that lock clients report as held. */
+export function heldKeysPort(
+  { clock, ledger, hotKeys }: StoreState,
+  clientEvents: ClientEvents,
+): SourcePorts['heldPort'] {
+  return {
+    heldKeysRead: (readings) => {
+      hotKeys.heldKeysRead(readings, clock.monoMs());
+      clientEvents.publish(ledger.heldKeysRead(readings, clock.monoMs()));
+    },
+    heldSampleEnded: () => {
+      hotKeys.heldSampleEnded(clock.monoMs());
+      ledger.heldSampleEnded(clock.monoMs());
+    },
+    endingLocks: () => ledger.endingLocks(clock.monoMs()),
+    leaseEndsRead: (readings) => ledger.leaseEndsRead(readings),
+  };
+}

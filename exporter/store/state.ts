@@ -1,0 +1,125 @@
+import type { Clock, Random } from '../../contract/clock.js';
+import { lockId } from '../../contract/lock-id.js';
+import type { Settings } from '../config/settings.js';
+import { Findings } from '../findings/findings.js';
+import type { KeptFinding } from '../findings/list.js';
+import { FindingLog } from '../findings/log.js';
+import { type TimelineEntry, Timelines } from '../findings/timeline.js';
+import { type FoundSelection, NOTHING_FOUND } from '../libraries/live-selection.js';
+import type { StoreMetrics } from '../metrics/recorder.js';
+import type { OnInternalError } from '../model/internal-errors.js';
+import type { Log } from '../model/log.js';
+import { Ledger } from '../sources/client/ledger.js';
+import type { RedisSources } from '../sources/redis-sources.js';
+import { ClientNames } from './events/client-names.js';
+import { ClientReports } from './events/client-reports.js';
+import { StoreHotKeys } from './hot/store-hot-keys.js';
+import type { Inference } from './inference-port.js';
+import { CountHistory } from './records/count-history.js';
+import { Coverage } from './records/coverage.js';
+import { LeaseUseLog } from './records/lease-use.js';
+import { Policies } from './records/policies.js';
+import { usualHoldMs } from './troubles/hold-limits.js';
+import { RefusedCallers } from './uses/refused-callers.js';
+import { Uses } from './uses/uses.js';
+
+export interface StateContext {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+  readonly onInternalError: OnInternalError;
+  /** Shared with the other stores. Default: this store's own. */
+  readonly reports?: ClientReports;
+}
+
+/** Everything known about the locks in one database of one Redis. `events/` writes it, and `answers/` reads it. */
+export class StoreState {
+  settings: Settings;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+  readonly onInternalError: OnInternalError;
+  /** Wall time at which the store was created. */
+  readonly sinceAtMs: number;
+
+  // The holds that lock clients report.
+  readonly ledger: Ledger;
+  readonly reports: ClientReports;
+  clientNames: ClientNames;
+
+  // Each resource.
+  readonly coverage: Coverage;
+  readonly policies: Policies = new Policies(this);
+  readonly uses: Uses;
+  readonly history: CountHistory;
+  readonly leaseUse: LeaseUseLog;
+
+  // Each lock.
+  readonly hotKeys: StoreHotKeys;
+  readonly refused = new RefusedCallers();
+  readonly timelines = new Timelines();
+  readonly findings: Findings;
+  readonly findingLog: FindingLog;
+
+  /** Undefined with `--sample-mode off`. */
+  sampling: RedisSources | undefined;
+  /** Undefined until the settings need it. */
+  inference: Inference | undefined;
+  #lastLock: { readonly key: string; readonly lock: string } | undefined;
+
+  constructor(settings: Settings, context: StateContext, onFindingEvicted: (kept: KeptFinding) => void) {
+    const { clock, log, metrics } = context;
+    const { store } = settings;
+    this.settings = settings;
+    this.clock = clock;
+    this.log = log;
+    this.metrics = metrics;
+    this.onInternalError = context.onInternalError;
+    this.sinceAtMs = clock.wallMs();
+    this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
+    this.reports = context.reports ?? new ClientReports();
+    this.clientNames = new ClientNames(settings);
+    const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
+    this.coverage = coverage;
+    const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
+    this.uses = new Uses({ clock, coverage, ownPolicyOf });
+    this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
+    this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
+    this.hotKeys = new StoreHotKeys(this);
+    this.findingLog = new FindingLog(log);
+    this.findings = new Findings({
+      store,
+      random: context.random,
+      timelineOf: (lock) => this.timelines.read(lock),
+      keyOf: (lock) => this.keyOf(lock),
+      leaseOf: (owner) => this.ledger.leaseOf(owner),
+      usualHoldMs: (resource) =>
+        usualHoldMs(coverage.all.get(resource)?.habits.whole, coverage.all.get(resource)),
+      onEvicted: onFindingEvicted,
+    });
+  }
+
+  /** The keys that `--discover` has added to the settings. */
+  get found(): FoundSelection {
+    return this.inference?.discovery.selection ?? NOTHING_FOUND;
+  }
+
+  /** The key of a recently used lock, as a latin1 string. */
+  keyOf(lock: string): string | undefined {
+    return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock) ?? this.hotKeys.keyOf(lock);
+  }
+
+  /** The id of a key's lock. The last one is cached, because it is a hash and one event needs it several times. */
+  lockOf(key: string): string {
+    if (this.#lastLock?.key !== key)
+      this.#lastLock = { key, lock: lockId(this.settings.store, Buffer.from(key, 'latin1')) };
+    return this.#lastLock.lock;
+  }
+
+  /** Adds an entry to a lock's timeline, and to the evidence of its findings. */
+  note(lock: string, entry: TimelineEntry, key?: string): void {
+    this.timelines.add(lock, entry, key);
+    for (const { evidence } of this.findings.followed(lock)) evidence.note(entry);
+  }
+}

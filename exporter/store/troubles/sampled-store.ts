@@ -1,0 +1,46 @@
+import type { Clock } from '../../../contract/clock.js';
+import type { Settings } from '../../config/settings.js';
+import type { Ledger } from '../../sources/client/ledger.js';
+import type { RedisSources } from '../../sources/redis-sources.js';
+import type { Inference } from '../inference-port.js';
+import type { Coverage } from '../records/coverage.js';
+import type { Policies } from '../records/policies.js';
+import type { RefusedCallers } from '../uses/refused-callers.js';
+import type { Uses } from '../uses/uses.js';
+import type { SampledStore } from './troubles.js';
+
+export interface SampledState {
+  readonly settings: Settings;
+  readonly clock: Clock;
+  readonly ledger: Ledger;
+  readonly coverage: Coverage;
+  readonly policies: Policies;
+  readonly uses: Uses;
+  readonly refused: RefusedCallers;
+  readonly sampling: RedisSources | undefined;
+  readonly inference: Inference | undefined;
+}
+
+/** The locks that Redis has now. Undefined until Redis has been sampled, and while sampling fails. */
+export function sampledStore(state: SampledState): SampledStore | undefined {
+  return state.sampling?.sampler.state().status === 'ok' ? locksOfSources(state, state.sampling) : undefined;
+}
+
+export function locksOfSources(state: SampledState, { view, names, blocks }: RedisSources): SampledStore {
+  const { inference, policies, ledger } = state;
+  const status = inference?.reach.status();
+  return {
+    store: state.settings.store,
+    sources: { view, names, blocks, tracing: inference?.reach },
+    records: state.coverage.all,
+    policyOf: (resource) => policies.of(resource),
+    uses: state.uses,
+    refused: state.refused,
+    wrongTokens: inference?.wrongTokens ?? { recent: () => [] },
+    knowsCalls: (resource) =>
+      status?.trace.mode === 'always' && inference?.reach.knowsCalls(resource) === true,
+    hasTwin: status?.otherExporters === 'twin',
+    hasReturned: (owner) => ledger.hasReturned(owner),
+    monoMs: state.clock.monoMs(),
+  };
+}
