@@ -74,7 +74,12 @@ async function findHeld(
   const id = timeline.lock;
   const key = revealedKey(timeline) ?? Buffer.from(name);
   const body = name === id ? undefined : { keysBase64: [key.toString('base64')] };
-  const answers = await exporters.ask<{ locks?: readonly HeldNow[] }>('/api/v1/locks', body).catch(() => []);
+  const answers = await exporters
+    .ask<{ locks?: readonly HeldNow[] }>('/api/v1/locks', body)
+    .catch((error: unknown) => {
+      if (!(error instanceof CommandError)) throw error;
+      return [];
+    });
   return answers.flatMap(({ locks = [] }) => locks).find(({ lock }) => lock === id);
 }
 

@@ -2,6 +2,7 @@ import { serverKey } from '../../config/redis-url.js';
 import { type Settings, storesOf } from '../../config/settings.js';
 import { storedForms } from '../../model/serialized.js';
 import { MASK } from '../../model/session-ids.js';
+import { ignoreFailure } from '../../redis/errors.js';
 import { keysPrintedAs, keyText } from '../../text/plain.js';
 import { CommandError, type CommandTools } from '../command.js';
 import { type CommandLine, exporterStore, readSettings, switchFlag, valueFlag } from '../command-line.js';
@@ -161,7 +162,7 @@ async function notFound(
     );
   const hints = new Set<string>();
   for (const { inspection, settings } of stores) {
-    const type = await inspection.inspector.typeOf(name).catch(() => undefined);
+    const type = await inspection.inspector.typeOf(name).catch(ignoreFailure);
     if (type !== undefined)
       return new CommandError(
         `there is no lock ${key} in ${placeText(inspection, settings)}: this key is a ${type} that holds no lock now`,
@@ -191,7 +192,7 @@ export async function otherDatabases(
   top: Settings,
 ): Promise<number[]> {
   const read = storesOf(top).filter((store) => serverKey(store.redisUrl) === serverKey(redisUrl));
-  const all = await inspection.inspector.databasesWithKeys().catch(() => []);
+  const all = (await inspection.inspector.databasesWithKeys().catch(ignoreFailure)) ?? [];
   return all.filter((db) => !read.some((store) => store.redisUrl.db === db));
 }
 
