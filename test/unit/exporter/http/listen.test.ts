@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { Agent, type RequestListener, request } from 'node:http';
-import { createServer as createNetServer } from 'node:net';
+import { createServer as createNetServer, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { RedisLockError } from '../../../../contract/errors.js';
@@ -209,11 +209,17 @@ describe('the close', () => {
   });
 
   it('does not wait for idle connections, and may be repeated', async () => {
-    const listener = await open(tcp('127.0.0.1'));
-    const agent = new Agent({ keepAlive: true });
-    await answerOf(portOf(listener), agent);
-    await Promise.all([listener.close(60_000), listener.close(0)]);
-    agent.destroy();
+    const accepted: Socket[] = [];
+    const remember: RequestListener = (request, response) => {
+      accepted.push(request.socket);
+      response.end('hello');
+    };
+    const listener = closeLater(await listen(remember, tcp('127.0.0.1'), options));
+    await answerOf(portOf(listener));
+    expect(accepted.map((socket) => socket.destroyed)).toEqual([false]);
+    const closed = listener.close(60_000);
+    expect(accepted.map((socket) => socket.destroyed)).toEqual([true]);
+    await Promise.all([closed, listener.close(0)]);
   });
 
   it('an idle connection is told how long it may be used, longer than clients pause', async () => {
