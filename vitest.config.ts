@@ -1,4 +1,5 @@
-import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
+import { inlineWorker, startsWorker } from './scripts/inline-worker.mjs';
 
 type Project = NonNullable<TestProjectInlineConfiguration['test']> & { include: string[] };
 
@@ -99,7 +100,18 @@ const PROJECTS: readonly Project[] = [
   { name: 'short:unit', include: ['test/**/*.test.ts'], pool: 'threads', maxWorkers: 2, isolate: false },
 ];
 
+const INLINE_WORKER: Plugin = {
+  name: 'inline-worker',
+  enforce: 'pre',
+  transform: (code, file) => (startsWorker(code) ? inlineWorker(code, file) : undefined),
+  configureVitest({ experimental_defineCacheKeyGenerator }) {
+    // Such a file is not cached, because the cache would miss a change of the worker's modules.
+    experimental_defineCacheKeyGenerator(({ sourceCode }) => (startsWorker(sourceCode) ? false : undefined));
+  },
+};
+
 export default defineConfig({
+  plugins: [INLINE_WORKER],
   test: {
     exclude: ['**/node_modules/**'],
     projects: PROJECTS.map((project, index) => ({

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { transform } from 'esbuild';
+import { inlineWorker } from './inline-worker.mjs';
 
 /** @type {import('esbuild').TransformOptions} */
 const OPTIONS = {
@@ -23,5 +24,5 @@ export async function load(url, context, next) {
   if (!url.startsWith('file:') || !url.endsWith('.ts')) return next(url, context);
   const sourcefile = fileURLToPath(url);
   const { code } = await transform(readFileSync(sourcefile, 'utf8'), { ...OPTIONS, sourcefile });
-  return { format: 'module', source: code, shortCircuit: true };
+  return { format: 'module', source: await inlineWorker(code, sourcefile), shortCircuit: true };
 }

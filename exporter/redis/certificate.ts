@@ -21,8 +21,6 @@ export function askingFor(host: string | undefined, tls: RedisTls): RedisTls {
  * Node's options for a connection that verifies the server, whatever NODE_TLS_REJECT_UNAUTHORIZED says. A certificate
  * that is itself in `ca` is pinned, and needs neither its authority nor the right name. Node makes these checks before
  * it sends any data.
- *
- * Also runs in the trace's worker, so it may use nothing but its parameters.
  */
 export function verifying(tls: RedisTls, checkName: typeof checkServerIdentity): ConnectionOptions {
   const check = (host: string, certificate: PeerCertificate) => {

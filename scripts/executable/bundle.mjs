@@ -1,4 +1,6 @@
 // Bundles the built program as one CommonJS script, the only kind that every supported Node.js can embed.
+import { readFileSync } from 'node:fs';
+import { inlineWorker } from '../inline-worker.mjs';
 import { fail, ROOT } from '../setup.mjs';
 
 /** Packages try to load optional modules. The `require` of an executable prints a warning before it refuses one. */
@@ -9,8 +11,18 @@ require = ((load) => (id) => {
   throw Object.assign(new Error('Cannot find module ' + id), { code: 'MODULE_NOT_FOUND' });
 })(require);`;
 
+/** @type {import('esbuild').Plugin} */
+const INLINE_WORKER = {
+  name: 'inline-worker',
+  setup(build) {
+    build.onLoad({ filter: /dist[\\/]exporter[\\/].*\.js$/ }, async ({ path }) => ({
+      contents: await inlineWorker(readFileSync(path, 'utf8'), path),
+    }));
+  },
+};
+
 /**
- * Writes the bundle. The build has already put the Lua scripts into the code, and the trace's worker is a text.
+ * Writes the bundle. The build has already put the Lua scripts into the code.
  *
  * @returns the paths of the bundled files, relative to ROOT
  */
@@ -32,6 +44,7 @@ export async function bundleProgram(outfile, version) {
     supported: { 'dynamic-import': false },
     // node-cron reads import.meta.url when it loads.
     define: { 'import.meta.url': 'executableUrl' },
+    plugins: [INLINE_WORKER],
     banner: { js: PRELUDE },
   });
   if (warnings.length > 0) fail('The bundle may not work: see the warnings above.');

@@ -1,53 +1,8 @@
-import type * as Net from 'node:net';
-import type * as Tls from 'node:tls';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { type RedisTls, verifying } from '../../redis/certificate.js';
+import type { DrainJob, FromWorker, Port, ToWorker } from './drain.js';
 
-/** One end of a channel between two threads. */
-export interface Port<Received, Sent> {
-  on(event: 'message', listener: (message: Received) => void): unknown;
-  on(event: 'close', listener: () => void): unknown;
-  postMessage(message: Sent, transfer?: readonly ArrayBuffer[]): void;
-  close(): void;
-}
-
-/** One socket for the worker to read. It ends when either side closes the port. */
-export interface DrainJob {
-  readonly port: Port<ToWorker, FromWorker>;
-  readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
-  readonly tls: RedisTls | undefined;
-  readonly budgetBytesPerS: number;
-  readonly maxBacklogBytes: number;
-  /** Shared counter of the bytes that are posted and not yet taken. */
-  readonly backlog: Int32Array;
-}
-
-/**
- * `startsStream`: the reply to this text is the stream, to which the budget applies. `step`: the text to send whenever a
- * step of a leased stream was read.
- */
-export type ToWorker =
-  | { readonly text: string; readonly startsStream: boolean }
-  | { readonly step: string }
-  | 'close';
-
-export interface DrainEnd {
-  readonly cause: 'asked' | 'budget' | 'backlog' | 'refused' | 'socket';
-  /** Node's error code, if the socket failed. */
-  readonly code?: string | undefined;
-}
-
-export type FromWorker = Uint8Array | DrainEnd;
-
-/** Starts {@link drain} for a job, and returns the other end of its port. */
+/** Starts reading the socket of a job, and returns the other end of its port. */
 export type StartDrain = (job: Omit<DrainJob, 'port'>) => Port<FromWorker, ToWorker>;
-
-/** The globals by which {@link drain} measures and waits. */
-export interface DrainTime {
-  readonly performance: { now(): number };
-  setTimeout(callback: () => void, delayMs: number): unknown;
-  setImmediate(callback: () => void): unknown;
-}
 
 let worker: Worker | undefined;
 /** Resolves when the latest worker has ended, with the error that has ended it. */
@@ -71,12 +26,9 @@ export function readyWorker(): Worker {
   return worker;
 }
 
-/** The source is a text, so that a bundled program needs no second file. Bundlers may add calls of `__name` to it. */
 function startWorker(): Worker {
-  const source = `const __name = (value) => value;
-    const drain = ${drain};
-    require('node:worker_threads').parentPort.on('message', (job) => drain(job, globalThis, require('node:net'), () => require('node:tls'), ${verifying}));`;
-  const started = new Worker(source, { eval: true, execArgv: [] });
+  // scripts/inline-worker.mjs finds the module by this form of the call.
+  const started = new Worker(new URL('./drain-thread.js', import.meta.url), { execArgv: [] });
   // The ports of a worker that fails are closed, which ends its monitors.
   workerEnd = new Promise((resolve) => started.on('error', resolve).on('exit', () => resolve(undefined)));
   started.on('exit', () => {
@@ -84,106 +36,4 @@ function startWorker(): Worker {
   });
   started.unref();
   return started;
-}
-
-/** Runs in the worker, so it may use nothing but its parameters and Node's globals. */
-export function drain(
-  job: DrainJob,
-  time: DrainTime,
-  net: Pick<typeof Net, 'connect'>,
-  loadTls: () => typeof Tls,
-  verify: typeof verifying,
-): void {
-  const PAUSE_MS = { quiet: 125, busy: 40 };
-  const QUIET_BYTES_PER_S = 1e6;
-  // A larger read may have emptied only the kernel's receive buffer, with more waiting behind it.
-  const SMALL_READ_BYTES = 32 * 1024;
-  const LINE_FEED = 0x0a;
-  const { port, backlog } = job;
-  const lastSecond: { atMs: number; bytes: number }[] = [];
-  let lastSecondBytes = 0;
-  let pieces: Buffer[] = [];
-  let isStream = false;
-  let step: string | undefined;
-  let isAtLineStart = true;
-  let socket: Net.Socket | undefined;
-
-  const end = (cause: DrainEnd['cause'], error?: NodeJS.ErrnoException) => {
-    socket?.destroy();
-    port.postMessage({ cause, code: error?.code } satisfies FromWorker);
-    port.close();
-  };
-  const isOverBudget = (bytes: number) => {
-    const atMs = time.performance.now();
-    lastSecond.push({ atMs, bytes });
-    lastSecondBytes += bytes;
-    while ((lastSecond[0]?.atMs ?? atMs) <= atMs - 1000) lastSecondBytes -= lastSecond.shift()?.bytes ?? 0;
-    return lastSecondBytes > job.budgetBytesPerS;
-  };
-  const countLines = (chunk: Buffer, first: string) => {
-    let lines = Number(isAtLineStart && chunk[0] === first.charCodeAt(0));
-    for (let at = chunk.indexOf(`\n${first}`); at >= 0; at = chunk.indexOf(`\n${first}`, at + 1)) lines += 1;
-    return lines;
-  };
-  // Only reading renews the lease, because a timer would keep the stream of a slow reader open.
-  const renew = (chunk: Buffer) => {
-    if (step === undefined) return true;
-    // Only WAIT answers with an integer.
-    const [errors, stepsRead] = [countLines(chunk, '-'), countLines(chunk, ':')];
-    isAtLineStart = chunk.at(-1) === LINE_FEED;
-    if (errors === 0 && stepsRead > 0) socket?.write(step.repeat(stepsRead));
-    return errors === 0;
-  };
-  const forward = () => {
-    if (pieces.length === 0) return;
-    const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
-    // It has its own memory, because a pool that Buffers share cannot be transferred.
-    const chunk = Buffer.allocUnsafeSlow(bytes);
-    pieces.reduce((at, piece) => at + piece.copy(chunk, at), 0);
-    pieces = [];
-    const isRenewed = renew(chunk);
-    const waitingBytes = Atomics.add(backlog, 0, bytes) + bytes;
-    port.postMessage(chunk satisfies FromWorker, [chunk.buffer]);
-    if (!isStream) return;
-    if (isOverBudget(bytes)) end('budget');
-    else if (waitingBytes > job.maxBacklogBytes) end('backlog');
-    else if (!isRenewed) end('refused');
-    else if (bytes < SMALL_READ_BYTES) {
-      // Lines gather in the kernel meanwhile. A read for each line would cost more than all the parsing.
-      socket?.pause();
-      time.setTimeout(
-        () => socket?.resume(),
-        lastSecondBytes < QUIET_BYTES_PER_S ? PAUSE_MS.quiet : PAUSE_MS.busy,
-      );
-    }
-  };
-  const buffer = Buffer.allocUnsafe(256 * 1024);
-  const callback = (bytes: number) => {
-    if (pieces.push(Buffer.from(buffer.subarray(0, bytes))) === 1) time.setImmediate(forward);
-    return true;
-  };
-  const onSocketEnd = (error?: Error) => {
-    forward();
-    end('socket', error);
-  };
-
-  try {
-    // Only with `onread` does `pause` stop the reads at once.
-    const options = { ...job.address, onread: { buffer, callback } };
-    const tls = job.tls && verify(job.tls, loadTls().checkServerIdentity);
-    socket = tls === undefined ? net.connect(options) : loadTls().connect({ ...options, ...tls });
-    socket.setNoDelay(true).on('error', onSocketEnd);
-    socket.on('close', () => onSocketEnd());
-  } catch (error) {
-    onSocketEnd(error as Error);
-  }
-  port.on('close', () => socket?.destroy());
-  port.on('message', (message: ToWorker) => {
-    if (message === 'close') return end('asked');
-    if ('step' in message) step = message.step;
-    else {
-      isStream ||= message.startsStream;
-      socket?.write(message.text);
-    }
-  });
 }

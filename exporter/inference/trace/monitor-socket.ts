@@ -1,14 +1,6 @@
 import { sizeText } from '../../text/plain.js';
-import {
-  type DrainEnd,
-  type DrainJob,
-  drainInWorker,
-  type FromWorker,
-  type Port,
-  type StartDrain,
-  type ToWorker,
-  workerError,
-} from './drain-worker.js';
+import type { DrainEnd, DrainJob, FromWorker, Port, ToWorker } from './drain.js';
+import { drainInWorker, type StartDrain, workerError } from './drain-worker.js';
 import type { Words } from './lease.js';
 import { connectionFailed, internalError, MB, overBudget, type Stopped, tooMuchTraffic } from './stopped.js';
 

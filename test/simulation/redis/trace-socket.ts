@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type * as Net from 'node:net';
 import type { Clock } from '../../../contract/clock.js';
-import { type DrainTime, drain, type StartDrain } from '../../../exporter/inference/trace/drain-worker.js';
+import { type DrainTime, drain } from '../../../exporter/inference/trace/drain.js';
+import type { StartDrain } from '../../../exporter/inference/trace/drain-worker.js';
 import { RespRequestParser } from '../../support/resp-request.js';
 import type { Client } from './client.js';
 import type { Network } from './network.js';
@@ -18,14 +19,12 @@ export function drainOf(network: Network): StartDrain {
   const net = {
     connect: ({ onread }: { onread: Reader }) => new ModelSocket(network, onread),
   } as unknown as typeof Net;
-  const withoutTls = () => {
-    throw new Error('The model of Redis has no TLS');
-  };
   return (job) => {
+    if (job.tls) throw new Error('The model of Redis has no TLS');
     const [near, far] = [new ModelPort(), new ModelPort()];
     near.other = far;
     far.other = near;
-    drain({ ...job, port: far }, time, net, withoutTls, withoutTls);
+    drain({ ...job, port: far }, time, net);
     return near;
   };
 }

@@ -1,0 +1,2 @@
+export function startsWorker(code: string): boolean;
+export function inlineWorker(code: string, file: string): Promise<string>;
