@@ -7,7 +7,7 @@ import { ADDRESS } from './config/flags.js';
 import type { ConfigReading } from './config/load.js';
 import { OPTIONS, STORE_OPTIONS } from './config/options.js';
 import { changedOptions, type Settings, storesOf } from './config/settings.js';
-import { createWebConfigSource, type WebConfig } from './config/web.js';
+import type { WebConfig } from './config/web.js';
 import { StrayFiles } from './findings/stray-files.js';
 import { createTokenSource } from './http/access.js';
 import { answersFrom } from './http/answers.js';
@@ -15,7 +15,7 @@ import { reachable } from './http/api-pointer.js';
 import { Connections, type ListenerName } from './http/connections.js';
 import { type Listener, listen } from './http/listen.js';
 import { createLocalApp } from './http/local-app.js';
-import { Logins } from './http/logins.js';
+import type { Logins } from './http/logins.js';
 import { receiveLoss } from './http/losses.js';
 import { createMetricsApp } from './http/metrics-app.js';
 import { withWebRules } from './http/web-rules.js';
@@ -74,9 +74,24 @@ const WHAT_THE_TRACE_ADDS =
  * @throws RedisLockError `listen_failed`; nothing is left running then
  */
 export async function startExporter(settings: Settings, context: ExporterContext): Promise<RunningExporter> {
-  const exporter = new Exporter(settings, context);
+  const { webConfigFile } = settings;
+  const web = webConfigFile === undefined ? undefined : await loadWebAccess(webConfigFile, context);
+  const exporter = new Exporter(settings, context, web);
   await exporter.start();
   return exporter;
+}
+
+interface WebAccess {
+  readonly config: () => WebConfig;
+  readonly logins: Logins;
+}
+
+/** Imports on demand, so that an exporter without a web configuration loads neither YAML nor bcrypt. */
+async function loadWebAccess(path: string, context: ExporterContext): Promise<WebAccess> {
+  const { createWebConfigSource } = await import('./config/web.js');
+  const { Logins } = await import('./http/logins.js');
+  const config = createWebConfigSource(path, context);
+  return { config, logins: new Logins(() => config().users, context.clock) };
 }
 
 /** Builds everything but the listeners. Nothing runs before `stores.apply`. */
@@ -131,15 +146,11 @@ class Exporter implements RunningExporter {
   #stopped: Promise<void> | undefined;
   #reloaded: Promise<void> = Promise.resolve();
 
-  constructor(settings: Settings, context: ExporterContext) {
+  constructor(settings: Settings, context: ExporterContext, web: WebAccess | undefined) {
     this.#settings = settings;
     this.#context = context;
-    const web =
-      settings.webConfigFile === undefined
-        ? undefined
-        : createWebConfigSource(settings.webConfigFile, context);
-    this.#web = web;
-    this.#logins = web && new Logins(() => web().users, context.clock);
+    this.#web = web?.config;
+    this.#logins = web?.logins;
     this.#onInternalError = internalErrorReporter(context, (part) =>
       this.#parts.metrics.count('exporter_internal_errors_total', 1, part),
     );

@@ -1,19 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { createInterface } from 'node:readline/promises';
 import { systemClock } from '../contract/clock.js';
-import { askExporter, fetchAnswer } from './cli/ask.js';
-import { createAuditor } from './cli/audit/auditor.js';
-import { discoverSettings } from './cli/discover.js';
-import { openInspection } from './cli/locks/inspector.js';
-import { run } from './cli/run.js';
+import { type CliTools, run } from './cli/run.js';
 import { startExporter } from './main.js';
-import { createLog } from './model/log.js';
 import { readRegularFile } from './model/read-file.js';
-
-/** A command says at its end what went wrong. */
-const SILENT = createLog('error', () => {}, systemClock());
 
 /** A terminal and npm both pass Ctrl-C on, so that one press arrives twice. */
 const SAME_PRESS_MS = 500;
@@ -30,7 +21,7 @@ export function runProgram(version = packageVersion()): Promise<number> {
   // A reader that goes away must not end the exporter.
   process.stdout.on('error', () => {});
   process.stderr.on('error', () => {});
-  return run({
+  const tools: CliTools = {
     argv: process.argv.slice(2),
     env: process.env,
     readFile: readRegularFile,
@@ -44,26 +35,16 @@ export function runProgram(version = packageVersion()): Promise<number> {
     },
     start: (settings, log) =>
       startExporter(settings, { clock, random: Math.random, log, version, readFile: readRegularFile }),
-    ask: askExporter,
-    fetchAnswer,
-    discover: (settings, search) =>
-      discoverSettings(settings, {
-        ...search,
-        clock,
-        random: Math.random,
-        log: SILENT,
-        readFile: readRegularFile,
-      }),
-    inspect: (settings, found) =>
-      openInspection(settings, { clock, random: Math.random, log: SILENT, readFile: readRegularFile }, found),
-    audit: (settings) =>
-      createAuditor(settings, { clock, random: Math.random, log: SILENT, readFile: readRegularFile }),
     question: process.stdin.isTTY && process.stderr.isTTY ? askPerson : undefined,
     width: process.stdout.isTTY ? process.stdout.columns : undefined,
     isTerminal: process.stdin.isTTY === true,
     showsProgress: process.stderr.isTTY === true,
     onReload: (reload) => void process.on('SIGHUP', reload),
     untilAsked: (further = []) => untilSignal(['SIGTERM', 'SIGINT', ...further], () => clock.monoMs()),
+  };
+  return run(tools, async () => {
+    const { createClients } = await import('./cli/clients.js');
+    return createClients(clock, Math.random, readRegularFile);
   });
 }
 
@@ -73,6 +54,7 @@ function packageVersion(): string {
 
 /** On standard error, so that the answer to a command can be piped. */
 async function askPerson(question: string): Promise<string> {
+  const { createInterface } = await import('node:readline/promises');
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return await terminal.question(question);

@@ -1,5 +1,5 @@
 import { commandHelp } from '../../exporter/cli/command.js';
-import { COMMANDS } from '../../exporter/cli/run.js';
+import { COMMANDS } from '../../exporter/cli/commands.js';
 import { ACTIONS, OPTIONS, type OptionSpec } from '../../exporter/config/options.js';
 import { POLICIES_KEY, POLICY_FIELDS } from '../../exporter/config/policy.js';
 import { code, page, table } from './markdown.js';

@@ -21,12 +21,10 @@ export interface Command {
 }
 
 /** Dependencies of the commands. All I/O uses them. */
-export interface CommandTools extends ConfigSources {
-  readonly clock: Clock;
-  readonly writeOut: (text: string) => void;
-  readonly writeError: (text: string) => void;
-  /** Writes or replaces a file, and creates its folder. Throws Node's own errors. */
-  readonly writeFile: (path: string, text: string) => void;
+export interface CommandTools extends CommandClients, ProcessTools {}
+
+/** Access to Redis, Prometheus and running exporters, which only commands need. */
+export interface CommandClients {
   readonly ask: AskExporter;
   /** Fetches a URL, and follows no redirect. Rejects when there is no response. */
   readonly fetchAnswer: (url: string, headers: Readonly<Record<string, string>>) => Promise<HttpAnswer>;
@@ -34,6 +32,15 @@ export interface CommandTools extends ConfigSources {
   /** Connects to the Redis of the settings, to read its locks. */
   readonly inspect: (settings: Settings, found?: FoundSelection) => Inspection;
   readonly audit: (settings: Settings) => Auditor;
+}
+
+/** Arguments, files, terminal and signals of the process. */
+export interface ProcessTools extends ConfigSources {
+  readonly clock: Clock;
+  readonly writeOut: (text: string) => void;
+  readonly writeError: (text: string) => void;
+  /** Writes or replaces a file, and creates its folder. Throws Node's own errors. */
+  readonly writeFile: (path: string, text: string) => void;
   /** Prompts the user; undefined without a terminal. */
   readonly question?: ((text: string) => Promise<string>) | undefined;
   /** Resolves with the signal's name when the process is asked to end, or gets one of the further signals. */

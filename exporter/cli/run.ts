@@ -1,41 +1,22 @@
 import { RedisLockError } from '../../contract/errors.js';
 import { ADDRESS } from '../config/flags.js';
 import { helpText, shortHelpText } from '../config/help.js';
-import { type Config, type ConfigReading, loadConfig, readAction } from '../config/load.js';
 import { printConfig } from '../config/print-config.js';
 import { isAddress } from '../config/redis-url.js';
 import { Reloads } from '../config/reloads.js';
+import {
+  type Config,
+  type ConfigReading,
+  type LoadConfig,
+  namesYamlFile,
+  readAction,
+  resolveWithoutYaml,
+} from '../config/resolve.js';
 import type { Settings } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import { createLog, type Log } from '../model/log.js';
-import { TRACE } from './audit/command.js';
-import { type Command, type CommandTools, runCommand } from './command.js';
-import { DASHBOARDS } from './dashboards.js';
-import { DISCOVER } from './discover.js';
-import { FINDINGS } from './findings.js';
-import { HOT } from './hot.js';
-import { LOCKS } from './locks/list.js';
-import { RELEASE } from './locks/release.js';
-import { WHO } from './locks/who.js';
-import { REPORT } from './report/command.js';
-import { RULES } from './rules.js';
+import { type CommandClients, type ProcessTools, runCommand } from './command.js';
 import { createTerminalLog, impliedFlags, STOPPED } from './terminal-log.js';
-import { TIMELINE } from './timeline.js';
-
-/** All commands, in the order in which `--help` shows them. */
-export const COMMANDS: readonly Command[] = [
-  LOCKS,
-  WHO,
-  RELEASE,
-  FINDINGS,
-  TIMELINE,
-  HOT,
-  REPORT,
-  RULES,
-  DASHBOARDS,
-  DISCOVER,
-  TRACE,
-];
 
 /** When an exporter may end: at once, after the grace for events, or also after a scrape of its last counts. */
 export type StopMode = 'at-once' | 'after-grace' | 'after-scrape';
@@ -46,7 +27,7 @@ interface Served {
 }
 
 /** Dependencies of the command line. All I/O uses them. */
-export interface CliTools extends CommandTools {
+export interface CliTools extends ProcessTools {
   readonly version: string;
   readonly start: (settings: Settings, log: Log) => Promise<Served>;
   /** Subscribes to SIGHUP. */
@@ -58,25 +39,37 @@ export interface CliTools extends CommandTools {
 /** Exit statuses. `config` is the customary one for wrong usage. */
 const EXIT = { ok: 0, failed: 1, config: 2 } as const;
 
-/** Runs the command line, and resolves with the exit status. */
-export async function run(tools: CliTools): Promise<number> {
+/**
+ * Runs the command line, and resolves with the exit status. The commands and the YAML parser are loaded only when
+ * needed, because a sidecar would pay for them in every pod.
+ */
+export async function run(tools: CliTools, loadClients: () => Promise<CommandClients>): Promise<number> {
   const { argv, writeOut, writeError } = tools;
   const [name = ''] = argv;
-  const command = COMMANDS.find((one) => one.name === name);
-  if (command) return await runCommand(command, argv.slice(1), tools);
-  const names = COMMANDS.map((one) => one.name);
-  const hint = /^[A-Za-z][A-Za-z-]{0,31}$/.test(name) && !isAddress(name) ? suggest(name, names) : '';
-  if (hint !== '') {
-    writeError(`redis-lock-exporter: "${name}" is not a command${hint}; --help shows all\n`);
-    return EXIT.config;
+  if (/^[A-Za-z][A-Za-z-]{0,31}$/.test(name) && !isAddress(name)) {
+    const { COMMANDS } = await import('./commands.js');
+    const command = COMMANDS.find((one) => one.name === name);
+    if (command) return await runCommand(command, argv.slice(1), { ...tools, ...(await loadClients()) });
+    const names = COMMANDS.map((one) => one.name);
+    const hint = suggest(name, names);
+    if (hint !== '') {
+      writeError(`redis-lock-exporter: "${name}" is not a command${hint}; --help shows all\n`);
+      return EXIT.config;
+    }
   }
   const action = readAction(argv);
-  if (action === 'help') writeOut((argv.includes('--help') ? helpText : shortHelpText)(COMMANDS));
+  if (action === 'help') {
+    const { COMMANDS } = await import('./commands.js');
+    writeOut((argv.includes('--help') ? helpText : shortHelpText)(COMMANDS));
+  }
   if (action === 'version') writeOut(`redis-lock-exporter ${tools.version}\n`);
   if (action === 'help' || action === 'version') return EXIT.ok;
 
+  const loadConfig = namesYamlFile(tools)
+    ? (await import('../config/load.js')).loadConfig
+    : resolveWithoutYaml;
   const reading = loadConfig(tools);
-  if (reading.ok && action === 'run') return await serve(tools, reading.config, reading.warnings);
+  if (reading.ok && action === 'run') return await serve(tools, loadConfig, reading.config, reading.warnings);
   for (const warning of reading.warnings) writeError(`redis-lock-exporter: warning: ${warning}\n`);
   if (!reading.ok) {
     const { problems } = reading;
@@ -89,7 +82,12 @@ export async function run(tools: CliTools): Promise<number> {
   return EXIT.ok;
 }
 
-async function serve(tools: CliTools, config: Config, warnings: readonly string[]): Promise<number> {
+async function serve(
+  tools: CliTools,
+  loadConfig: LoadConfig,
+  config: Config,
+  warnings: readonly string[],
+): Promise<number> {
   const { settings, origins } = config;
   const hasAddress = origins.redisUrl === ADDRESS;
   const isPlain = hasAddress && tools.width !== undefined && settings.logLevel === 'info';
@@ -103,7 +101,7 @@ async function serve(tools: CliTools, config: Config, warnings: readonly string[
   // Subscribe first, because the signal may arrive as soon as the exporter logs that it is listening.
   const asked = tools.untilAsked();
   const started = tools.start(settings, log);
-  const reloads = new Reloads(tools, async (reading) => {
+  const reloads = new Reloads(tools, loadConfig, async (reading) => {
     reading.warnings.forEach(warn);
     await (await started.catch(() => undefined))?.reload(reading);
   });

@@ -1,7 +1,7 @@
 import { ADDRESS } from '../config/flags.js';
-import type { Config } from '../config/load.js';
 import { OPTION_ROWS } from '../config/options.js';
 import { writeRedisAddress } from '../config/redis-url.js';
+import type { Config } from '../config/resolve.js';
 import { reachable } from '../http/api-pointer.js';
 import { libraryById } from '../libraries/all.js';
 import { type Log, type LogFields, MESSAGES } from '../model/log.js';

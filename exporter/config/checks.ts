@@ -5,7 +5,7 @@ import { orProblem, readOptionFile, type Sources } from './given.js';
 import { isLocalOnly, isSamePort } from './listen-address.js';
 import { OPTION_ROWS, type OptionName } from './options.js';
 import type { Settings } from './settings.js';
-import { readWebConfig } from './web.js';
+import type { ReadWebConfig } from './web.js';
 
 type FileTexts = Partial<Record<OptionName, string | undefined>>;
 type AddProblem = (option: OptionName, text: string) => void;
@@ -14,7 +14,12 @@ type AddProblem = (option: OptionName, text: string) => void;
  * Checks individually valid settings against each other, and checks the files that they name.
  * @param settings an invalid value is undefined, and causes no further problem
  */
-export function checkSettings(settings: Partial<Settings>, sources: Sources, readFile: ReadFile): string[] {
+export function checkSettings(
+  settings: Partial<Settings>,
+  sources: Sources,
+  readFile: ReadFile,
+  readWebConfig: ReadWebConfig,
+): string[] {
   const problems: string[] = [];
   const addProblem: AddProblem = (option, text) => problems.push(`${sources[option].subject} ${text}`);
   const { webConfigFile } = settings;

@@ -2,7 +2,7 @@ import { isMap, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
 import { cleanResourceName, DEFAULT_RESOURCE_CAP, OTHER_RESOURCE } from '../../contract/resource.js';
 import type { ReadFile } from '../model/read-file.js';
 import { codeOf, type Diagnostics, type Given, orProblem } from './given.js';
-import { OPTION_ROWS, STORE_OPTIONS } from './options.js';
+import { DATABASE_KEY, OPTION_ROWS, STORE_OPTIONS, STORES_KEY } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, POLICY_FIELDS, type ResourcePolicy } from './policy.js';
 import { MAX_DB } from './redis-url.js';
 import { count, InvalidValue, quote, suggest } from './values.js';
@@ -11,8 +11,6 @@ import { describeYamlErrors, scalarText, scalarValue } from './yaml.js';
 /** In UTF-16 units. Real settings files are short, and parsing must not stall startup. */
 const MAX_LENGTH = 262_144;
 
-export const STORES_KEY = 'stores';
-export const DATABASE_KEY = 'database';
 /** Each store takes connections, timers and about a megabyte. */
 const MAX_STORES = 256;
 
@@ -54,16 +52,11 @@ type Pairs = YAMLMap.Parsed['items'];
  * Reads a settings file in YAML: one map, whose keys are the flags without their dashes. Problems name file and line and
  * never quote the text, which may hold a URL with a password.
  */
-export function readSettingsFile(
-  path: string | undefined,
-  readFile: ReadFile,
-  diagnostics: Diagnostics,
-): SettingsFile {
+export function readSettingsFile(path: string, readFile: ReadFile, diagnostics: Diagnostics): SettingsFile {
   const { problems } = diagnostics;
   const lines = new LineCounter();
   const at = (offset: number) => `${path}:${lines.linePos(offset).line}`;
-  const text =
-    path === undefined ? '' : (orProblem(problems, '--config', () => readText(path, readFile)) ?? '');
+  const text = orProblem(problems, '--config', () => readText(path, readFile)) ?? '';
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'silent' });
   problems.push(...describeYamlErrors(document, text, at));
   const isReliable = document.errors.every(({ code }) => code === 'DUPLICATE_KEY');

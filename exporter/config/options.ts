@@ -533,3 +533,7 @@ export const STORE_OPTIONS: ReadonlySet<OptionName> = new Set([
 ]);
 /** Rows of both the options and the actions. */
 export const ALL_ROWS = Object.entries({ ...OPTIONS, ...ACTIONS }) as [OptionName | ActionName, OptionSpec][];
+
+/** Keys of the settings file that are not options. */
+export const STORES_KEY = 'stores';
+export const DATABASE_KEY = 'database';

@@ -1,7 +1,6 @@
-import { STORES_KEY } from './file.js';
-import type { Config, Origins } from './load.js';
-import { OPTION_ROWS } from './options.js';
+import { OPTION_ROWS, STORES_KEY } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, writeResources } from './policy.js';
+import type { Config, Origins } from './resolve.js';
 import { changedOptions, isUnsetLimit, type Settings } from './settings.js';
 
 /**

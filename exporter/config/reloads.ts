@@ -1,5 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import { type ConfigReading, type ConfigSources, loadConfig, settingsPath } from './load.js';
+import { type ConfigReading, type ConfigSources, type LoadConfig, settingsPath } from './resolve.js';
 
 /** A reload waits until neither a signal nor a change of the file has come for this long. */
 const QUIET_MS = 200;
@@ -8,6 +8,7 @@ const MAX_WAITS = 15;
 /** Turns signals into reloads: one for a burst of them, and none of a file that is only partly written. */
 export class Reloads {
   readonly #sources: ConfigSources & { readonly clock: Clock };
+  readonly #loadConfig: LoadConfig;
   readonly #apply: (reading: ConfigReading) => Promise<void>;
   readonly #path: string | undefined;
   /** The text of the settings in force. */
@@ -18,9 +19,11 @@ export class Reloads {
   /** @param apply never rejects */
   constructor(
     sources: ConfigSources & { readonly clock: Clock },
+    loadConfig: LoadConfig,
     apply: (reading: ConfigReading) => Promise<void>,
   ) {
     this.#sources = sources;
+    this.#loadConfig = loadConfig;
     this.#apply = apply;
     this.#path = settingsPath(sources);
     this.#text = this.#read();
@@ -46,7 +49,7 @@ export class Reloads {
     }
     const problem = isChanging ? 'is still being written' : whyIncomplete(text, this.#text);
     if (problem) return { ok: false, problems: [`--config ${this.#path} ${problem}`], warnings: [] };
-    const reading = loadConfig({
+    const reading = this.#loadConfig({
       ...this.#sources,
       readFile: (path) => (path === this.#path && text) || readFile(path),
     });

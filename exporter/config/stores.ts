@@ -1,5 +1,5 @@
-import { DATABASE_KEY, type StoreEntry } from './file.js';
-import type { OptionName } from './options.js';
+import type { StoreEntry } from './file.js';
+import { DATABASE_KEY, type OptionName } from './options.js';
 import { type RedisTarget, serverKey } from './redis-url.js';
 import type { Settings } from './settings.js';
 

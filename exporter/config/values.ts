@@ -128,7 +128,8 @@ function inRange(value: number, min: number, max: number, range: string): number
 
 /** One of a few words, in upper or lower case. */
 export function choice<const C extends string>(...choices: readonly C[]): ValueType<C> {
-  const range = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(choices);
+  // Intl.ListFormat would load its locale data at every start.
+  const range = choices.join(', ').replace(/, ([^,]*)$/, ' or $1');
   const read = (text: string) => {
     const chosen = choices.find((word) => word === text.toLowerCase());
     // A short list is its own suggestion.

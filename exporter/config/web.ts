@@ -24,6 +24,8 @@ export interface WebConfig {
   readonly rateLimit: { readonly intervalMs: number; readonly burst: number } | undefined;
 }
 
+export type ReadWebConfig = typeof readWebConfig;
+
 const BY_PROXY = 'login_by_proxy';
 const SECTIONS = ['tls_server_config', 'basic_auth_users', 'http_server_config', 'rate_limit', BY_PROXY];
 const HEADERS = [

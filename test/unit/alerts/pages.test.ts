@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { publishedPages } from '../../../alerts/source/pages.js';
-import { COMMANDS } from '../../../exporter/cli/run.js';
+import { COMMANDS } from '../../../exporter/cli/commands.js';
 import { ALERTS, shippedAlerts } from './shipped.js';
 
 const pages = publishedPages(ALERTS);

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { USAGE as PREVIEW_USAGE } from '../../../dashboards/preview/command/options.js';
 import { commandHelp } from '../../../exporter/cli/command.js';
-import { COMMANDS } from '../../../exporter/cli/run.js';
+import { COMMANDS } from '../../../exporter/cli/commands.js';
 import { ACTIONS, OPTIONS } from '../../../exporter/config/options.js';
 import { USAGE as LAB_USAGE } from '../../../lab/command/options.js';
 import { HELP as SIMULATION_HELP } from '../../simulation/options.js';

@@ -1,5 +1,6 @@
 import { systemClock } from '../../../../contract/clock.js';
 import { createAuditor } from '../../../../exporter/cli/audit/auditor.js';
+import type { CommandClients } from '../../../../exporter/cli/command.js';
 import { openInspection } from '../../../../exporter/cli/locks/inspector.js';
 import type { CliTools } from '../../../../exporter/cli/run.js';
 import { createLog } from '../../../../exporter/model/log.js';
@@ -7,7 +8,11 @@ import { seededRandom } from '../../../support/ids.js';
 import { runCli } from '../../../unit/exporter/cli/run-cli.js';
 
 /** Runs a command of the exporter on a real Redis. */
-export function runCommand(url: string, argv: readonly string[], tools: Partial<CliTools> = {}) {
+export function runCommand(
+  url: string,
+  argv: readonly string[],
+  tools: Partial<CliTools & CommandClients> = {},
+) {
   const clock = systemClock();
   const around = {
     clock,

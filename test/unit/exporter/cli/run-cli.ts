@@ -1,13 +1,14 @@
+import type { CommandClients } from '../../../../exporter/cli/command.js';
 import { type CliTools, run } from '../../../../exporter/cli/run.js';
 import { FakeClock } from '../../../support/clocks.js';
 
 /** Runs the command line without anything outside, and returns what it wrote. */
-export async function runCli(argv: string[], tools: Partial<CliTools> = {}) {
+export async function runCli(argv: string[], tools: Partial<CliTools & CommandClients> = {}) {
   let out = '';
   let error = '';
   let started = 0;
   let stopped = 0;
-  const status = await run({
+  const all: CliTools & CommandClients = {
     argv,
     env: {},
     readFile: () => '',
@@ -42,6 +43,7 @@ export async function runCli(argv: string[], tools: Partial<CliTools> = {}) {
       throw new Error('not expected');
     },
     ...tools,
-  });
+  };
+  const status = await run(all, async () => all);
   return { status, out, error, started, stopped };
 }

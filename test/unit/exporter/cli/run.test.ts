@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RedisLockError } from '../../../../contract/errors.js';
-import type { CliTools } from '../../../../exporter/cli/run.js';
+import type { CommandClients } from '../../../../exporter/cli/command.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { runCli } from './run-cli.js';
@@ -107,7 +107,7 @@ it('a log line is one JSON object; lower levels are left out; line breaks cannot
 describe('discover', () => {
   it('hands on its time and the settings, and prints what was found', async () => {
     const asked: unknown[] = [];
-    const discover: CliTools['discover'] = async ({ redisUrl }, { deadlineMs }) => {
+    const discover: CommandClients['discover'] = async ({ redisUrl }, { deadlineMs }) => {
       asked.push([redisUrl.db, deadlineMs]);
       return { text: 'locks-of: [bullmq]\n' };
     };
@@ -131,7 +131,7 @@ describe('discover', () => {
   });
 
   it('draws its progress on a terminal only, and leaves nothing of it', async () => {
-    const discover: CliTools['discover'] = async (_, { onProgress }) => {
+    const discover: CommandClients['discover'] = async (_, { onProgress }) => {
       onProgress({ keys: 50, locks: 2, total: 100 });
       return { text: 'x' };
     };

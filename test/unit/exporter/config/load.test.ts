@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ConfigSources, loadConfig, readAction } from '../../../../exporter/config/load.js';
+import { type ConfigSources, loadConfig } from '../../../../exporter/config/load.js';
+import { readAction } from '../../../../exporter/config/resolve.js';
 import type { Settings } from '../../../../exporter/config/settings.js';
 
 const CANARY = 'p@ss:w/o#r%d,"$}';

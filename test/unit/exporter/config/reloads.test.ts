@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ConfigReading } from '../../../../exporter/config/load.js';
+import { type ConfigReading, loadConfig } from '../../../../exporter/config/load.js';
 import { Reloads } from '../../../../exporter/config/reloads.js';
 import { FakeClock } from '../../../support/clocks.js';
 
@@ -9,7 +9,7 @@ const SETTINGS =
 function bench(text = SETTINGS) {
   const [clock, file, readings] = [new FakeClock(), { text }, [] as ConfigReading[]];
   const sources = { clock, argv: ['--config', 'locks.yml'], env: {}, readFile: () => file.text };
-  const reloads = new Reloads(sources, async (reading) => void readings.push(reading));
+  const reloads = new Reloads(sources, loadConfig, async (reading) => void readings.push(reading));
   const reload = async (next: string) => {
     file.text = next;
     void reloads.ask();
