@@ -9,7 +9,6 @@ import { runMemoryBench } from './memory.js';
 import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
 import { runSamplerBench } from './sampler.js';
-import { runScrapeBench } from './scrape.js';
 import { runSizingBench } from './sizing.js';
 import { runTraceBench } from './trace.js';
 import type { ValueResult } from './value-result.js';
@@ -22,7 +21,6 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   'client-layers': runClientLayersBench,
   ingest: runIngestBench,
   sampler: runSamplerBench,
-  scrape: runScrapeBench,
   memory: runMemoryBench,
   watch: runWatchBench,
   trace: runTraceBench,
