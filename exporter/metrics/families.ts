@@ -5,11 +5,11 @@ import {
   Counter,
   Gauge,
   Histogram,
+  type Labels,
   layOutBuckets,
   type Series,
   type SeriesOptions,
   TimestampGauge,
-  writeLabels,
 } from './series.js';
 
 export interface FamilySettings {
@@ -25,7 +25,7 @@ type SpecOf<T extends FamilySpec['type']> = FamilySpec & { readonly type: T };
 
 export class Family<S extends Series = Series, Spec extends FamilySpec = FamilySpec> {
   readonly spec: Spec;
-  /** By their labels in the text format. */
+  /** By their label values, as JSON. */
   readonly #byLabels = new Map<string, S>();
   readonly #valuesOf = new WeakMap<S, readonly string[]>();
   readonly #create: (options: SeriesOptions) => S;
@@ -46,11 +46,11 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
    * @throws RangeError when their number is wrong, which is a mistake in this program
    */
   series(...values: readonly string[]): S {
-    const labels = this.label(values);
-    const known = this.#byLabels.get(labels);
+    const key = JSON.stringify(values);
+    const known = this.#byLabels.get(key);
     if (known !== undefined) return known;
-    const series = this.create(labels);
-    this.#byLabels.set(labels, series);
+    const series = this.create(values);
+    this.#byLabels.set(key, series);
     this.#valuesOf.set(series, values);
     return series;
   }
@@ -76,31 +76,40 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
 
   /** Removes the series that {@link seedWith} creates for a resource. */
   remove(resource: string, seeds: Seeds = [[]]): void {
-    for (const own of seeds) this.#byLabels.delete(this.label([resource, ...own]));
+    for (const own of seeds) this.#byLabels.delete(JSON.stringify([resource, ...own]));
   }
 
   /** Removes all series of a resource. */
   removeAll(resource: string): void {
     const at = this.spec.labels.filter((label) => label !== 'store').indexOf('resource');
-    for (const [labels, series] of at < 0 ? [] : this.#byLabels)
-      if (this.#valuesOf.get(series)?.[at] === resource) this.#byLabels.delete(labels);
+    for (const [key, series] of at < 0 ? [] : this.#byLabels)
+      if (this.#valuesOf.get(series)?.[at] === resource) this.#byLabels.delete(key);
   }
 
-  protected label(values: readonly string[]): string {
-    const { labels } = this.spec;
-    return writeLabels(labels, labels[0] === 'store' ? [this.#settings.store, ...values] : values);
+  /** An empty label is left out, as Prometheus does. */
+  #labelsOf(values: readonly string[]): Labels {
+    const names = this.spec.labels;
+    const all = names[0] === 'store' ? [this.#settings.store, ...values] : values;
+    if (names.length !== all.length) {
+      throw new RangeError(`the labels ${names.join(', ')} take as many values, not ${all.length}`);
+    }
+    const labels: Record<string, string> = {};
+    names.forEach((name, at) => {
+      if (all[at]) labels[name] = all[at];
+    });
+    return labels;
   }
 
   /**
    * `increase()` cannot see a counter that appears with a 1, so a new one shows 0 until it was surely scraped once. The
    * exporter's own counters appear with the process, before the first scrape.
    */
-  protected create(labels: string): S {
+  protected create(values: readonly string[]): S {
     const { name, sources } = this.spec;
     const { clock, firstIncrementHoldMs: holdMs, onRefused } = this.#settings;
     const isHeld = sources.length > 0 && holdMs > 0;
     const shownFromMs = isHeld ? clock.monoMs() + holdMs : Number.NEGATIVE_INFINITY;
-    return this.#create({ name, labels, shownFromMs, onRefused: () => onRefused(name) });
+    return this.#create({ labels: this.#labelsOf(values), shownFromMs, onRefused: () => onRefused(name) });
   }
 }
 
@@ -121,7 +130,7 @@ export class GaugeFamily extends Family<Gauge, SpecOf<'gauge'>> {
   /** Replaces all that was published. A page that is being written keeps the series that it began with. */
   publish(rows: readonly GaugeRow[]): void {
     this.#published = rows.map(({ values, value }) => {
-      const gauge = this.create(this.label(values));
+      const gauge = this.create(values);
       gauge.set(value);
       return gauge;
     });

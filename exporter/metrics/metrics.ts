@@ -1,3 +1,4 @@
+import { prometheusContentType } from 'prom-client';
 import type { Clock } from '../../contract/clock.js';
 import { DEFAULT_RESOURCE_CAP } from '../../contract/resource.js';
 import { sumBy } from '../model/basics.js';
@@ -6,7 +7,7 @@ import { createFamilies, type FamilySettings } from './families.js';
 import { countFamilies, type PageFamily, type PageView, renderPage } from './page.js';
 import { createProcessRegistry } from './process.js';
 import { createStoreMetrics, type Policies, type StoreMetrics } from './recorder.js';
-import { CONTENT_TYPE, type Series } from './series.js';
+import type { Series } from './series.js';
 
 /** Resources with series of their own, in all stores together. */
 const MAX_RESOURCES = 1000;
@@ -72,7 +73,7 @@ export function createMetrics(options: MetricsOptions) {
       own.exporter_config_last_reload_success_timestamp_seconds.series().set(clock.wallMs() / 1000);
     },
     settingsRefused: () => void own.exporter_config_last_reload_successful.series().set(0),
-    contentType: CONTENT_TYPE,
+    contentType: prometheusContentType,
     /** @param producers known now */
     setProducers: (producers: number) => own.exporter_producers.series().set(producers),
     /** The page in pieces. A metric that fails is left out and counted. */
@@ -86,7 +87,7 @@ export function createMetrics(options: MetricsOptions) {
   };
 }
 
-/** The text format allows each family once, so it lists the series of all stores. */
+/** A registry has each name once, so a family lists the series of all stores. */
 function mergeFamilies(stores: readonly StoreMetrics[]): PageFamily[] {
   return (stores[0]?.families ?? []).map(({ spec }, at) => ({
     spec,

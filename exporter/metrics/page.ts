@@ -1,16 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Registry } from 'prom-client';
+import { type Metric, Registry } from 'prom-client';
 import type { Clock } from '../../contract/clock.js';
 import { sumBy } from '../model/basics.js';
 import type { FamilySpec } from './catalogue/spec.js';
-import { type Series, writeHeader } from './series.js';
+import type { MetricValue, Series } from './series.js';
 
-/** A piece of the page ends after this time, so that nothing else waits longer. */
+/** A piece of the page ends with the metric that exceeds this time, so that other work can run. */
 export const PIECE_MS = 2;
-/** A piece of the page ends after so many characters in any case, to bound its memory. */
+/** A piece also ends with the metric that exceeds this many characters, to bound its memory. */
 export const PIECE_LENGTH = 50_000;
-/** Characters that are written between two readings of the clock: less than 0.1 ms of work. */
-const STEP_LENGTH = 4000;
 
 export interface PageView {
   /** Monotonic time as of which new counters show their value or still 0. Default: when the page begins. */
@@ -33,8 +31,9 @@ export interface PageParts {
 type View = PageView & { readonly asOfMs: number };
 
 /**
- * Writes the page in pieces, with a turn of the event loop after each. The series, and which of them still show 0, are
- * those of the moment it begins; values are read while it is written, each series as a whole.
+ * Asks prom-client for one metric at a time, and yields the text in pieces with a turn of the event loop after each.
+ * `Registry.metrics()` would block for the whole page, so that the watch could not tell a release from an expiry. It
+ * would also fail as a whole when one metric fails.
  */
 export async function* renderPage(
   parts: PageParts,
@@ -42,9 +41,14 @@ export async function* renderPage(
   view: PageView = {},
 ): AsyncGenerator<string> {
   let startMs = clock.monoMs();
+  const registry = createPageRegistry(parts, { asOfMs: startMs, ...view });
   let piece = '';
-  for await (const text of renderParts(parts, { asOfMs: startMs, ...view })) {
-    piece += text;
+  for (const { name } of registry.getMetricsAsArray()) {
+    try {
+      piece += `${await registry.getSingleMetricAsString(name)}\n`;
+    } catch {
+      parts.onRenderError(name);
+    }
     if (piece.length < PIECE_LENGTH && clock.monoMs() - startMs < PIECE_MS) continue;
     yield piece;
     await nextTurn();
@@ -54,49 +58,50 @@ export async function* renderPage(
   if (piece !== '') yield piece;
 }
 
-/** A metric that fails does not affect the others. */
-async function* renderParts(parts: PageParts, view: View): AsyncGenerator<string> {
-  const { families, processRegistry, onRenderError } = parts;
-  const snapshots = families.map((family) => {
+/** Registers every metric. Each page has its own registry, because concurrent scrapes have different views. */
+function createPageRegistry({ families, processRegistry, onRenderError }: PageParts, view: View): Registry {
+  const registry = new Registry();
+  for (const family of families) {
     try {
-      return { spec: family.spec, series: family.all() };
+      // The registry needs only `name` and `get()`, but its types accept only prom-client's own classes.
+      registry.registerMetric(new PageMetric(family, view) as unknown as Metric);
     } catch {
       onRenderError(family.spec.name);
-      return undefined;
-    }
-  });
-  for (const snapshot of snapshots) {
-    try {
-      if (snapshot) yield* renderFamily(snapshot.spec, snapshot.series, view);
-    } catch {
-      onRenderError(snapshot?.spec.name ?? '');
     }
   }
-  for (const { name } of processRegistry?.getMetricsAsArray() ?? []) {
-    try {
-      yield `${await processRegistry?.getSingleMetricAsString(name)}\n`;
-    } catch {
-      onRenderError(name);
-    }
-  }
+  return processRegistry ? Registry.merge([registry, processRegistry]) : registry;
 }
 
-function* renderFamily(
-  { name, type, help }: FamilySpec,
-  series: readonly Series[],
-  { asOfMs, shown }: View,
-): Generator<string> {
-  let text = writeHeader(name, type, help);
-  let count = 0;
-  for (const one of series) {
-    text += one.write(asOfMs);
-    count += one.countAt(asOfMs);
-    if (text.length < STEP_LENGTH) continue;
-    yield text;
-    text = '';
+interface CollectedMetric extends Pick<FamilySpec, 'name' | 'help' | 'type'> {
+  readonly values: readonly MetricValue[];
+}
+
+/** A family as a metric of prom-client. It has the series of the moment the page begins, and reads their values later. */
+class PageMetric {
+  readonly name: string;
+  readonly #spec: FamilySpec;
+  readonly #series: readonly Series[];
+  readonly #view: View;
+
+  constructor(family: PageFamily, view: View) {
+    this.name = family.spec.name;
+    this.#spec = family.spec;
+    this.#series = family.all();
+    this.#view = view;
   }
-  yield text;
-  shown?.set(name, count);
+
+  get(): CollectedMetric {
+    const { name, help, type } = this.#spec;
+    const { asOfMs, shown } = this.#view;
+    const values: MetricValue[] = [];
+    let count = 0;
+    for (const series of this.#series) {
+      values.push(...series.collect(asOfMs));
+      count += series.countAt(asOfMs);
+    }
+    shown?.set(name, count);
+    return { name, help, type, values };
+  }
 }
 
 /** How much each metric has counted, whether it is shown yet or not. The exporter's own counters are left out. */

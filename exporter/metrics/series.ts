@@ -1,35 +1,29 @@
 import type { Clock } from '../../contract/clock.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 
-/** Writes the text format of Prometheus, version 0.0.4. */
-export const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
+export type Labels = Readonly<Record<string, string>>;
 
-export function writeHeader(name: string, type: string, help: string): string {
-  return `# HELP ${name} ${help.replace(/\\/g, '\\\\').replace(/\n/g, '\\n')}\n# TYPE ${name} ${type}\n`;
+/** One line of the page, in the form that prom-client's registry reads from a metric. */
+export interface MetricValue {
+  /** Default: the name of the metric. */
+  readonly metricName?: string;
+  /** Labels of this line alone, which come first: the `le` of a bucket. */
+  readonly labels?: Labels | undefined;
+  /**
+   * Labels of the series. prom-client formats them once for each object, and `labels` again for each line. Its own
+   * histograms use this field, but its types do not declare it.
+   */
+  readonly sharedLabels: Labels;
+  readonly value: number;
 }
 
-/** Labels as they stand between the braces. An empty one is left out, as Prometheus does. @throws RangeError when their number is wrong */
-export function writeLabels(names: readonly string[], values: readonly string[]): string {
-  if (names.length !== values.length) {
-    throw new RangeError(`the labels ${names.join(', ')} take as many values, not ${values.length}`);
-  }
-  return names
-    .map((name, at) => values[at] && `${name}="${escapeValue(values[at])}"`)
-    .filter(Boolean)
-    .join(',');
-}
-
-function writeSample(name: string, labels: string, value: number): string {
-  return labels === '' ? `${name} ${value}\n` : `${name}{${labels}} ${value}\n`;
-}
-
-function escapeValue(value: string): string {
-  return value.replace(/\\/g, '\\\\').replace(/\n/g, '\\n').replace(/"/g, '\\"');
-}
-
+/**
+ * The state of one series. prom-client's own counters and histograms cannot hold back a first increment, and they
+ * validate and hash the labels of every event.
+ */
 export interface Series {
-  /** Its lines in the text format, as they show at the monotonic time `nowMs`. */
-  write(nowMs: number): string;
+  /** Returns its values for a page, as they show at the monotonic time `nowMs`. */
+  collect(nowMs: number): MetricValue[];
   /** How much it has counted, as far as that shows at the monotonic time `nowMs`. A gauge counts nothing. */
   countAt(nowMs: number): number;
   /** Absent in a gauge. */
@@ -37,9 +31,7 @@ export interface Series {
 }
 
 export interface SeriesOptions {
-  readonly name: string;
-  /** Labels in the text format. */
-  readonly labels: string;
+  readonly labels: Labels;
   /** Monotonic time until which a counter or histogram shows 0. */
   readonly shownFromMs: number;
   readonly onRefused: () => void;
@@ -69,8 +61,8 @@ class FirstHold {
     return nowMs < this.#untilMs;
   }
 
-  /** To be called before the series is written to a page. */
-  writing(nowMs: number, count: number): void {
+  /** To be called before the series is collected for a page. */
+  collecting(nowMs: number, count: number): void {
     if (!this.lastsAt(nowMs)) return;
     if (this.earlyEnd === 'after_first_page') this.#untilMs = Math.min(this.#untilMs, nowMs + 1);
     if (this.earlyEnd === 'when_busy' && this.#hidden > 0 && count > this.#hidden) this.#untilMs = -Infinity;
@@ -109,10 +101,9 @@ export class Counter implements Series {
     return this.hold.lastsAt(nowMs) ? 0 : this.#value;
   }
 
-  write(nowMs: number): string {
-    const { name, labels } = this.#options;
-    this.hold.writing(nowMs, this.#value);
-    return writeSample(name, labels, this.countAt(nowMs));
+  collect(nowMs: number): MetricValue[] {
+    this.hold.collecting(nowMs, this.#value);
+    return [{ sharedLabels: this.#options.labels, value: this.countAt(nowMs) }];
   }
 }
 
@@ -136,10 +127,9 @@ export class Gauge implements Series {
     return 0;
   }
 
-  write(): string {
-    if (this.#value === undefined) return '';
-    const { name, labels } = this.#options;
-    return writeSample(name, labels, this.shown(this.#value));
+  collect(): MetricValue[] {
+    if (this.#value === undefined) return [];
+    return [{ sharedLabels: this.#options.labels, value: this.shown(this.#value) }];
   }
 
   /** Turns the value that was set into the one that the page shows. */
@@ -181,15 +171,20 @@ export class TimestampGauge extends Gauge {
 interface BucketLayout {
   /** Upper bounds, rising, without +Inf. */
   readonly bounds: readonly number[];
-  /** The start of each bucket's line, with +Inf. Written once, because most lines of the page are buckets. */
-  readonly lineStarts: readonly string[];
+  /** The label `le` of each bucket, with +Inf. */
+  readonly bucketLabels: readonly Labels[];
+  readonly bucketName: string;
+  readonly sumName: string;
+  readonly countName: string;
 }
 
 export function layOutBuckets(name: string, bounds: readonly number[]): BucketLayout {
-  // `join` makes a flat string. A template makes a tree of pieces, which each page would walk again.
   return {
     bounds,
-    lineStarts: [...bounds, '+Inf'].map((bound) => [name, '_bucket{le="', bound, '"'].join('')),
+    bucketLabels: [...bounds, '+Inf'].map((bound) => ({ le: String(bound) })),
+    bucketName: `${name}_bucket`,
+    sumName: `${name}_sum`,
+    countName: `${name}_count`,
   };
 }
 
@@ -197,18 +192,16 @@ export function layOutBuckets(name: string, bounds: readonly number[]): BucketLa
 export class Histogram implements Series {
   readonly hold: FirstHold;
   readonly #options: SeriesOptions;
-  readonly #bounds: readonly number[];
-  readonly #lineStarts: readonly string[];
+  readonly #layout: BucketLayout;
   /** Observations per bucket, not cumulated; the last one is beyond every bound. */
   readonly #buckets: number[];
   #sum = 0;
 
-  constructor(options: SeriesOptions, { bounds, lineStarts }: BucketLayout) {
+  constructor(options: SeriesOptions, layout: BucketLayout) {
     this.#options = options;
     this.hold = new FirstHold(options);
-    this.#bounds = bounds;
-    this.#lineStarts = lineStarts;
-    this.#buckets = new Array<number>(bounds.length + 1).fill(0);
+    this.#layout = layout;
+    this.#buckets = new Array<number>(layout.bounds.length + 1).fill(0);
   }
 
   /** The true observations per bucket, whether the page shows them yet or not. */
@@ -223,8 +216,9 @@ export class Histogram implements Series {
       this.#options.onRefused();
       return;
     }
+    const { bounds } = this.#layout;
     let index = 0;
-    while (value > (this.#bounds[index] ?? Number.POSITIVE_INFINITY)) index += 1;
+    while (value > (bounds[index] ?? Number.POSITIVE_INFINITY)) index += 1;
     this.#buckets[index] = (this.#buckets[index] ?? 0) + 1;
     this.#sum = sum;
   }
@@ -234,19 +228,20 @@ export class Histogram implements Series {
     return this.#buckets.reduce((count, observations) => count + observations, 0);
   }
 
-  write(nowMs: number): string {
-    const { name, labels } = this.#options;
-    this.hold.writing(nowMs, this.countAt(Infinity));
+  collect(nowMs: number): MetricValue[] {
+    this.hold.collecting(nowMs, this.countAt(Infinity));
     const isShown = !this.hold.lastsAt(nowMs);
-    const others = labels === '' ? '} ' : [',', labels, '} '].join('');
-    let text = '';
+    const { bucketLabels, bucketName, sumName, countName } = this.#layout;
+    const sharedLabels = this.#options.labels;
+    const values: MetricValue[] = [];
     let count = 0;
     this.#buckets.forEach((observations, index) => {
       if (isShown) count += observations;
-      text += `${this.#lineStarts[index]}${others}${count}\n`;
+      values.push({ metricName: bucketName, labels: bucketLabels[index], sharedLabels, value: count });
     });
-    text += writeSample(`${name}_sum`, labels, isShown ? this.#sum : 0);
-    return text + writeSample(`${name}_count`, labels, count);
+    values.push({ metricName: sumName, sharedLabels, value: isShown ? this.#sum : 0 });
+    values.push({ metricName: countName, sharedLabels, value: count });
+    return values;
   }
 }
 
@@ -254,7 +249,7 @@ interface SeriesSource<S> {
   series(...values: readonly string[]): S;
 }
 
-/** The series of one metric that belong to one resource, remembered so that an event writes no labels. */
+/** The series of one metric that belong to one resource, remembered so that an event needs no lookup by labels. */
 export class ResourceSeries<S extends Series = Series> {
   readonly #family: SeriesSource<S>;
   readonly #base: readonly string[];

@@ -26,13 +26,8 @@ function setUp(holdMs = 0) {
     onRefused: (family) => refused.push(family.replace('redis_lock_', '')),
   });
   /** The values of all lines. */
-  const show = (family: Family) => {
-    const text = family
-      .all()
-      .map((series) => series.write(nowMs))
-      .join('');
-    return [...text.matchAll(/ (\S+)\n/g)].map(([, value]) => Number(value));
-  };
+  const show = (family: Family): number[] =>
+    family.all().flatMap((series) => series.collect(nowMs).map(({ value }) => value));
   return { ...families, refused, show, advance: (ms: number) => (nowMs += ms) };
 }
 
@@ -145,7 +140,7 @@ describe('series', () => {
       counter.series('default', name).inc();
     }
     expect(show(counter)).toEqual([1, 1, 1, 1]);
-    expect(counter.all()[0]?.write(0)).toContain('word="__proto__"');
+    expect(counter.all()[0]?.collect(0)[0]?.sharedLabels).toEqual({ group: 'default', word: '__proto__' });
   });
 
   it('refuse a wrong number of label values, which the page would show as "undefined"', () => {
@@ -164,9 +159,9 @@ it('the label store has the one store of the exporter', () => {
   const row = { ...TABLE.counter, labels: ['store', 'resource', 'word'], seeds: [['x'], ['y']] } as const;
   const { counter } = createFamilies({ counter: row }, settings);
   counter.seed('stock');
-  expect(counter.all().map((series) => series.write(0))).toEqual([
-    'redis_lock_counter{store="orders",resource="stock",word="x"} 0\n',
-    'redis_lock_counter{store="orders",resource="stock",word="y"} 0\n',
+  expect(counter.all().flatMap((series) => series.collect(0))).toEqual([
+    { sharedLabels: { store: 'orders', resource: 'stock', word: 'x' }, value: 0 },
+    { sharedLabels: { store: 'orders', resource: 'stock', word: 'y' }, value: 0 },
   ]);
 });
 

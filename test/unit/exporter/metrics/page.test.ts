@@ -33,6 +33,11 @@ function counters(name: string, count: number): CounterFamily {
   return family;
 }
 
+/** Enough metrics for several pieces, each much shorter than a piece. */
+function manyCounters(): CounterFamily[] {
+  return Array.from({ length: 200 }, (_, index) => counters(`f${index}_total`, 100));
+}
+
 /** A metric of which a test makes the series. */
 function familyOf(name: string, all: () => readonly Series[]): PageFamily {
   return { spec: { ...ROW, name }, all };
@@ -59,14 +64,48 @@ describe('the page', () => {
     );
   });
 
-  it('cuts a big family into bounded pieces under one header, nothing lost, nothing twice', async () => {
-    const pieces = await collect([counters('a_total', 20_000)]);
+  // Also fails if a new prom-client stops reading `sharedLabels`.
+  it('escapes label values, leaves empty ones out, and begins a bucket with its bound', async () => {
+    const row = { ...ROW, type: 'histogram', labels: ['store', 'empty', 'word'], buckets: [0.5] } as const;
+    const { a } = createFamilies({ a: row }, SETTINGS);
+    a.series('', '"\\\né').observe(2);
+    const labels = 'store="s",word="\\"\\\\\\né"';
+    expect((await collect([a])).join('').match(/^a_.*/gm)).toEqual([
+      `a_bucket{le="0.5",${labels}} 0`,
+      `a_bucket{le="+Inf",${labels}} 1`,
+      `a_sum{${labels}} 2`,
+      `a_count{${labels}} 1`,
+    ]);
+  });
+
+  it('keeps the views of concurrent scrapes apart', async () => {
+    const row = { ...ROW, sources: ['client'] } as const;
+    const { held } = createFamilies({ held: row }, { ...SETTINGS, firstIncrementHoldMs: 1000 });
+    held.series('x').inc(3);
+    const parts = { families: [...manyCounters(), held], onRenderError: () => {} };
+    const scrape = async (asOfMs: number) => {
+      const shown = new Map<string, number>();
+      let text = '';
+      for await (const piece of renderPage(parts, STILL, { asOfMs, shown })) text += piece;
+      return { value: /held\{.* (\d+)/.exec(text)?.[1], shown: shown.get(held.spec.name) };
+    };
+    expect(await Promise.all([scrape(999), scrape(1000)])).toEqual([
+      { value: '0', shown: 0 },
+      { value: '3', shown: 3 },
+    ]);
+  });
+
+  it('is cut between metrics into bounded pieces, nothing lost, nothing twice', async () => {
+    const pieces = await collect(manyCounters());
     expect(pieces.length).toBeGreaterThan(2);
     for (const piece of pieces) expect(piece.length).toBeLessThan(1.1 * PIECE_LENGTH);
     const lines = pieces.join('').trimEnd().split('\n');
-    expect(lines.filter((line) => line.startsWith('#'))).toHaveLength(2);
-    expect(lines.slice(2)).toEqual(
-      Array.from({ length: 20_000 }, (_, index) => `a_total{word="w${index}"} ${index}`),
+    expect(lines.filter((line) => line.startsWith('#'))).toHaveLength(400);
+    expect(lines.filter((line) => !line.startsWith('#'))).toEqual(
+      Array.from(
+        { length: 20_000 },
+        (_, index) => `f${Math.floor(index / 100)}_total{word="w${index % 100}"} ${index % 100}`,
+      ),
     );
   });
 
@@ -79,10 +118,7 @@ describe('the page', () => {
     };
     setImmediate(turn);
     const seen: number[] = [];
-    for await (const _ of renderPage(
-      { families: [counters('a_total', 20_000)], onRenderError: () => {} },
-      STILL,
-    )) {
+    for await (const _ of renderPage({ families: manyCounters(), onRenderError: () => {} }, STILL)) {
       seen.push(turns);
     }
     going = false;
@@ -93,7 +129,7 @@ describe('the page', () => {
   it('ends a piece as soon as it took too long, however short', async () => {
     let nowMs = 0;
     const slow = { monoMs: () => (nowMs += PIECE_MS) };
-    const parts = { families: [counters('a_total', 2000)], onRenderError: () => {} };
+    const parts = { families: manyCounters(), onRenderError: () => {} };
     const sizes: number[] = [];
     for await (const piece of renderPage(parts, slow)) sizes.push(piece.length);
     expect(sizes.length).toBeGreaterThanOrEqual(6);
@@ -129,7 +165,7 @@ describe('the page', () => {
     const failed: string[] = [];
     const families = [
       counters('a_total', 1),
-      familyOf('broken_total', () => [{ countAt: () => 0, write: fail }]),
+      familyOf('broken_total', () => [{ countAt: () => 0, collect: fail }]),
       familyOf('unreadable', fail),
       counters('b_total', 1),
     ];
@@ -163,16 +199,17 @@ describe('the page', () => {
 
   it('stops rendering when the reader goes away', async () => {
     let read = 0;
-    const write = () => {
-      read += 1;
-      return 'x'.repeat(100);
+    const series: Series = {
+      countAt: () => 0,
+      collect: () => {
+        read += 1;
+        return [{ sharedLabels: { word: 'x'.repeat(PIECE_LENGTH) }, value: 0 }];
+      },
     };
-    const family = familyOf('a_total', () => Array(5000).fill({ countAt: () => 0, write }));
-    for await (const _ of renderPage({ families: [family], onRenderError: () => {} }, STILL)) break;
-    expect(read).toBeGreaterThan(0);
-    const after = read;
+    const families = [familyOf('a_total', () => [series]), familyOf('b_total', () => [series])];
+    for await (const _ of renderPage({ families, onRenderError: () => {} }, STILL)) break;
     await new Promise((resolve) => setImmediate(resolve));
-    expect(read).toBe(after);
+    expect(read).toBe(1);
   });
 
   // Two Prometheus servers, or a person beside one. The second page of prom-client's own has NaN.
