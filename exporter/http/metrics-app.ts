@@ -1,5 +1,8 @@
-import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
+import { constants, createGzip } from 'node:zlib';
+import type { Request } from 'express';
 import { apiPointer } from './api-pointer.js';
 import type { Logins } from './logins.js';
 import { type AppContext, closeApp, createBareApp, RequestRefused, refuseMethod } from './refusals.js';
@@ -82,11 +85,17 @@ function sendText(response: ServerResponse, text: string): void {
 }
 
 async function sendPage(
-  request: IncomingMessage,
+  request: Request,
   response: ServerResponse,
   options: MetricsAppOptions & { turn: Turn },
 ): Promise<void> {
-  const headers = { 'content-type': options.contentType, 'cache-control': 'no-store' };
+  const isGzip = request.acceptsEncodings('gzip', 'identity') === 'gzip';
+  const headers: OutgoingHttpHeaders = {
+    'content-type': options.contentType,
+    'cache-control': 'no-store',
+    vary: 'Accept-Encoding',
+  };
+  if (isGzip) headers['content-encoding'] = 'gzip';
   if (request.method === 'HEAD') {
     response.writeHead(200, headers).end();
     return;
@@ -100,13 +109,36 @@ async function sendPage(
   // The first piece comes before the status: a page that fails at once is answered as an error.
   let piece = await Promise.race([pieces.next(), gone]);
   if (piece) response.writeHead(200, headers);
+  const body = isGzip ? gzipInto(response, gone, options) : response;
   while (piece && !piece.done) {
-    if (!response.write(piece.value)) await Promise.race([drained(response), gone]);
+    if (!body.write(piece.value)) await Promise.race([drained(body), gone]);
     piece = await Promise.race([pieces.next(), gone]);
   }
-  if (piece) response.end(() => options.scraped?.(request.socket));
-  // Not awaited: a page that hangs would occupy this scrape's slot forever.
-  else pieces.return?.().then(undefined, options.onInternalError);
+  if (piece) {
+    response.once('finish', () => options.scraped?.(request.socket));
+    body.end();
+    // The scrape keeps its slot while the compressor exists, so that the slots bound the compressors' memory.
+    if (isGzip) await gone;
+  } else {
+    // Not awaited: a page that hangs would occupy this scrape's slot forever.
+    pieces.return?.().then(undefined, options.onInternalError);
+  }
+}
+
+/** Returns a stream that compresses into the response, outside the event loop. It is freed when `gone` resolves. */
+function gzipInto(
+  response: ServerResponse,
+  gone: Promise<undefined>,
+  { onInternalError }: AppContext,
+): Writable {
+  const gzip = createGzip({ level: constants.Z_BEST_SPEED });
+  gzip.on('error', (error) => {
+    onInternalError(error);
+    response.destroy();
+  });
+  gzip.pipe(response);
+  void gone.then(() => gzip.destroy());
+  return gzip;
 }
 
 /**
@@ -127,6 +159,6 @@ function whenGone(request: IncomingMessage, response: ServerResponse): Promise<u
   });
 }
 
-function drained(response: ServerResponse): Promise<void> {
-  return new Promise((resolve) => response.once('drain', resolve));
+function drained(body: Writable): Promise<void> {
+  return new Promise((resolve) => body.once('drain', resolve));
 }

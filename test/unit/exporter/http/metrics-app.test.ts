@@ -1,3 +1,6 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { refusalSchema } from '../../../../contract/wire/batch.js';
 import { FakeClock } from '../../../support/clocks.js';
@@ -26,7 +29,7 @@ describe('/metrics', () => {
     'application/json',
   ])('has its own type for a client that accepts %s, by GET and HEAD', async (accept) => {
     const served = await serveMetrics();
-    const headers = { accept, 'accept-encoding': 'gzip' };
+    const headers = { accept };
     for (const method of ['GET', 'HEAD']) {
       const answer = await httpSend(method, `${served.url}/metrics`, undefined, { headers });
       expect([answer.status, answer.headers['content-type']]).toEqual([200, TYPE]);
@@ -97,6 +100,71 @@ describe('/metrics', () => {
       what: 'a free place',
     });
     expect(served.faults).toEqual([]);
+  });
+});
+
+describe('compression of /metrics', () => {
+  const GZIP = { headers: { 'accept-encoding': 'gzip' } };
+
+  it.each([
+    ['gzip', 'gzip'],
+    ['br, GZIP;q=0.5', 'gzip'],
+    ['*', 'gzip'],
+    ['gzip;q=0', undefined],
+    ['*, gzip;q=0', undefined],
+    ['gzip;q=0.5, identity', undefined],
+    ['identity', undefined],
+    ['identity;q=0', undefined],
+    ['br', undefined],
+    ['', undefined],
+  ])('for Accept-Encoding "%s" is %s, by GET and HEAD', async (accepted, encoding) => {
+    const url = `${(await serveMetrics()).url}/metrics`;
+    const options = { headers: { 'accept-encoding': accepted } };
+    const get = await httpGet(url, options);
+    const head = await httpSend('HEAD', url, undefined, options);
+    for (const { headers } of [get, head])
+      expect([headers['content-encoding'], headers.vary]).toEqual([encoding, 'Accept-Encoding']);
+    expect(String(encoding ? gunzipSync(get.bytes) : get.bytes)).toBe('# TYPE a gauge\na 1\n');
+  });
+
+  it('delivers a large page whole, and reports it as scraped', async () => {
+    const big = Array.from({ length: 20 }, () => randomBytes(100_000).toString('hex'));
+    let scraped = 0;
+    const served = await serveMetrics({ renderMetrics: () => pieces(...big), scraped: () => (scraped += 1) });
+    const { bytes } = await httpGet(`${served.url}/metrics`, GZIP);
+    expect(String(gunzipSync(bytes))).toBe(big.join(''));
+    await waitFor(() => scraped === 1, { what: 'the report of the scrape' });
+  });
+
+  it('does not apply to an error', async () => {
+    const served = await serveMetrics({ renderMetrics: () => failing() });
+    const { status, headers } = await httpGet(`${served.url}/metrics`, GZIP);
+    expect([status, headers['content-encoding']]).toEqual([500, undefined]);
+  });
+
+  it('cuts off a page that fails half-way', async () => {
+    const served = await serveMetrics({ renderMetrics: () => failing('a 1\n') });
+    await expect(httpGet(`${served.url}/metrics`, GZIP)).rejects.toThrow(/aborted|hang up|ECONNRESET/);
+    expect(served.faults).toEqual([boom]);
+  });
+
+  it('ends when the client goes away, and reports no scrape', async () => {
+    let isEnded = false;
+    let scraped = 0;
+    async function* render(): AsyncGenerator<string> {
+      try {
+        for (;;) yield randomBytes(50_000).toString('hex');
+      } finally {
+        isEnded = true;
+      }
+    }
+    const served = await serveMetrics({ renderMetrics: render, scraped: () => (scraped += 1) });
+    const { socket } = openRaw(served.port);
+    socket.write('GET /metrics HTTP/1.1\r\nHost: x\r\nAccept-Encoding: gzip\r\n\r\n');
+    await once(socket, 'data');
+    socket.destroy();
+    await waitFor(() => isEnded, { what: 'the end of the page' });
+    expect([scraped, served.faults]).toEqual([0, []]);
   });
 });
 
