@@ -128,5 +128,11 @@ export function steadyName(shape: string): string {
   const [first = '', ...later] = (resourceNameOf(head) || resourceNameOf(shape)).split(':');
   const last = later.at(-1) ?? '';
   const isBeforeId = rest.length > 0 && resourceNameOf(head) !== '';
-  return last !== '' && (isBeforeId || /leader|elect/i.test(last)) ? `${first}:${last}` : first;
+  return last !== '' && (isBeforeId || saysLeader(last)) ? `${first}:${last}` : first;
+}
+
+/** Whether a name speaks of a leader or an election. A leaderboard, a selection and electricity do not. */
+export function saysLeader(name: string): boolean {
+  const words = name.replace(/([a-z])([A-Z])/g, '$1 $2');
+  return /leader(?![-_. ]?board)|(?<!s)elect(?!r|iv|ora)/i.test(words);
 }

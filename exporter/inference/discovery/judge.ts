@@ -1,4 +1,4 @@
-import { clearlySaysLock, dataWordOf, hasRandomId, saysLock } from '../../libraries/key-shape.js';
+import { clearlySaysLock, dataWordOf, hasRandomId, saysLeader, saysLock } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { type KeyFamily, type KeyHistory, total } from './seen-keys.js';
 import { GUESSABLE } from './token-traits.js';
@@ -154,7 +154,7 @@ export function kindOf(families: readonly KeyFamily[]): Kind {
   if (total(keys, 'renewed') === 0) return 'mutex';
   // A lock that is renewed and never released is a leader election only if it is a single key, or its name says so.
   // With an id in its name it is more likely a long job.
-  const isOneLock = families.every(({ shape }) => !shape.includes('*') || /leader|elect/i.test(shape));
+  const isOneLock = families.every(({ shape }) => !shape.includes('*') || saysLeader(shape));
   return isOneLock && total(keys, 'replaced') === 0 ? 'leader' : 'mutex';
 }
 

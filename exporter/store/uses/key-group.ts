@@ -1,6 +1,6 @@
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { LIBRARIES } from '../../libraries/all.js';
-import { shapeOf } from '../../libraries/key-shape.js';
+import { saysLeader, shapeOf } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { anyOf } from '../../libraries/names.js';
 
@@ -21,7 +21,6 @@ const namesOf = (hint: (library: Library) => RegExp | undefined) =>
 const EXPIRING = namesOf(({ discover }) => discover?.neverReleased);
 const MARKERS = namesOf(({ markers }) => markers);
 const FIXED = namesOf(({ fixedNames }) => fixedNames);
-const LEADER = /leader|(?<!s)elect/i;
 const MAX_CACHED = 5000;
 
 /** By the name with zeros for its digits, because finding the shape of each key would slow the watch down. */
@@ -39,7 +38,7 @@ export function groupOfKey(key: string): KeyGroup {
 function findGroup(key: string): KeyGroup {
   const shape = shapeOf(key);
   const use = EXPIRING.test(key) ? 'expiring' : MARKERS.test(key) ? 'marker' : undefined;
-  const isLeader = LEADER.test(shape.replace(/leaderboard/gi, ''));
+  const isLeader = saysLeader(shape);
   return {
     id: ownerDigest(`${use} ${shape}`),
     use,
