@@ -1,3 +1,4 @@
+import { MS_PER_SECOND } from './basics.js';
 import type { CountName } from './counts.js';
 
 // The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and `reasons.ts` ranks its reasons.
@@ -240,3 +241,8 @@ export function blocksWork(kind: TroubleKind): boolean {
 }
 
 export const UNJUDGED = 'expires by your setting';
+
+/** Age above which a renewed hold is a leader's or is stuck, where nothing shows how long the work takes. */
+export function stuckMsOf(leaseMs: number | null | undefined): number {
+  return TROUBLE_LIMITS.stuckLeases * Math.max(leaseMs ?? 0, MS_PER_SECOND);
+}

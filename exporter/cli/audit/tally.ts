@@ -6,7 +6,7 @@ import type {
   TracedKey,
   TraceEvent,
 } from '../../inference/trace/events.js';
-import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import { stuckMsOf } from '../../model/verdict.js';
 
 /** Further resources are counted together. */
 const MAX_RESOURCES = 1000;
@@ -179,11 +179,10 @@ export class Tally {
   }
 }
 
-/** Whether an open hold was renewed for many leases. Without its grant, the pace of its renewals gives their number. */
+/** Whether an open hold was renewed for many leases. Without its grant, the pace of its renewals gives its age. */
 function isStuck({ grantedUs, renewals, leaseMs = 0, peakUse = 0 }: TracedHold, atUs: number): boolean {
-  const leases =
-    grantedUs === undefined ? renewals * peakUse : (atUs - grantedUs) / 1000 / Math.max(leaseMs, 1000);
-  return renewals > 0 && leases > TROUBLE_LIMITS.stuckLeases;
+  const heldMs = grantedUs === undefined ? renewals * peakUse * leaseMs : (atUs - grantedUs) / 1000;
+  return renewals > 0 && heldMs > stuckMsOf(leaseMs);
 }
 
 function addHold(resource: ResourceTally, { grantedUs, peakUse }: TracedHold, endUs: number): void {

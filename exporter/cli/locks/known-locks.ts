@@ -15,6 +15,8 @@ export type KnownClient = ShownLock['clients'][number];
 
 /** Data from a running exporter about the locks that were read from Redis. */
 export interface ExporterKnowledge {
+  /** The largest TTL that `--watch` has read, which stands for the lease. */
+  readonly longestLeftMs?: number;
   /** By lock name. Only locks whose holder matches, because the exporter may watch another Redis. */
   readonly locks: ReadonlyMap<string, KnownLock>;
   readonly troubles: readonly Trouble[];

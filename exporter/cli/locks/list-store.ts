@@ -93,6 +93,7 @@ interface Seen {
   readonly sinceMs: number;
   readonly reading: FoundLock;
   readonly renewals: number;
+  readonly longestLeftMs: number;
 }
 
 /** Derives each lock's minimum age and its renewal count from repeated readings of Redis. */
@@ -105,9 +106,10 @@ class LockHistory {
     const known = new Map<string, KnownLock>();
     for (const lock of locks) {
       const state = this.#nextState(lock, nowMs);
-      const { owner, sinceMs, renewals } = state;
+      const { owner, sinceMs, renewals, longestLeftMs } = state;
       this.#next.set(lock.name, state);
-      if (nowMs > sinceMs) known.set(lock.name, { lock: '', owner, heldMs: nowMs - sinceMs, renewals });
+      if (nowMs > sinceMs)
+        known.set(lock.name, { lock: '', owner, heldMs: nowMs - sinceMs, renewals, longestLeftMs });
     }
     return known;
   }
@@ -120,10 +122,18 @@ class LockHistory {
 
   #nextState(reading: FoundLock, nowMs: number): Seen {
     const { name, holders } = reading;
+    const leftMs = reading.leftMs ?? 0;
     const before = this.#seen.get(name);
     const isSame = before !== undefined && holders.some(({ owner }) => owner === before.owner);
-    if (!isSame) return { owner: holders[0]?.owner ?? null, sinceMs: nowMs, reading, renewals: 0 };
+    if (!isSame)
+      return {
+        owner: holders[0]?.owner ?? null,
+        sinceMs: nowMs,
+        reading,
+        renewals: 0,
+        longestLeftMs: leftMs,
+      };
     const renewals = before.renewals + (isRenewal(expiryUs(before.reading), expiryUs(reading)) ? 1 : 0);
-    return { ...before, reading, renewals };
+    return { ...before, reading, renewals, longestLeftMs: Math.max(before.longestLeftMs, leftMs) };
   }
 }

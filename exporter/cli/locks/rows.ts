@@ -5,7 +5,7 @@ import { shortTime } from '../../model/durations.js';
 import type { OwnerInfo } from '../../model/events.js';
 import { commandKey, type ShownKey, showKey } from '../../model/revealed.js';
 import { unwrapped } from '../../model/serialized.js';
-import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import { stuckMsOf } from '../../model/verdict.js';
 import { storedWaiters } from '../../sources/keys/known-key.js';
 import type { Waiter } from '../../store/troubles/lock-parties.js';
 import { revealedKeyText } from '../../text/names.js';
@@ -84,7 +84,7 @@ export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow
     holders: holders.length,
     ...facts,
     waiters,
-    trouble: lock.helper ? helperTrouble(lock) : troubleOf(lock, facts, known?.troubles),
+    trouble: lock.helper ? helperTrouble(lock) : troubleOf(lock, facts, known),
   });
 }
 
@@ -133,16 +133,14 @@ function helperTrouble(lock: FoundLock): Trouble[] {
   return problem ? [problem] : [];
 }
 
-/** @param judged the exporter's troubles of this hold. Without them, only the readings of Redis are judged */
+/** Without an exporter's troubles of this hold, only the readings of Redis are judged. */
 function troubleOf(
   { isTooLarge, library }: FoundLock,
   { heldMs, leftMs, renewals }: Pick<LockRow, 'heldMs' | 'leftMs' | 'renewals'>,
-  judged: KnownLock['troubles'],
+  { troubles: judged, longestLeftMs = 0 }: Partial<KnownLock> = {},
 ): Trouble[] {
   const isEndless =
-    leftMs !== null &&
-    Number(renewals) > 0 &&
-    Number(heldMs) > TROUBLE_LIMITS.stuckLeases * Math.max(leftMs, 1000);
+    leftMs !== null && Number(renewals) > 0 && Number(heldMs) > stuckMsOf(Math.max(leftMs, longestLeftMs));
   const signs: Readonly<Partial<Record<Trouble, boolean>>> = {
     deadlock: judged?.includes('deadlock') ?? false,
     // Unread fields of a shared hash may have their own expiry.

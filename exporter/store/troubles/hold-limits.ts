@@ -1,10 +1,10 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
 import { followsHolds } from '../../model/figures.js';
-import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import { stuckMsOf, TROUBLE_LIMITS } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { ResourceRecord } from '../records/record.js';
-import { type Habit, stuckMsOf } from '../uses/habit.js';
+import type { Habit } from '../uses/habit.js';
 import type { KeyUse } from '../uses/uses.js';
 
 /** A lock library's renewal timer does not renew more often than this within one lease. */

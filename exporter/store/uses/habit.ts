@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { MS_PER_SECOND } from '../../model/basics.js';
-import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import { stuckMsOf, TROUBLE_LIMITS } from '../../model/verdict.js';
 import {
   type Longest,
   longestOf,
@@ -242,9 +241,4 @@ export class Habit {
     if (counts.released + counts.expired + counts.late < MAX_ENDS) return;
     for (const name of Object.keys(counts) as (keyof typeof counts)[]) counts[name] /= 2;
   }
-}
-
-/** Age above which a renewed hold is a leader's or is stuck, where nothing shows how long the work takes. */
-export function stuckMsOf(leaseMs: number | null | undefined): number {
-  return TROUBLE_LIMITS.stuckLeases * Math.max(leaseMs ?? 0, MS_PER_SECOND);
 }
