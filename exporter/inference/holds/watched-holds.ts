@@ -97,7 +97,7 @@ export class WatchedHolds {
       state.policies.of(resource).kind === 'mutex' &&
       !drop.mayBeOrphan;
     const mayHaveFinished =
-      outageMs !== undefined && state.coverage.of(resource).mayEndWithin(holdMs, outageMs);
+      outageMs !== undefined && state.coverage.of(resource).habits.mayEndWithin(holdMs, outageMs);
     const other =
       rival && observedParty({ ...rival, kind: 'acquire', outcome: 'acquired', isHandover: false });
     const end = asExpiry(drop);

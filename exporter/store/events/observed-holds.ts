@@ -34,7 +34,7 @@ export class ObservedHolds {
     if (event.kind !== 'release') return;
     const record = coverage.of(event.resource);
     record.ended('released');
-    if (event.holdMs !== undefined) record.measured(event.holdMs, clock.monoMs());
+    if (event.holdMs !== undefined) record.habits.measured(event.holdMs, clock.wallMs());
   }
 
   /** Call it after the expiry was judged, so that it does not excuse itself. */

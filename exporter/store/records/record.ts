@@ -93,8 +93,6 @@ export class ResourceRecord {
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};
   #windowMs = NEVER;
   #inverseLeases = longestOf();
-  /** The longest of the released holds that were measured from their grant, and the inverse of the shortest. */
-  #measured = { longest: longestOf(), quickest: longestOf() };
   /** Grants without a token of our lock client, since the last with one. */
   #unmarked = 0;
   /** Leases of recent holds that our lock client has released by deleting their keys. */
@@ -133,24 +131,6 @@ export class ResourceRecord {
     ends[how] += 1;
     if (ends.released + ends.expired >= MAX_ENDS)
       Object.assign(ends, { released: ends.released / 2, expired: ends.expired / 2 });
-  }
-
-  /** Records the duration of a released hold that was followed from its grant. */
-  measured(holdMs: number, nowMs: number): void {
-    const { longest, quickest } = this.#measured;
-    this.#measured = {
-      longest: withDuration(longest, holdMs, nowMs),
-      quickest: withDuration(quickest, 1 / holdMs, nowMs),
-    };
-  }
-
-  /** Whether a hold of the age `ageMs` may end within the next `withinMs`, judged by the measured holds. True without any. */
-  mayEndWithin(ageMs: number, withinMs: number): boolean {
-    const { longest, quickest } = this.#measured;
-    return (
-      longest.period.count === 0 ||
-      (ageMs < usualMsOf(longest) && ageMs + withinMs >= 1 / usualMsOf(quickest))
-    );
   }
 
   /** Whether a key that is probably meant to expire may have a MONITOR session now, in case it is a lock after all. */

@@ -3,7 +3,7 @@ import { isCatchAll } from '../../libraries/fixed-names.js';
 import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
 import { Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
 import type { KeyGroup } from './key-group.js';
-import { longestOf } from './longest.js';
+import { longestOf, usualMsOf, withDuration } from './longest.js';
 
 /** Beyond this many groups, their names are taken for ids that are words. */
 const MAX_GROUPS = 100;
@@ -36,6 +36,8 @@ export interface UsedGroup extends KeyGroup {
 export class ResourceHabits {
   whole = new Habit();
   readonly #groups = new Map<string, UsedGroup>();
+  /** The inverses of the holds that were followed from their grant, so that the longest stands for the shortest hold. */
+  #inverseHolds = longestOf();
 
   get groups(): UsedGroup[] {
     return [...this.#groups.values()];
@@ -48,6 +50,18 @@ export class ResourceHabits {
   /** Whether the holders of any of the keys normally release them. */
   isAnyReleased(nowMs: number): boolean {
     return this.all.some((habit) => habit.isNormallyReleased(nowMs));
+  }
+
+  /** Records the length of a released hold that was followed from its grant. */
+  measured(holdMs: number, nowMs: number): void {
+    this.#inverseHolds = withDuration(this.#inverseHolds, 1 / holdMs, nowMs);
+  }
+
+  /** Whether a usual hold of the age `ageMs` may end within the next `withinMs`. True until a hold was measured. */
+  mayEndWithin(ageMs: number, withinMs: number): boolean {
+    if (this.#inverseHolds.period.count === 0) return true;
+    const shortestMs = 1 / usualMsOf(this.#inverseHolds);
+    return ageMs + withinMs >= shortestMs && this.all.some(({ longestMs }) => ageMs < longestMs);
   }
 
   find({ id }: KeyGroup): UsedGroup | undefined {
