@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { BoundedMap } from '../model/bounded-map.js';
 
 /** How long the line of a possible loss waits to be replaced by that of the loss. */
 const WAIT_MS = 30_000;
@@ -13,7 +14,7 @@ export class FindingLines {
   readonly #write: (line: string) => void;
   /** Lines by the id of their finding. Bounded by the rate limit of the findings' log. */
   readonly #pending = new Map<string, string>();
-  readonly #printed = new Map<string, 'possible' | 'confirmed'>();
+  readonly #printed = new BoundedMap<string, 'possible' | 'confirmed'>(MAX_REMEMBERED);
 
   constructor(clock: Pick<Clock, 'setTimer'>, write: (line: string) => void) {
     this.#clock = clock;
@@ -42,8 +43,6 @@ export class FindingLines {
   #print(id: string, line: string, state: 'possible' | 'confirmed'): void {
     this.#pending.delete(id);
     this.#printed.set(id, state);
-    const [oldest = id] = this.#printed.keys();
-    if (this.#printed.size > MAX_REMEMBERED) this.#printed.delete(oldest);
     this.#write(line);
   }
 }

@@ -1,4 +1,7 @@
-/** A map that evicts its oldest entry when it has more than `limit`. */
+/**
+ * A map that evicts its oldest entry when it has more than `limit`. A cache that gets an entry for each lock is better
+ * cleared when it is full, because V8 finds the oldest entry only by skipping the deleted ones.
+ */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #limit: number;
   readonly #onEvicted: ((value: Value, key: Key) => void) | undefined;

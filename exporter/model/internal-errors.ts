@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { BoundedMap } from './bounded-map.js';
 import type { Log } from './log.js';
 
 /** The parts of the exporter for which internal errors are counted apart. `core` is all that is no source. */
@@ -26,14 +27,13 @@ export function internalErrorReporter(
   { log, clock }: { readonly log: Log; readonly clock: Pick<Clock, 'monoMs'> },
   count: (part: Part) => void,
 ): OnInternalError {
-  const loggedMs = new Map<string, number>();
+  const loggedMs = new BoundedMap<string, number>(MAX_STACKS);
   return (error, part = 'core') => {
     count(part);
     const name = error instanceof Error ? error.name : typeof error;
     const stack = error instanceof Error ? framesOf(error) : undefined;
     const id = `${part} ${name} ${stack}`;
     if (clock.monoMs() - (loggedMs.get(id) ?? -Infinity) < REPEAT_LOG_MS) return;
-    if (loggedMs.size >= MAX_STACKS) loggedMs.clear();
     loggedMs.set(id, clock.monoMs());
     log.error('a fault of this program', { part, name, stack });
   };

@@ -1,6 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { libraryById } from '../libraries/all.js';
 import type { Library } from '../libraries/library.js';
+import { BoundedMap } from '../model/bounded-map.js';
 import type { Observation, OwnerInfo } from '../model/events.js';
 import { MAX_CLIENTS, parseClientList } from '../redis/client-list.js';
 import type { BatchCommand } from '../redis/connection.js';
@@ -39,14 +40,17 @@ const MAX_NAME = 140;
 export class HolderNames {
   readonly #options: HolderNamesOptions;
   /** The last CLIENT LIST of each server: names by address, empty for an unnamed connection. */
-  readonly #lists = new Map<string | undefined, { readonly askedMs: number; names: Map<string, string> }>();
+  readonly #lists = new BoundedMap<
+    string | undefined,
+    { readonly askedMs: number; names: Map<string, string> }
+  >(MAX_SERVERS);
   /** Names by process id, the oldest first. `name` is undefined until read, and empty if the process has none. */
-  readonly #processes = new Map<string, { readonly askedMs: number; name?: string }>();
+  readonly #processes = new BoundedMap<string, { readonly askedMs: number; name?: string }>(MAX_PROCESSES);
   /**
    * Names of closed connections, by address. They are kept because a killed holder's lock expires long after its
    * connection closes.
    */
-  readonly #closed = new Map<string, string>();
+  readonly #closed = new BoundedMap<string, string>(MAX_CLOSED);
   /** Commands that Redis has refused. They are not sent again, because they would fill the server's ACL LOG. */
   readonly #refused = new Set<string>();
 
@@ -91,8 +95,7 @@ export class HolderNames {
     const last = this.#lists.get(serverId);
     if (last && askedMs - last.askedMs < MIN_INTERVAL_MS.list) return;
     const list = { askedMs, names: last?.names ?? new Map<string, string>() };
-    this.#lists.delete(serverId);
-    keepLatest(this.#lists.set(serverId, list), MAX_SERVERS);
+    this.#lists.setNewest(serverId, list);
     const [clients] = await this.#ask(key, [['INFO', 'clients']]);
     if ((Info.of(clients)?.number('connected_clients') ?? Infinity) > MAX_CLIENTS) return;
     const [reply] = await this.#ask(key, [['CLIENT', 'LIST']]);
@@ -101,7 +104,7 @@ export class HolderNames {
     const names = new Map(listed.map(({ address, name }) => [address, name.slice(0, MAX_NAME)]));
     for (const address of names.keys()) this.#closed.delete(address);
     for (const [address, name] of list.names)
-      if (name !== '' && !names.has(address)) keepLatest(this.#closed.set(address, name), MAX_CLOSED);
+      if (name !== '' && !names.has(address)) this.#closed.set(address, name);
     list.names = names;
   }
 
@@ -114,7 +117,7 @@ export class HolderNames {
     const last = this.#processes.get(process);
     if (last && (last.name !== undefined || askedMs - last.askedMs < MIN_INTERVAL_MS.process)) return;
     const entry: { askedMs: number; name?: string } = { askedMs };
-    keepLatest(this.#processes.set(process, entry), MAX_PROCESSES);
+    this.#processes.set(process, entry);
     const [name, holder] = await this.#ask(key, [
       ['HGET', Buffer.from(where.keyOf(key), 'latin1'), where.field],
       ['GETRANGE', Buffer.from(key, 'latin1'), 0, process.length - 1],
@@ -136,8 +139,4 @@ export class HolderNames {
     if (replies[0] instanceof Error && replies[0].message.startsWith('NOPERM')) this.#refused.add(name);
     return replies;
   }
-}
-
-function keepLatest(map: Map<unknown, unknown>, limit: number): void {
-  if (map.size > limit) map.delete(map.keys().next().value);
 }

@@ -3,6 +3,7 @@ import { DEFAULT_POLICY, type ResourcePolicy } from '../../config/policy.js';
 import { writeRedisTarget } from '../../config/redis-url.js';
 import { discovers, type Settings } from '../../config/settings.js';
 import { type FoundSelection, NOTHING_FOUND } from '../../libraries/live-selection.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import { type Log, MESSAGES } from '../../model/log.js';
 import { DISCOVER_RIGHTS } from '../../redis/rights.js';
 import type { DiscoveryView } from '../../store/answers/discovery-view.js';
@@ -23,6 +24,9 @@ import type { SavedDiscovery } from './saved-discovery.js';
 import type { KeyFamily } from './seen-keys.js';
 import { keysText, settingsText } from './settings-text.js';
 import { TracedShapes } from './traced-shapes.js';
+
+/** Log lines that are remembered, so that each is written once. It is far above the limit on found resources. */
+const MAX_LOGGED = 10_000;
 
 /** Warnings for the reasons why discovery may miss locks, limited to those that last until the user acts. */
 const BLIND_SPOTS: Readonly<Partial<Record<Gap, Problem>>> = {
@@ -70,7 +74,7 @@ export class StoreDiscovery implements Discovery {
   added: readonly StoreDiscovery[] = [];
   readonly #context: StoreDiscoveryContext;
   readonly #others = new Map<number, DiscoveredLocks>();
-  readonly #logged = new Set<string>();
+  readonly #logged = new BoundedMap<string, true>(MAX_LOGGED);
   #settings: Settings;
   #discovered: DiscoveredLocks;
   #traced = new TracedShapes();
@@ -298,7 +302,12 @@ export class StoreDiscovery implements Discovery {
   /** Logs each new resource and problem once. Patterns are never logged, because they may be full key names. */
   #log(): void {
     const { log } = this.#context;
-    const isNew = (...fact: unknown[]) => this.#logged.size < this.#logged.add(JSON.stringify(fact)).size;
+    const isNew = (...fact: unknown[]) => {
+      const id = JSON.stringify(fact);
+      const wasLogged = this.#logged.has(id);
+      this.#logged.setNewest(id, true);
+      return !wasLogged;
+    };
     const { resources = [], otherDatabases = [] } = this.view() ?? {};
     for (const { name: resource, locks, policy, isOfLibrary } of resources) {
       const { kind, page } = policy;

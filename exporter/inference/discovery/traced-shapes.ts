@@ -1,4 +1,5 @@
 import { shapeOf } from '../../libraries/key-shape.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { DeletedHold, KeyWrite, ProvenHold } from '../trace/events.js';
 import { Deletions } from './deletions.js';
 import { judge } from './judge.js';
@@ -17,14 +18,16 @@ const RARE_MS = 120_000;
  */
 export class TracedShapes implements TraceKnowledge {
   noveltyMs = Number.NEGATIVE_INFINITY;
-  readonly #lockLikeMs = new Map<string, number>();
+  readonly #lockLikeMs = new BoundedMap<string, number>(MAX_SHAPES.written);
   /**
    * How clients write the keys of each name pattern. One conditional write, such as SET NX, outweighs all unconditional
    * ones, because a lock's holder may renew with a plain SET.
    */
-  readonly #conditional = new Map<string, Deletions>();
-  readonly #unconditional = new Map<string, true>();
-  readonly #proven = new Map<string, { readonly family: KeyFamily; readonly untilMs: number }>();
+  readonly #conditional = new BoundedMap<string, Deletions>(MAX_SHAPES.written);
+  readonly #unconditional = new BoundedMap<string, true>(MAX_SHAPES.written);
+  readonly #proven = new BoundedMap<string, { readonly family: KeyFamily; readonly untilMs: number }>(
+    MAX_SHAPES.proven,
+  );
 
   knows(shape: string): boolean {
     return this.#proven.has(shape) || this.#unconditional.has(shape);
@@ -34,7 +37,7 @@ export class TracedShapes implements TraceKnowledge {
     const shape = shapeOf(key);
     if (this.#proven.has(shape)) return;
     if (nowMs - (this.#lockLikeMs.get(shape) ?? -Infinity) > RARE_MS) this.noveltyMs = nowMs;
-    setLatest(this.#lockLikeMs, shape, nowMs, MAX_SHAPES.written);
+    this.#lockLikeMs.setNewest(shape, nowMs);
   }
 
   written(key: string, how: KeyWrite): void {
@@ -43,8 +46,8 @@ export class TracedShapes implements TraceKnowledge {
     if (deletions) {
       deletions.countWrite();
       this.#unconditional.delete(shape);
-      setLatest(this.#conditional, shape, deletions, MAX_SHAPES.written);
-    } else setLatest(this.#unconditional, shape, true, MAX_SHAPES.written);
+      this.#conditional.setNewest(shape, deletions);
+    } else this.#unconditional.setNewest(shape, true);
   }
 
   deleted(hold: DeletedHold, nowMs: number): void {
@@ -61,7 +64,7 @@ export class TracedShapes implements TraceKnowledge {
     const family = known?.family ?? familyOfRelease(hold);
     if (family === undefined) return false;
     // Eviction is safe, because `DiscoveredLocks` keeps a lock while it is in use.
-    setLatest(this.#proven, shape, { family, untilMs: nowMs + SAMPLED_MS }, MAX_SHAPES.proven);
+    this.#proven.setNewest(shape, { family, untilMs: nowMs + SAMPLED_MS });
     return known === undefined || known.untilMs <= nowMs;
   }
 
@@ -103,11 +106,4 @@ export class TracedShapes implements TraceKnowledge {
     const recent = [...missing.values()].filter(({ untilMs }) => nowMs < untilMs);
     return [...marked, ...recent.map(({ family }): KeyFamily => ({ ...family, traced: 'lock' }))];
   }
-}
-
-/** Sets an entry. Beyond the limit, evicts the entry that was set least recently. */
-function setLatest<T>(entries: Map<string, T>, shape: string, value: T, limit: number): void {
-  entries.delete(shape);
-  entries.set(shape, value);
-  if (entries.size > limit) entries.delete(entries.keys().next().value ?? '');
 }

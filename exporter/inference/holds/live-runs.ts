@@ -1,4 +1,5 @@
 import { libraryById } from '../../libraries/all.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { Observation, ObservedEvent } from '../../model/events.js';
 
 const DEFAULT_RUN_LIMITS = {
@@ -41,14 +42,15 @@ interface Activity {
  */
 export class LiveRuns {
   readonly #options: LiveRunsOptions;
-  readonly #limits: RunLimits;
-  readonly #activity = new Map<string, Activity>();
+  readonly #activity: BoundedMap<string, Activity>;
   /** When the exporter was notified that an operator freed a lock with the `release` command, by owner. */
-  readonly #freedMs = new Map<string, number>();
+  readonly #freedMs: BoundedMap<string, number>;
 
   constructor(options: LiveRunsOptions) {
     this.#options = options;
-    this.#limits = { ...DEFAULT_RUN_LIMITS, ...options.limits };
+    const limits = { ...DEFAULT_RUN_LIMITS, ...options.limits };
+    this.#activity = new BoundedMap(limits.runs, options.onEvicted);
+    this.#freedMs = new BoundedMap(limits.freed, options.onEvicted);
   }
 
   /** Records an acquisition, renewal or release of a lock as proof that the holder's process (`run`) is alive. */
@@ -68,9 +70,7 @@ export class LiveRuns {
   }
 
   freedByPerson(owner: string, nowMs: number): void {
-    this.#freedMs.delete(owner);
-    this.#evictIfFull(this.#freedMs, this.#limits.freed);
-    this.#freedMs.set(owner, nowMs);
+    this.#freedMs.setNewest(owner, nowMs);
   }
 
   /**
@@ -93,7 +93,6 @@ export class LiveRuns {
     const known = this.#activity.get(run);
     if (known) return known;
     const activity = { aliveUs: 0, release: undefined, seenMs: 0 };
-    this.#evictIfFull(this.#activity, this.#limits.runs);
     this.#activity.set(run, activity);
     return activity;
   }
@@ -102,13 +101,6 @@ export class LiveRuns {
     if (aliveUs <= activity.aliveUs) return;
     activity.aliveUs = aliveUs;
     this.#options.onAlive(run, aliveUs);
-  }
-
-  #evictIfFull(table: Map<string, unknown>, limit: number): void {
-    const [oldest] = table.size >= limit ? table.keys() : [];
-    if (oldest === undefined) return;
-    table.delete(oldest);
-    this.#options.onEvicted();
   }
 }
 

@@ -1,4 +1,5 @@
 import type { StoreMetrics } from '../../metrics/recorder.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { PAGE_OPEN_MS } from '../../model/paging.js';
@@ -39,7 +40,7 @@ export interface TraceReachContext {
 export class TraceReach {
   readonly #context: TraceReachContext;
   /** Redis server time of the last event from continuous MONITOR, by server id. */
-  readonly #tracedUntilUs = new Map<string | undefined, number>();
+  readonly #tracedUntilUs = new BoundedMap<string | undefined, number>(MAX_SERVERS);
   #offSinceMs: number | undefined;
   #isPartial = false;
 
@@ -91,7 +92,6 @@ export class TraceReach {
 
   /** Records that continuous MONITOR has shown this server's commands up to `atUs`, in Redis server time. */
   reached(serverId: string | undefined, atUs: number): void {
-    if (this.#tracedUntilUs.size >= MAX_SERVERS) this.#tracedUntilUs.clear();
     this.#tracedUntilUs.set(serverId, Math.max(atUs, this.#tracedUntilUs.get(serverId) ?? 0));
   }
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { Observation } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 
@@ -11,15 +12,15 @@ type Hold = Pick<Observation, 'resource' | 'key' | 'owner'>;
  */
 export class WrongTokens {
   /** The oldest first. */
-  readonly #holds = new Map<string, { readonly resource: string; expiredMs: number | undefined }>();
+  readonly #holds = new BoundedMap<string, { readonly resource: string; expiredMs: number | undefined }>(
+    MAX_HOLDS,
+  );
 
   add(hold: Hold): void {
     this.#holds.set(idOf(hold), {
       resource: hold.resource,
       expiredMs: this.#holds.get(idOf(hold))?.expiredMs,
     });
-    const [oldest] = this.#holds.size > MAX_HOLDS ? this.#holds.keys() : [];
-    if (oldest !== undefined) this.#holds.delete(oldest);
   }
 
   /** The holder has used its lock since, so the release was another's. */

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { TracedKey } from './events.js';
 import { isRandom } from './rules/tokens.js';
 import type { KeyHolders } from './seeding.js';
@@ -15,7 +16,7 @@ const MAX_RESOURCES = 10_000;
 export class TokenChecks {
   readonly #clock: Clock;
   readonly #onUnfit: (lock: TracedKey, atUs: number) => void;
-  readonly #dueMs = new Map<string, number>();
+  readonly #dueMs = new BoundedMap<string, number>(MAX_RESOURCES);
 
   constructor(clock: Clock, onUnfit: (lock: TracedKey, atUs: number) => void) {
     this.#clock = clock;
@@ -26,7 +27,6 @@ export class TokenChecks {
   async granted(resource: string, read: () => Promise<readonly KeyHolders[]>): Promise<void> {
     const nowMs = this.#clock.monoMs();
     if (nowMs < (this.#dueMs.get(resource) ?? -Infinity)) return;
-    if (this.#dueMs.size >= MAX_RESOURCES) this.#dueMs.clear();
     this.#dueMs.set(resource, nowMs + RETRY_MS);
     const [reading] = await read();
     const [hold] = reading?.holds ?? [];

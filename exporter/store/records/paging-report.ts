@@ -2,6 +2,7 @@ import { sumBy } from '../../model/basics.js';
 import { MESSAGES } from '../../model/log.js';
 import type { StoreState } from '../state.js';
 import { type Evidence, judgePaging } from './paging.js';
+import type { ResourceRecord } from './record.js';
 
 /**
  * Interval for updating the gauge that says whether a lost lock would page. It is not updated every second, because
@@ -30,7 +31,7 @@ export function pagingOf(
  */
 export class PagingReport {
   readonly #state: StoreState;
-  readonly #logged = new Set<string>();
+  readonly #logged = new WeakSet<ResourceRecord>();
   #published = { sources: 0, dueMs: Number.NEGATIVE_INFINITY };
 
   constructor(state: StoreState) {
@@ -47,11 +48,15 @@ export class PagingReport {
     const sources = sumBy(known, ([, record]) => 1 + (record.sources?.length ?? 0));
     if (nowMs < this.#published.dueMs && sources === this.#published.sources) return;
     this.#published = { sources, dueMs: nowMs + PUBLISH_MS };
-    const judged = known.map(([resource]) => ({ resource, ...pagingOf(this.#state, resource) }));
+    const judged = known.map(([resource, record]) => ({
+      resource,
+      record,
+      ...pagingOf(this.#state, resource),
+    }));
     metrics.publishPaging(judged.map(({ resource, reason }) => [resource, reason]));
-    for (const { resource, pages, text } of judged) {
-      if (pages !== 'yes' || this.#logged.has(resource) || !policies.factsOf(resource).isFound) continue;
-      this.#logged.add(resource);
+    for (const { resource, record, pages, text } of judged) {
+      if (pages !== 'yes' || this.#logged.has(record) || !policies.factsOf(resource).isFound) continue;
+      this.#logged.add(record);
       log.info(MESSAGES.wouldPage, { resource, condition: text });
     }
   }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../model/bounded-map.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import type { CallEvent } from '../../model/traced-events.js';
@@ -32,7 +33,7 @@ interface Queue extends Refused {
  */
 export class RefusedCallers {
   /** The key with the oldest refusal first. */
-  readonly #queues = new Map<string, Queue>();
+  readonly #queues = new BoundedMap<string, Queue>(MAX_KEYS);
   /** By resource: when a caller last gave up waiting, and when that last made work suffer. */
   readonly #resources = new Map<string, { gaveUpMs: number; sufferedMs: number }>();
 
@@ -57,10 +58,7 @@ export class RefusedCallers {
     const start = { progressMs: nowMs, busy: { sinceMs: nowMs, holds: 0, heldMs: 0 } };
     const { progressMs, busy } = before && nowMs - before.lastMs <= PAUSE_MS ? before : start;
     const queue = { calls: (before?.calls ?? 0) + 1, lastMs: nowMs, address, progressMs, busy };
-    this.#queues.delete(key);
-    this.#queues.set(key, queue);
-    const [oldest] = this.#queues.size > MAX_KEYS ? this.#queues.keys() : [];
-    if (oldest !== undefined) this.#queues.delete(oldest);
+    this.#queues.setNewest(key, queue);
     if (outcome !== 'timeout') return;
     const { sufferedMs = -Infinity } = this.#resources.get(resource) ?? {};
     this.#resources.set(resource, {

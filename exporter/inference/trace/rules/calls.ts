@@ -1,10 +1,10 @@
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
+import { BoundedMap } from '../../../model/bounded-map.js';
 import type { Call, TracerOptions } from '../events.js';
 import { isOutdated, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
-import { setBounded } from './operations.js';
 import {
   copyOf,
   type EndedToken,
@@ -38,7 +38,6 @@ const WAKE_US = 1_000_000;
 const REPEAT_US = 60_000_000;
 const MAX_SLEEPERS_EACH = 32;
 const MAX_CALLS_EACH = 1000;
-const MAX_ENDED_TOKENS = 16;
 const MAX_CONNECTIONS = 10_000;
 
 /** A refused or granted attempt. */
@@ -54,9 +53,9 @@ export class Calls {
   readonly #groups: KeyGroups;
   readonly #options: TracerOptions;
   /** The process behind each subscribed connection, as the start of its tokens. */
-  readonly #processes = new Map<string, string>();
+  readonly #processes = new BoundedMap<string, string>(MAX_CONNECTIONS);
   /** Connections that have recently tried to take a lock. */
-  readonly #takers = new Map<string, true>();
+  readonly #takers = new BoundedMap<string, true>(MAX_CONNECTIONS);
 
   constructor(groups: KeyGroups, options: TracerOptions) {
     this.#groups = groups;
@@ -123,7 +122,7 @@ export class Calls {
 
   noteEnded({ group }: Lock, token: string, ended: EndedToken): void {
     group.endedTokens.delete(token);
-    setBounded(group.endedTokens, token, ended, MAX_ENDED_TOKENS);
+    group.endedTokens.set(token, ended);
   }
 
   subscribe(lock: Lock, { client, atUs }: Sighting): void {
@@ -133,7 +132,7 @@ export class Calls {
     lock.listeners ??= new Set();
     if (lock.listeners.size < MAX_CALLS_EACH) lock.listeners.add(copyOf(client));
     if (newest === undefined) return;
-    setBounded(this.#processes, copyOf(client), processOf(newest.token), MAX_CONNECTIONS);
+    this.#processes.set(copyOf(client), processOf(newest.token));
     newest.isListening = true;
     newest.hasBegunToWait = true;
     newest.endsUs = atUs + QUIET_US.listening;
@@ -183,7 +182,7 @@ export class Calls {
 
   #take(lock: Lock, { token, client, atUs }: Attempt): OpenCall | undefined {
     const { calls, group, listeners } = lock;
-    if (!this.isTaker(client)) setBounded(this.#takers, copyOf(client), true, MAX_CONNECTIONS);
+    if (!this.isTaker(client)) this.#takers.set(copyOf(client), true);
     if (!calls?.size) return undefined;
     const byClient = calls.get(client);
     const call = calls.get(token) ?? calls.get('') ?? (byClient && !isRandom(token) ? byClient : undefined);
@@ -245,8 +244,8 @@ export class Calls {
     const hasWoken = Math.abs(lastUs - (lock.wakeUs?.get(token) ?? Infinity)) < WAKE_US;
     const wakeUs = lock.live[0]?.expiresUs ?? Infinity;
     if (!Number.isFinite(wakeUs) || wakeUs - lastUs < 2 * WAKE_US) return;
-    lock.wakeUs ??= new Map();
-    setBounded(lock.wakeUs, token, wakeUs, MAX_SLEEPERS_EACH);
+    lock.wakeUs ??= new BoundedMap(MAX_SLEEPERS_EACH);
+    lock.wakeUs.set(token, wakeUs);
     if (hasWoken)
       Object.assign(call, { isListening: true, hasBegunToWait: true, endsUs: wakeUs + QUIET_US.least });
   }

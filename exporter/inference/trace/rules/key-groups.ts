@@ -7,10 +7,12 @@ import { describeHolder } from '../../../libraries/lock-reader.js';
 import { LibraryNames } from '../../../libraries/names.js';
 import { type KeyRecognizer, LockRecognizer } from '../../../libraries/recognizer.js';
 import { createLockClassifier } from '../../../libraries/selection.js';
+import { BoundedMap } from '../../../model/bounded-map.js';
 import { unwrapped } from '../../../model/serialized.js';
 import type { TraceEvent, TracerOptions } from '../events.js';
 import { copyOf, type Identity, type InferredHold, type KeyGroup, type Lock } from './state.js';
 
+const MAX_ENDED_TOKENS = 16;
 const MAX_GROUPS = 5000;
 const MAX_WITHHELD_EACH = 2000;
 const MAX_WITHHELD = 50_000;
@@ -160,7 +162,7 @@ function newGroup(resource: string): KeyGroup {
     failedCalls: 0,
     foreignCommands: 0,
     evidence: new Map(),
-    endedTokens: new Map(),
+    endedTokens: new BoundedMap(MAX_ENDED_TOKENS),
   };
 }
 

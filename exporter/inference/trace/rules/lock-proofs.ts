@@ -1,15 +1,9 @@
 import { US_PER_MS } from '../../../model/basics.js';
+import { BoundedMap } from '../../../model/bounded-map.js';
 import { unwrapped } from '../../../model/serialized.js';
 import type { ClientCommand, KeyUses, ProvenHold } from '../events.js';
 import { Arguments } from './arguments.js';
-import {
-  type Operation,
-  operationsByKey,
-  operationsOf,
-  roleOfShape,
-  type Script,
-  setBounded,
-} from './operations.js';
+import { type Operation, operationsByKey, operationsOf, roleOfShape, type Script } from './operations.js';
 import { copyOf } from './state.js';
 import { digestOf } from './tokens.js';
 
@@ -55,7 +49,7 @@ interface Grant {
  */
 export class LockProofs {
   readonly #uses: KeyUses;
-  readonly #keys = new Map<string, { readonly attempts: Attempt[]; readonly grant: Grant }>();
+  readonly #keys = new BoundedMap<string, { readonly attempts: Attempt[]; readonly grant: Grant }>(MAX_KEYS);
 
   constructor(uses: KeyUses) {
     this.#uses = uses;
@@ -159,7 +153,7 @@ export class LockProofs {
         };
     grant.readsLeft += 1;
     this.#keys.delete(key);
-    setBounded(this.#keys, copyOf(key), { attempts: [...others, attempt], grant }, MAX_KEYS);
+    this.#keys.set(copyOf(key), { attempts: [...others, attempt], grant });
   }
 
   #use(operation: Operation, atUs: number): void {

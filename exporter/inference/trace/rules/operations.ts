@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { LIBRARIES } from '../../../libraries/all.js';
 import type { ScriptCall, ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
+import { BoundedMap } from '../../../model/bounded-map.js';
 import type { ClientCommand, Command } from '../events.js';
 import { Arguments } from './arguments.js';
 import { copyOf } from './state.js';
@@ -219,9 +220,9 @@ export interface Learnt {
 
 /** The purposes of scripts. A script that writes nothing has failed at what it does when it succeeds. */
 export class Scripts {
-  readonly #learnt = new Map<string, Learnt>();
-  readonly #textRoles = new Map<string, ScriptRole | undefined>();
-  readonly #idOfText = new Map<string, string>();
+  readonly #learnt = new BoundedMap<string, Learnt>(MAX_SCRIPTS);
+  readonly #textRoles = new BoundedMap<string, ScriptRole | undefined>(MAX_SCRIPTS);
+  readonly #idOfText = new BoundedMap<string, string>(MAX_TEXTS);
   /** The last EVALSHA that ran nothing. Its client sends the text next, which a saved file may have cut. */
   #missed: ClientCommand | undefined;
 
@@ -247,7 +248,7 @@ export class Scripts {
     const known = this.#learnt.get(name);
     if (known) return known;
     const learnt = {};
-    setBounded(this.#learnt, copyOf(name), learnt, MAX_SCRIPTS);
+    this.#learnt.set(copyOf(name), learnt);
     return learnt;
   }
 
@@ -272,16 +273,10 @@ export class Scripts {
     const known = this.#idOfText.get(text);
     if (known !== undefined) return known;
     const id = createHash('sha1').update(text, 'latin1').digest('hex');
-    setBounded(this.#idOfText, copyOf(text), id, MAX_TEXTS);
-    setBounded(this.#textRoles, id, roleOfText(text), MAX_SCRIPTS);
+    this.#idOfText.set(copyOf(text), id);
+    this.#textRoles.set(id, roleOfText(text));
     return id;
   }
-}
-
-/** Evicts the oldest entry of a full map. */
-export function setBounded<Value>(map: Map<string, Value>, key: string, value: Value, limit: number): void {
-  map.set(key, value);
-  if (map.size > limit) map.delete(map.keys().next().value ?? '');
 }
 
 function roleOfText(text: string): ScriptRole | undefined {

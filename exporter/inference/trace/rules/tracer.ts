@@ -1,5 +1,6 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
+import { BoundedMap } from '../../../model/bounded-map.js';
 import type { TracedParties } from '../../../model/source-states.js';
 import type { ClientCommand, KnownHold, ProvenHold, TracedKey, Tracer, TracerOptions } from '../events.js';
 import { Calls } from './calls.js';
@@ -10,14 +11,7 @@ import { KeyGroups, nameOf } from './key-groups.js';
 import { LockProofs } from './lock-proofs.js';
 import { LockTable, MAX_SLEEP_US } from './lock-table.js';
 import { judgeLastReads, judgeReads } from './lone-reads.js';
-import {
-  type Operation,
-  operationsByKey,
-  operationsOf,
-  type Script,
-  Scripts,
-  setBounded,
-} from './operations.js';
+import { type Operation, operationsByKey, operationsOf, type Script, Scripts } from './operations.js';
 import { applyScript, applyUnseenScript } from './script-rules.js';
 import { copyOf, FOLLOW_UP_US, type Lock } from './state.js';
 import type { Step } from './step.js';
@@ -43,7 +37,7 @@ class StreamTracer implements Tracer {
   readonly #scripts = new Scripts();
   readonly #proofs: LockProofs | undefined;
   /** Connections between MULTI and EXEC. */
-  readonly #transactions = new Map<string, true>();
+  readonly #transactions = new BoundedMap<string, true>(MAX_TRANSACTIONS);
   /** Databases that have had a lock. */
   readonly #databases = new Set<number>();
   #table = new LockTable();
@@ -70,7 +64,7 @@ class StreamTracer implements Tracer {
     }
     if (this.#proofs) for (const hold of this.#proofs.apply(command, script)) this.#proven(command.db, hold);
     if (script) this.#applyScript(command, script);
-    else if (name === 'multi') setBounded(this.#transactions, copyOf(client), true, MAX_TRANSACTIONS);
+    else if (name === 'multi') this.#transactions.set(copyOf(client), true);
     else if (name === 'exec' || name === 'discard') this.#transactions.delete(client);
     else if (name === 'flushall' || name === 'flushdb') this.#flush(command);
     else if (WAITS.test(name)) this.#wait(command);
