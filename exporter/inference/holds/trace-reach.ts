@@ -109,7 +109,7 @@ export class TraceReach {
   }
 
   lostWithToken(resource: string): void {
-    this.#of(resource).hasTokenProof = true;
+    this.#of(resource).tokenProofUntilMs = this.#context.monoMs() + BLIND_MS;
   }
 
   lost(resource: string): void {
@@ -194,8 +194,9 @@ export class TraceReach {
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
   }
 
-  #hasTokens({ hasTokenProof = false, tokenlessUntilMs }: TraceRecord): boolean {
-    return hasTokenProof || this.#context.monoMs() >= tokenlessUntilMs;
+  #hasTokens({ tokenProofUntilMs = -Infinity, tokenlessUntilMs }: TraceRecord): boolean {
+    const nowMs = this.#context.monoMs();
+    return nowMs < tokenProofUntilMs || nowMs >= tokenlessUntilMs;
   }
 
   /** The series of a loss stay for as long as its alert needs them, even if no further loss could be seen. */

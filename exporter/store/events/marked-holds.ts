@@ -7,6 +7,8 @@ import type { Reported } from './client-reports.js';
 
 /** An end that Redis shows waits this long for its client's report, which has more detail. */
 const REPORT_MS = 2000;
+/** An end is applied at most this long after it happened. */
+const APPLIED_WITHIN_MS = 60_000;
 /** Beyond this, the oldest end is applied early. */
 const MAX_PENDING = 10_000;
 
@@ -30,6 +32,8 @@ export class MarkedHolds {
   readonly #pending = new Set<{ readonly dueMs: number; readonly apply: () => void }>();
   /** Keys with a pending end, whose finding needs the next grant. */
   readonly #awaitingNext = new Set<string>();
+  /** The ended holds that the ledger has evicted, and when that number last rose. */
+  #evicted = { count: 0, atMs: Number.NEGATIVE_INFINITY };
 
   constructor(state: StoreState, follow: (event: ObservedEvent) => FollowedEvent) {
     this.#state = state;
@@ -75,6 +79,7 @@ export class MarkedHolds {
       if (reports.of(owner) !== 'nothing') reports.heard(owner, clock.wallMs());
       else hearing.tick(nowMs, clock.wallMs(), { mayStandIn: isAlone && !hasClient });
     }
+    this.#lastEvictionMs();
     this.applyDue(nowMs);
   }
 
@@ -145,13 +150,22 @@ export class MarkedHolds {
 
   /** Whether a client that is heard may have released this hold: before the exporter began, or too many holds ago. */
   #mayBeForgotten(event: ObservedEvent): boolean {
-    const { coverage, ledger } = this.#state;
+    const { coverage, clock } = this.#state;
     const { hasClient, hearing } = coverage.of(event.resource);
     if (event.kind === 'unwatched') return hasClient;
     if (event.kind === 'expired' && event.isLeaseCertain) return false;
+    if (!hasClient || hearing.isUnheard) return false;
+    const heldMs = 'sinceUs' in event ? (event.serverUs - event.sinceUs) / US_PER_MS : 0;
     return (
-      hasClient && !hearing.isUnheard && (event.leaseMs === undefined || ledger.size().evicted.ended > 0)
+      event.leaseMs === undefined || clock.monoMs() - this.#lastEvictionMs() < heldMs + APPLIED_WITHIN_MS
     );
+  }
+
+  /** Dates a new eviction by the time of this call, so it is called at every tick. */
+  #lastEvictionMs(): number {
+    const count = this.#state.ledger.size().evicted.ended;
+    if (count > this.#evicted.count) this.#evicted = { count, atMs: this.#state.clock.monoMs() };
+    return this.#evicted.atMs;
   }
 
   /** The client may have chosen another resource than the key suggests. */

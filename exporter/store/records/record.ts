@@ -28,7 +28,8 @@ export interface TraceRecord {
   hasGrant: boolean;
   /** The last loss that the trace proved. */
   lossMs: number | undefined;
-  hasTokenProof?: boolean;
+  /** Until then, a loss that a token has proven outweighs the releases without one. */
+  tokenProofUntilMs?: number;
   /** As of the last release, a late holder would page by the connection of its grant. */
   isKnownByConnection?: boolean;
   callsUnknownUntilMs: number;

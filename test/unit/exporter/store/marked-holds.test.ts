@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
-import type { ClientEvent } from '../../../../exporter/model/events.js';
+import type { ClientEvent, ObservedEvent } from '../../../../exporter/model/events.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, lost, release } from '../sources/client/events.js';
 import { inferenceOf, makeStore, START_MS } from './make-store.js';
@@ -124,4 +124,31 @@ it.each([
   report(Object.assign(acquired({ ...HOLD, atMs: START_MS + 1500, waitMs: 1500 }), failure));
   await wait();
   expect([await total('lost_total'), kinds()]).toEqual([0, []]);
+});
+
+it.each([
+  [0, []],
+  [120_000, ['expired']],
+])('an unreported expiry %i ms after an eviction from the ledger gives %j', async (afterMs, found) => {
+  const { store, clock, answers } = makeStore();
+  const { ledger, coverage } = store.state;
+  const size = ledger.size();
+  coverage.of(HOLD.resource).hasClient = true;
+  ledger.size = () => ({ ...size, evicted: { ...size.evicted, ended: 1 } });
+  store.tick();
+  await clock.advance(afterMs);
+  const seen = {
+    ...HOLD,
+    source: 'watch',
+    reports: 'yes',
+    key: KEY,
+    leaseMs: 1000,
+    sinceUs: at(0),
+    serverUs: at(1000),
+  };
+  for (const end of [{ kind: 'release', outcome: 'released' }, { kind: 'expired' }])
+    store.redisEvents.apply({ ...seen, ...end } as unknown as ObservedEvent);
+  await clock.advance(3000);
+  store.tick();
+  expect(answers.findings().findings.map(({ kind }) => kind)).toEqual(found);
 });

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { TraceReach } from '../../../../exporter/inference/holds/trace-reach.js';
+import { makeStore } from '../store/make-store.js';
+
+it('a loss with a token outweighs releases without one for an hour', () => {
+  const { coverage, metrics } = makeStore().store.state;
+  let nowMs = 0;
+  const reach = new TraceReach({ coverage, metrics, monoMs: () => nowMs, needsNoWindow: () => false });
+  reach.lostWithToken('order');
+  const known = [59, 61].map((minute) => {
+    nowMs = minute * 60_000;
+    reach.tokenless('order');
+    return reach.knowsTokens('order');
+  });
+  expect(known).toEqual([true, false]);
+});
