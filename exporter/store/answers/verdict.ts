@@ -70,7 +70,6 @@ export interface VerdictInput {
   readonly resource?: string | undefined;
 }
 
-const NO_LOCK = 'no lock has been seen';
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
 
@@ -156,7 +155,7 @@ export function withoutEmpty(verdicts: readonly Verdict[]): readonly Verdict[] {
   if (verdicts.every(({ resources }) => resources.length === 0)) return verdicts;
   return verdicts.map((one) => ({
     ...one,
-    reasons: one.reasons.filter(({ statement }) => statement !== NO_LOCK),
+    reasons: one.reasons.filter(({ code }) => code !== 'no_lock'),
   }));
 }
 
@@ -322,7 +321,7 @@ function emptyReasons({ status: { store }, resources, resource, discovery }: Ver
     resource === undefined
       ? unknown(
           'no_lock',
-          NO_LOCK,
+          'no lock has been seen',
           discovery
             ? 'Use your application. The exporter keeps looking, and shows its locks here.'
             : 'Start the exporter with --discover, so that it finds your locks.',

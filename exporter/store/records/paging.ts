@@ -138,7 +138,8 @@ export function judgeFindingPaging(
   return { pages: false, text };
 }
 
-function alertOf(finding: ShownFinding): LossAlert | undefined {
+/** The alert that a finding raises, unless its resource's policy mutes that. */
+export function alertOf(finding: ShownFinding): LossAlert | undefined {
   const { kind, certain, holderSeenAlive } = finding;
   if (kind === 'overlap') return 'RedisLockOverlap';
   if (kind === 'fence_regression') return 'RedisLockFenceRegression';
