@@ -102,11 +102,14 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
   const epoch = randomUUID();
   const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
   const shared = { ...context, onInternalError, connectionName, latestInfos: new LatestInfos() };
-  const loadInference = async () => (await import('./inference/plugin.js')).createInference(shared);
-  const stores = new Stores({ ...shared, metrics, loadInference });
+  const loadInference = async () => {
+    const { createInference } = await import('./inference/plugin.js');
+    return createInference({ ...shared, onInternalError: stores.onSharedSourceError });
+  };
+  const stores: Stores = new Stores({ ...shared, metrics, loadInference });
   const ingest = new Ingest({
     epoch,
-    ...asPart('client', { clock, onInternalError }),
+    ...asPart('client', { clock, onInternalError: stores.onSharedSourceError }),
     ports: stores.clientPorts,
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,

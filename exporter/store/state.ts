@@ -66,6 +66,8 @@ export class StoreState {
   sampling: RedisSources | undefined;
   /** Undefined until the settings need it. */
   inference: Inference | undefined;
+  /** Monotonic time at which a bug last interrupted one of the store's sources. */
+  internalErrorMs = Number.NEGATIVE_INFINITY;
   #lastLock: { readonly key: string; readonly lock: string } | undefined;
 
   constructor(settings: Settings, context: StateContext, onFindingEvicted: (kept: KeptFinding) => void) {

@@ -179,6 +179,12 @@ export class Stores {
     if (!keepsSettings) metrics.settingsApplied(list.map(sampledBy));
   }
 
+  /** Takes a bug of a source that serves all stores, so that none of them is called safe for that time. */
+  readonly onSharedSourceError: OnInternalError = (error, part) => {
+    for (const { state } of this.all()) state.internalErrorMs = state.clock.monoMs();
+    this.#context.onInternalError(error, part);
+  };
+
   /** Stops all discovery loops. Never rejects. */
   async stopDiscovery(): Promise<void> {
     this.#isDiscovering = false;
@@ -196,7 +202,16 @@ export class Stores {
   }
 
   async #open(settings: Settings): Promise<Store> {
-    const context = { ...this.#context, log: withFields(this.#context.log, { store: settings.store }) };
+    const onInternalError: OnInternalError = (error, part) => {
+      const state = this.#byName.get(settings.store)?.state;
+      if (state) state.internalErrorMs = state.clock.monoMs();
+      this.#context.onInternalError(error, part);
+    };
+    const context = {
+      ...this.#context,
+      onInternalError,
+      log: withFields(this.#context.log, { store: settings.store }),
+    };
     const store = new Store(settings, {
       ...context,
       memory: this.#memory,

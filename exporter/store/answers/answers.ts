@@ -138,6 +138,7 @@ export function createAnswers(
         hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
         kindOf,
         discovery: state.inference?.discovery.view(),
+        hadInternalError: monoMs - state.internalErrorMs < RECENT_MS,
         nowMs,
         resource,
       });

@@ -65,11 +65,18 @@ export interface VerdictInput {
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Undefined without `--discover`. */
   readonly discovery?: Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems'> | undefined;
+  /** A bug has recently interrupted a source. Default false. */
+  readonly hadInternalError?: boolean;
   readonly nowMs: number;
   /** If set, only this resource is judged. */
   readonly resource?: string | undefined;
 }
 
+const INTERNAL_ERROR = unknown(
+  'gap',
+  'the exporter had an internal error, so it may have missed a loss',
+  'Report the error with the stack from the exporter’s log.',
+);
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
 
@@ -99,7 +106,8 @@ export function judgeStore(all: VerdictInput): Verdict {
       ...(resource !== WHOLE_STORE && { resource }),
     }),
   );
-  const reasons = [...found, ...blind, ...counted, ...troubled]
+  const interrupted: Reason[] = input.hadInternalError ? [{ store, ...INTERNAL_ERROR }] : [];
+  const reasons = [...found, ...blind, ...interrupted, ...counted, ...troubled]
     .filter(
       ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
     )
