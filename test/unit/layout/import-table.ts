@@ -43,6 +43,14 @@ const LAYER_RULES: readonly Rule[] = Object.entries(LAYERS).map(([name, packages
   packages,
 }));
 
+/** The only code that may import the inference: itself, the program's start, and its commands `trace` and `discover`. */
+const USES_INFERENCE = [
+  'exporter/inference/',
+  'exporter/main.ts',
+  'exporter/cli/audit/',
+  'exporter/cli/discover.ts',
+];
+
 const RULES: readonly Rule[] = [
   { path: 'contract/', ours: [], packages: ['zod'] },
   { path: 'lua/', ours: ['contract/'] },
@@ -118,6 +126,10 @@ const RULES: readonly Rule[] = [
 export function judgeImport(line: ImportLine): string | undefined {
   const rule = RULES.find(({ path }) => line.from.startsWith(path));
   if (!rule) return `${line.from}: no rule covers this file`;
+  const isCore =
+    line.from.startsWith('exporter/') && !USES_INFERENCE.some((path) => line.from.startsWith(path));
+  if (isCore && line.to.startsWith('exporter/inference/'))
+    return `${line.from} imports ${line.to}: the core may not import the inference`;
   if (isAllowed(line, rule)) return undefined;
   return `${line.from} imports ${line.to}${line.typeOnly ? ' (types)' : ''}: not allowed for ${rule.path}`;
 }

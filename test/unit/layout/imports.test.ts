@@ -49,6 +49,8 @@ describe('the gate can fail', () => {
     ['exporter/metrics/a.ts', "const x = await import('express')"],
     ['exporter/http/a.ts', "import type { Registry } from 'prom-client'"],
     ['exporter/sources/sweep/a.ts', "import '../../store/store.js'"],
+    ['exporter/store/a.ts', "import type { Tracing } from '../inference/trace/events.js'"],
+    ['exporter/cli/a.ts', "const x = await import('../inference/plugin.js')"],
     ['elsewhere/a.ts', "import 'node:fs'"],
   ])('%s: %s is refused', (file, text) => {
     expect(judge(file, text)).toEqual([expect.stringContaining(file)]);

@@ -1,7 +1,7 @@
 import { build, stop } from 'esbuild';
 import { expect, it, onTestFinished } from 'vitest';
 
-it('the start of the program imports no command, no reader of settings files and no bcrypt', async () => {
+it('the start of the program imports no inference, no command, no reader of settings files and no bcrypt', async () => {
   onTestFinished(stop);
   const entry = 'exporter/cli/bin.ts';
   const { metafile } = await build({
@@ -18,6 +18,7 @@ it('the start of the program imports no command, no reader of settings files and
     for (const { path, kind } of metafile.inputs[file]?.imports ?? [])
       if (kind !== 'dynamic-import') loaded.add(path);
   expect(loaded).toContain('exporter/config/resolve.ts');
-  const onDemand = /^bcryptjs$|cli\/(\w+\/|ask|clients|commands|command-line)|config\/(file|web|yaml)/;
+  const onDemand =
+    /^(bcryptjs|yaml)$|inference\/|cli\/(\w+\/|ask|clients|commands|command-line)|config\/(file|web|yaml)/;
   expect([...loaded].filter((path) => onDemand.test(path))).toEqual([]);
 });

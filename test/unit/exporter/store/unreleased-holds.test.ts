@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trace/events.js';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
@@ -231,4 +232,87 @@ describe.each(['after-expiry', 'always'] as const)('in every order of watch and 
       expect(await play(events, mode, story.config), order).toEqual(result);
     }
   });
+});
+
+const dropped = (fields: object) => watched(900, { ...EXPIRED, kind: 'dropped', holdMs: 900, ...fields });
+const inFailover = (failover: string, outageMs?: number) =>
+  dropped({ cause: 'failover', failover, outageMs });
+const REMOVED = { lapse: { by: 'removed', atUs: at(1000) } };
+
+/** Each entry may come at any time, also before what its own source would have sent first. */
+const EVIDENCE: Readonly<Record<string, readonly (ObservedEvent | TraceEvent | 'report' | 'tick')[]>> = {
+  expiry: [watched(1000, EXPIRED)],
+  'expiry after a stall': [watched(1000, { ...EXPIRED, disturbedBy: 'stall' })],
+  'expiry in a failover': [watched(1000, { ...EXPIRED, disturbedBy: 'failover' })],
+  'expiry in a gap': [
+    watched(1000, { kind: 'unwatched', lapse: { expiry: watched(1000, EXPIRED), openMs: 900 } }),
+  ],
+  flush: [dropped({ cause: 'flush' })],
+  'flush without a holder': [dropped({ cause: 'flush', mayBeOrphan: true })],
+  missing: [inFailover('missing')],
+  'not replicated': [inFailover('not_replicated', 6000)],
+  'granted twice': [inFailover('granted_twice')],
+  'sign of life': [SIGN_OF_LIFE],
+  lapse: [LAPSED],
+  removal: [{ ...LAPSED, ...REMOVED } as TraceEvent],
+  silence: [SILENT],
+  token: lateRelease(),
+  'no token': lateRelease({ proof: 'connection' }),
+  'only sender': lateRelease({ proof: 'connection', isOnlySender: true }),
+  report: ['report'],
+  tick: ['tick'],
+};
+const ENDS_READ = Object.keys(EVIDENCE).slice(0, Object.keys(EVIDENCE).indexOf('sign of life'));
+const FURTHER = Object.keys(EVIDENCE).slice(ENDS_READ.length);
+const ONCE = [
+  'lost_total',
+  'likely_lost_total',
+  'overruns_total',
+  'observed_unreported_expired_total',
+  'observed_unknown_ends_total',
+  'hold_seconds_count',
+];
+
+async function judge(order: readonly string[], mode: StreamMode) {
+  const config = 'resources: { order: { kind: mutex } }';
+  const { store, clock, trace, metrics, conclude } = makeStore({
+    config,
+    argv: ['--key-pattern', 'order:*'],
+  });
+  store.state.coverage.of('order').habits.inherit({ released: 50, expired: 0, longestMs: 100 });
+  store.state.coverage.of('order').habits.measured(100, 0);
+  Object.assign(trace, { mode, follows: true, sinceUs: mode === 'always' ? at(-1) : undefined });
+  store.reportedLosses.stopWaiting();
+  await clock.advance(1500);
+  for (const step of order.flatMap((name) => EVIDENCE[name] ?? []))
+    if (step === 'report') store.reportedLosses.add({ ...LOCK, holder: 'web-7', holdMs: 1500 });
+    else if (step === 'tick') store.state.inference?.tick(clock.monoMs() + 5000);
+    else if ('source' in step) applySeen(store, step);
+    else conclude(step, mode);
+  const series = Object.fromEntries(await readSeries(metrics));
+  expect(
+    ONCE.filter((family) => Number(totalOf(series, family)) > 1),
+    order.join(),
+  ).toEqual([]);
+  const findings = store.state.findings.shown().map(({ kind, certain }) => ({ kind, certain }));
+  expect(findings, order.join()).toHaveLength(1);
+  if (findings[0]?.kind === 'lost') expect(totalOf(series, 'lost_total'), order.join()).toBe(1);
+  return findings;
+}
+
+it('any order of the same evidence gives one finding and one outcome, and counts the hold at most once', async () => {
+  const orders = fc
+    .tuple(fc.constantFrom(...ENDS_READ), fc.subarray(FURTHER, { maxLength: 5 }))
+    .map(([end, further]) => fc.shuffledSubarray([end, ...further], { minLength: further.length + 1 }))
+    .chain((order) => fc.tuple(order, order));
+  await fc.assert(
+    fc.asyncProperty(
+      orders,
+      fc.constantFrom<StreamMode>('always', 'after-expiry'),
+      async ([one, other], mode) => {
+        expect(await judge(other, mode)).toEqual(await judge(one, mode));
+      },
+    ),
+    { numRuns: 400 },
+  );
 });
