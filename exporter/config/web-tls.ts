@@ -38,8 +38,11 @@ const MIN_VERSIONS = { TLS10: VERSIONS.TLS12, TLS11: VERSIONS.TLS12, ...VERSIONS
 /** Go does not let anybody turn these off either. */
 const TLS_13_SUITES = ['TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256', 'TLS_AES_128_GCM_SHA256'];
 const CURVES: Readonly<Record<string, string>> = {
-  ...{ CurveP256: 'P-256', CurveP384: 'P-384', CurveP521: 'P-521' },
-  ...{ X25519: 'X25519', X25519MLKEM768: 'X25519MLKEM768' },
+  CurveP256: 'P-256',
+  CurveP384: 'P-384',
+  CurveP521: 'P-521',
+  X25519: 'X25519',
+  X25519MLKEM768: 'X25519MLKEM768',
 };
 export const TLS_FIELDS = [
   ...['cert', 'key', 'client_ca'].flatMap((name) => [`${name}_file`, name]),

@@ -212,7 +212,12 @@ function isKnown({ entries, findings }: StoreTimeline): boolean {
 
 function inNoStore(all: readonly StoreTimeline[], lock: string | null): ShownTimeline {
   return {
-    ...{ store: null, lock, findings: [], entries: [], omitted: null, forgotten: 0 },
+    store: null,
+    lock,
+    findings: [],
+    entries: [],
+    omitted: null,
+    forgotten: 0,
     sinceAtMs: Math.min(...all.map(({ sinceAtMs }) => sinceAtMs)),
     keysRevealed: all.every(({ keysRevealed }) => keysRevealed),
   };

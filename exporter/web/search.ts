@@ -21,7 +21,10 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
   const { stores } = answers.status();
   const { findings, keysRevealed } = answers.findings();
   const scene: Scene = {
-    ...{ stores, nowMs, verdict: answers.verdict(), optionsOf: answers.commandOptions },
+    stores,
+    nowMs,
+    verdict: answers.verdict(),
+    optionsOf: answers.commandOptions,
     findings: findings.filter(matches),
     resources: answers.resources().resources.filter(matches),
   };

@@ -64,8 +64,15 @@ export function holdOf(key: string, token: string, grantMs: number, leaseMs: num
       event('lost', afterMs, { sinceGrantMs: afterMs, leaseMs, loopDelayMs: 2, ...fields }),
     released: (holdMs: number, fields: Fields = {}) =>
       event('release', holdMs, {
-        ...{ outcome: 'released', holdMs, leaseMs, renewals: 0, peakUse: holdMs / leaseMs },
-        ...{ lost: false, loopDelayMs: 2, settledUs: (grantMs + holdMs) * 1000, ...fields },
+        outcome: 'released',
+        holdMs,
+        leaseMs,
+        renewals: 0,
+        peakUse: holdMs / leaseMs,
+        lost: false,
+        loopDelayMs: 2,
+        settledUs: (grantMs + holdMs) * 1000,
+        ...fields,
       }),
   };
 }

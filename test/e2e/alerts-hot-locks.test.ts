@@ -116,7 +116,10 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   const ticket = await desk.notified('/ticket firing RedisLockHotLockSaturated hot till');
   expect(ticket.labels).toEqual({
     ...alertLabels('HotLockSaturated', 'hot', 'till'),
-    ...{ severity: 'warning', page: 'false', signal: 'state', subject: 'hot' },
+    severity: 'warning',
+    page: 'false',
+    signal: 'state',
+    subject: 'hot',
     lock: lockId('hot', 'lock:till:1'),
   });
   const [busy] = await ask('redis_lock_hot_busy_ratio{resource="throne"} > 0.8');
@@ -124,7 +127,10 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   const note = await desk.notified('/note firing RedisLockHotLockSkew hot shop');
   expect(note.labels).toEqual({
     ...alertLabels('HotLockSkew', 'hot', 'shop'),
-    ...{ severity: 'info', page: 'false', signal: 'state', subject: 'hot' },
+    severity: 'info',
+    page: 'false',
+    signal: 'state',
+    subject: 'hot',
   });
   expect(note.annotations.description).toContain(': one lock draws 96.77% of the attempts at the hot locks');
   // Neither the leader nor the resource with only two locks has an alert.

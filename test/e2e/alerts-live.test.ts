@@ -53,7 +53,10 @@ it('an overlap of two real holders is one page with its numbers and links; the l
   const page = await desk.notified('/page firing RedisLockOverlap orders stock');
   expect(page.labels).toEqual({
     ...alertLabels('Overlap', 'orders', 'stock'),
-    ...{ severity: 'critical', page: 'true', signal: 'event', subject: 'ownership' },
+    severity: 'critical',
+    page: 'true',
+    signal: 'event',
+    subject: 'ownership',
   });
   expect(page.annotations).toEqual({
     summary: 'Two holders of one Redis lock: mutual exclusion was violated',
@@ -81,7 +84,8 @@ it('an overlap of two real holders is one page with its numbers and links; the l
     kind: 'overlap',
     holder: { fence, app: 'holder', instance: expect.any(String) },
     other: { fence: granted.fence, app: 'holder' },
-    ...{ suspectFromUs: expect.any(Number), suspectUntilUs: expect.any(Number) },
+    suspectFromUs: expect.any(Number),
+    suspectUntilUs: expect.any(Number),
   });
   await desk.expectNothingElse();
 });

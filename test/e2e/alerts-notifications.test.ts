@@ -200,8 +200,13 @@ it.concurrent('an exporter that does not answer is one ticket, over when it is b
   const { desk, target } = await AlertScript.start(context, { page, durations: { exporterDownFor: 1 } });
   const ticket = await desk.notified('/ticket firing RedisLockExporterDown');
   expect(ticket.labels).toEqual({
-    ...{ ...TARGET_LABELS, job: 'redis-lock', instance: target, alertname: 'RedisLockExporterDown' },
-    ...{ ...TICKET, signal: 'state', subject: 'exporter' },
+    ...TARGET_LABELS,
+    job: 'redis-lock',
+    instance: target,
+    alertname: 'RedisLockExporterDown',
+    ...TICKET,
+    signal: 'state',
+    subject: 'exporter',
   });
   expect(ticket.annotations.description).toBe(
     `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected.`,

@@ -185,7 +185,12 @@ function expectFields(answers: readonly Json[], fields: Readonly<Record<string, 
 function reasonsBesideOtherDatabase(status: StoreStatus): Json[] {
   const { reasons } = judgeStore({
     status,
-    ...{ resources: [], records: new Map(), findings: [], troubles: [], kindOf: () => 'mutex', nowMs: 0 },
+    resources: [],
+    records: new Map(),
+    findings: [],
+    troubles: [],
+    kindOf: () => 'mutex',
+    nowMs: 0,
     recent: { periodMs: 0, steps: new Map() },
     discovery: { hasScanned: true, problems: [], otherDatabases: [{ db: 1, resources: [] }] },
   });

@@ -42,14 +42,12 @@ export class SimulatedExporter {
     const reading = loadConfig({ argv: [ADDRESS, ...flags], env: {}, readFile });
     if (!reading.ok) throw new Error(reading.problems.join('; '));
     const context = {
-      ...{
-        clock,
-        random,
-        readFile,
-        log: createLog('info', onLog, clock),
-        version: '0',
-        processMetrics: false,
-      },
+      clock,
+      random,
+      readFile,
+      log: createLog('info', onLog, clock),
+      version: '0',
+      processMetrics: false,
       connector: connectorOf(network),
       startDrain: drainOf(network),
       scheduleSweeps: (expression: string) => {

@@ -42,8 +42,14 @@ export interface Options {
 const TEXT = { type: 'string' } as const;
 const SWITCH = { type: 'boolean', default: false } as const;
 const DRAW_OPTIONS = {
-  ...{ seed: TEXT, hours: TEXT, locks: TEXT },
-  ...{ use: TEXT, recipe: TEXT, connections: TEXT, redis: TEXT, incident: TEXT },
+  seed: TEXT,
+  hours: TEXT,
+  locks: TEXT,
+  use: TEXT,
+  recipe: TEXT,
+  connections: TEXT,
+  redis: TEXT,
+  incident: TEXT,
 };
 /** A month. The truth and the scrapes of a run stay in memory. */
 const MAX_HOURS = 744;
@@ -92,8 +98,11 @@ function readDraw(given: Readonly<Partial<Record<keyof typeof DRAW_OPTIONS, stri
     throw new Error(`--${list} must be one of ${entries.join(', ')}`);
   };
   const pins = {
-    ...{ use: entryOf('use'), recipe: entryOf('recipe'), connections: entryOf('connections') },
-    ...{ redis: entryOf('redis'), incident: entryOf('incident') },
+    use: entryOf('use'),
+    recipe: entryOf('recipe'),
+    connections: entryOf('connections'),
+    redis: entryOf('redis'),
+    incident: entryOf('incident'),
   };
   const conflict = conflictOf(Object.values(pins).filter((entry) => entry !== undefined));
   if (conflict) throw new Error(conflict);

@@ -15,7 +15,10 @@ function pairs(redis: EntryOf<'redis'>, connections: 'calm' | 'churn', rows: rea
   const timeOf = ([, , , incident]: Row, at: number) =>
     incident === 'restart' ? 21 * MINUTE : 9 * MINUTE + at * 20 * SECOND;
   return {
-    ...{ name: `${redis}-${connections}`, seed: 1, lengthMs: 25 * MINUTE, redis },
+    name: `${redis}-${connections}`,
+    seed: 1,
+    lengthMs: 25 * MINUTE,
+    redis,
     hasNeighbour: connections === 'churn',
     scenarios: rows.map((row, at) => scenario(row, timeOf(row, at))),
   };

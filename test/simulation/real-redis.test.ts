@@ -296,7 +296,10 @@ it('the recipe with retries sends what redis-semaphore sends', async () => {
   const mutex = new Mutex(client as never, 'orders:1', { lockTimeout: 1_200_000, refreshInterval: 0 });
   await mutex.acquire();
   await new Mutex(client as never, 'orders:1', {
-    ...{ lockTimeout: 1_200_000, refreshInterval: 0, identifier: mutex.identifier, acquiredExternally: true },
+    lockTimeout: 1_200_000,
+    refreshInterval: 0,
+    identifier: mutex.identifier,
+    acquiredExternally: true,
   }).acquire();
   await mutex.release();
   // The libraries differ in how they load their scripts.

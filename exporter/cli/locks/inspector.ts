@@ -133,7 +133,11 @@ class Inspector {
       }
     };
     const read = await readAllKeys({
-      ...{ deployment, clock, deadlineMs, onProgress, lockKeys: searched },
+      deployment,
+      clock,
+      deadlineMs,
+      onProgress,
+      lockKeys: searched,
       onUnreadable: () => {
         unreadable += 1;
       },
@@ -186,7 +190,10 @@ class Inspector {
     const { deployment, clock } = this.#options;
     let found: string | undefined;
     const { isCut } = await readAllKeys({
-      ...{ deployment, clock, deadlineMs, onProgress: () => {} },
+      deployment,
+      clock,
+      deadlineMs,
+      onProgress: () => {},
       // Only plain characters are printed as they are stored.
       lockKeys: lockKeys([['', ...text.split(MASK).filter((part) => /^[\w:.{}/-]+$/.test(part)), '']]),
       onKey: (name) => {

@@ -59,7 +59,11 @@ export class Deletions {
     if (findHelper(key, undefined)) return undefined;
     const counts = { released: times, regranted: Number(this.#isKeyReused), leaseMs };
     const family: KeyFamily = {
-      ...{ shape, category: 'brief', library: undefined, hasMore: false, hasKeyWithoutExpiry: false },
+      shape,
+      category: 'brief',
+      library: undefined,
+      hasMore: false,
+      hasKeyWithoutExpiry: false,
       keys: [Object.assign(new KeyHistory(key), counts)],
     };
     // A one-time code is also read and then deleted.

@@ -403,7 +403,9 @@ export class DiscoveredLocks {
         release: family.release ?? known?.family.release,
         keys: family.keys.map((key) => Object.assign(new KeyHistory(key.name), key)),
       },
-      ...{ foundMs, sampledMs: nowMs, isRestored: false },
+      foundMs,
+      sampledMs: nowMs,
+      isRestored: false,
       selectedMs: lock.patterns.length > 0 ? nowMs : (known?.selectedMs ?? Number.NEGATIVE_INFINITY),
       library: libraries.at(isLearning ? 0 : -1),
       patterns: [...(known?.patterns ?? []), ...lock.patterns],
@@ -471,7 +473,13 @@ export class DiscoveredLocks {
         !hasClient && locks.every((lock) => isDeletedLikeData(lock.family) && !isChosen(lock));
       const mayBeData = isInDoubt && isLikeData;
       return {
-        ...{ name, locks, kind, isConfirmed, isLikeData, mayBeData, example: all[0].example },
+        name,
+        locks,
+        kind,
+        isConfirmed,
+        isLikeData,
+        mayBeData,
+        example: all[0].example,
         selectedMs: Math.max(...all.map(({ selectedMs }) => selectedMs)),
         isOfLibrary: locks.every(({ family }) => family.category === 'library'),
         mutexUntilMs: mutexUntilMs(kind === 'mutex' && isConfirmed, this.resources.get(name), nowMs),

@@ -79,15 +79,18 @@ export function saveLock(
   if (examples.length === 0) return undefined;
   const changes = Object.fromEntries(COUNTED.map((change) => [change, total(keys, change)]));
   return {
-    ...{ shape, look: category, shownLibrary: family.library?.id, library: library?.id, reason, examples },
-    ...{
-      patterns: [...new Set(patterns)],
-      wasReleased,
-      hasExpired,
-      isEarned: isConfirmed,
-      usedAtMs,
-      release,
-    },
+    shape,
+    look: category,
+    shownLibrary: family.library?.id,
+    library: library?.id,
+    reason,
+    examples,
+    patterns: [...new Set(patterns)],
+    wasReleased,
+    hasExpired,
+    isEarned: isConfirmed,
+    usedAtMs,
+    release,
     changes: changes as Record<(typeof COUNTED)[number], number>,
   };
 }
@@ -116,7 +119,14 @@ export function restoreLock(
   const library = libraryById(saved.shownLibrary);
   return {
     family: { shape, category, library, keys, release, hasMore: false, hasKeyWithoutExpiry: false },
-    ...{ library: libraryById(saved.library), reason, patterns, wasReleased, hasExpired, isConfirmed },
-    ...{ ...times, selectedMs: Number.NEGATIVE_INFINITY, isRestored: true },
+    library: libraryById(saved.library),
+    reason,
+    patterns,
+    wasReleased,
+    hasExpired,
+    isConfirmed,
+    ...times,
+    selectedMs: Number.NEGATIVE_INFINITY,
+    isRestored: true,
   };
 }

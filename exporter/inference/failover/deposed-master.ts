@@ -58,7 +58,9 @@ export class DeposedMaster {
     if (this.#ended.signal.aborted) return;
     this.#watch = new NodeWatch(node, {
       ...this.#options,
-      ...{ view: this.holds.view, formerMasters: undefined, onDeposed: undefined },
+      view: this.holds.view,
+      formerMasters: undefined,
+      onDeposed: undefined,
       // The stream of other stores would end as soon as they go to the new master.
       streamOf: (one) => this.#options.streamOf(one, null),
       hasKey: () => true,

@@ -33,10 +33,22 @@ function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
   if (kind !== 'expired' || finding.holderSeenAlive || !name || !hold || serverUs === null) return undefined;
   const reports = libraryById(finding.library ?? undefined)?.isOwnClient ? 'yes' : 'no';
   return {
-    ...{ kind, source: 'watch', reports, mayBeRelease: false, isUnseen: true },
-    ...{ resource, key: name.toString('latin1'), owner: holder.owner, ownerInfo: holder.ownerInfo },
-    ...{ library: finding.library ?? undefined, serverUs, serverId: finding.serverId ?? undefined },
-    ...{ sinceUs: hold.sinceUs, holdMs: hold.isGrantSeen ? hold.heldMs : undefined, peakUse: undefined },
-    ...{ leaseMs: hold.leaseMs ?? undefined, renewals: hold.renewals ?? undefined },
+    kind,
+    source: 'watch',
+    reports,
+    mayBeRelease: false,
+    isUnseen: true,
+    resource,
+    key: name.toString('latin1'),
+    owner: holder.owner,
+    ownerInfo: holder.ownerInfo,
+    library: finding.library ?? undefined,
+    serverUs,
+    serverId: finding.serverId ?? undefined,
+    sinceUs: hold.sinceUs,
+    holdMs: hold.isGrantSeen ? hold.heldMs : undefined,
+    peakUse: undefined,
+    leaseMs: hold.leaseMs ?? undefined,
+    renewals: hold.renewals ?? undefined,
   };
 }

@@ -299,9 +299,20 @@ export class AwaitedHolds {
     if (this.#all.size >= MAX_HOLDS && !this.#evictOverdue()) return void this.#options.onEvicted();
     const sinceMs = this.#options.clock.monoMs();
     return this.#keep({
-      ...{ hold, claim, sinceMs, certainty: 'expected', progress: 'unread', unreadSinceMs: sinceMs },
-      ...{ lapse: undefined, gap: undefined, cutShort: undefined, next: undefined },
-      ...{ withheld: [], sent: new Set(), openUntilMs: sinceMs + LAG_MS, keepUntilMs: sinceMs + LAG_MS },
+      hold,
+      claim,
+      sinceMs,
+      certainty: 'expected',
+      progress: 'unread',
+      unreadSinceMs: sinceMs,
+      lapse: undefined,
+      gap: undefined,
+      cutShort: undefined,
+      next: undefined,
+      withheld: [],
+      sent: new Set(),
+      openUntilMs: sinceMs + LAG_MS,
+      keepUntilMs: sinceMs + LAG_MS,
     });
   }
 

@@ -140,14 +140,18 @@ export class NodeTracing {
     this.#countedMs = clock.monoMs();
     this.#limits = new TraceLimits(node, () => this.isOpen, options);
     this.#lastWindow = new LastWindow({
-      ...{ clock, windowMs },
+      clock,
+      windowMs,
       read: (keys) => readHolders(node, keys, options),
       onVanished: (hold) => {
         if (!port.needsNoWindow(hold.resource)) this.#awaited.evicted(hold, port.claimWindow(hold.resource));
       },
     });
     this.#awaited = new AwaitedHolds({
-      ...{ clock, windowMs, waitForTokenMs, onEvicted },
+      clock,
+      windowMs,
+      waitForTokenMs,
+      onEvicted,
       emit: (event) => this.#emit(event),
       onUnfollowed: (reason, resource) => port.countUnfollowed(reason, resource),
     });
@@ -418,7 +422,10 @@ export class NodeTracing {
   #serverOptions(mode: StreamMode): ServerOptions {
     const { clock, budgetBytesPerS, needsServerLimit, port } = this.#options;
     return {
-      ...{ node: this.node, clock, budgetBytesPerS, needsServerLimit },
+      node: this.node,
+      clock,
+      budgetBytesPerS,
+      needsServerLimit,
       leaseProbe: this.#leaseProbe,
       mayExceedBudget: this.#limits.mayExceedBudget(mode),
       largeValues: port.largeValues,

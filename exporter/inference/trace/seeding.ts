@@ -158,7 +158,10 @@ export async function readHolders(
         const owner = ownerDigest(Buffer.from(token, 'latin1'));
         const endUs = Math.min(atUs + (leftMs ?? Infinity) * US_PER_MS, (endsAtMs ?? Infinity) * US_PER_MS);
         return {
-          ...{ db: node.db, key, resource: view.resourceOf(key), library: lock?.library?.id },
+          db: node.db,
+          key,
+          resource: view.resourceOf(key),
+          library: lock?.library?.id,
           ...historyOf(known?.owner === owner ? known : undefined),
           owner,
           token,

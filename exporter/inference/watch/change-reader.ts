@@ -428,7 +428,9 @@ export class ChangeReader {
     while (this.#flushes > 0) {
       const flushes = this.#flushes;
       const isJudged = await judgeFlush([...this.#ownKeys()], {
-        ...{ view, clock, isNotified },
+        view,
+        clock,
+        isNotified,
         read: async (names) => {
           const reply = await node.query(names.map(bytesOf)).catch(ignoreFailure);
           if (reply) onRead(reply.costUs);

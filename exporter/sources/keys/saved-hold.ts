@@ -58,8 +58,15 @@ export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks):
   const { fullFlushes, flushes, countsFlushes, evicted } = data;
   const replication = data.replication && { id: data.replication.id, offset: data.replication.offset };
   return {
-    ...{ key: name, owner, type, library: facts.library, isOwnerReused: facts.isOwnerReused },
-    ...{ leftMs, leaseMs: key.longestLeftMs, since: timeOf(key.heldSince), lastSeen: timeOf(key.lastSeen) },
+    key: name,
+    owner,
+    type,
+    library: facts.library,
+    isOwnerReused: facts.isOwnerReused,
+    leftMs,
+    leaseMs: key.longestLeftMs,
+    since: timeOf(key.heldSince),
+    lastSeen: timeOf(key.lastSeen),
     ...(facts.reports === 'yes' && { isMarked: true }),
     watched: hold && { isGrantSeen: hold.state === 'granted', renewals: hold.renewals },
     serverId: key.lastSeen.serverId,
@@ -83,8 +90,12 @@ export function restoreHold(
   key.lastSeen = lastSeen;
   key.longestLeftMs = saved.leaseMs;
   key.hold = watched && {
-    ...{ state: watched.isGrantSeen ? 'granted' : 'joined', sinceMs, renewals: watched.renewals },
-    ...{ extendedMs: lastSeen.monoMs + leftMs - saved.leaseMs, lastWrite: undefined, peakUse: 0 },
+    state: watched.isGrantSeen ? 'granted' : 'joined',
+    sinceMs,
+    renewals: watched.renewals,
+    extendedMs: lastSeen.monoMs + leftMs - saved.leaseMs,
+    lastWrite: undefined,
+    peakUse: 0,
   };
   const data = { ...saved.data, evicted: saved.data.evicted, keys: 0, connection: 0 };
   return { key, interruption: { data, heardMs: monoOf(saved.heardAtMs), isSudden: false } };

@@ -67,7 +67,14 @@ function addHot(a: ShownHotLock, b: ShownHotLock): ShownHotLock {
     b.isSaturated ||
     (!a.isHeldByDesign && busyRatio >= SATURATED_BUSY && refusedAttempts > 0);
   return {
-    ...{ ...b, ...a, refusedAttempts, isSaturated, attempts, holds, busyRatio, headroomRatio: 1 - busyRatio },
+    ...b,
+    ...a,
+    refusedAttempts,
+    isSaturated,
+    attempts,
+    holds,
+    busyRatio,
+    headroomRatio: 1 - busyRatio,
     attemptsError: sumBy(both, (one) => one.attemptsError ?? 0),
     contendedRatio:
       sumBy(both, (one) => (one.contendedRatio ?? 0) * (one.attempts ?? 0)) / Math.max(1, attempts),
@@ -106,7 +113,9 @@ export function mergeLocks(all: readonly LocksAnswer[], limit: number | undefine
   const times = all.flatMap(({ takenAtMs }) => takenAtMs ?? []);
   const isEndless = ({ leftMs }: ShownLock) => Number(leftMs === null);
   return {
-    ...{ store: null, sample, reason },
+    store: null,
+    sample,
+    reason,
     takenAtMs: times.length > 0 ? Math.min(...times) : null,
     truncated: all.some(({ truncated }) => truncated),
     matching: all.reduce((total, { matching }) => total + matching, 0),

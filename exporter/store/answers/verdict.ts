@@ -102,7 +102,11 @@ export function judgeStore(all: VerdictInput): Verdict {
       ];
   const troubled = troubles.map(
     ({ kind, statement, advice, resource }): Reason => ({
-      ...{ answer: 'trouble', code: kind, statement, advice, store },
+      answer: 'trouble',
+      code: kind,
+      statement,
+      advice,
+      store,
       ...(resource !== WHOLE_STORE && { resource }),
     }),
   );

@@ -163,7 +163,14 @@ function entryOfReport(
   // The delay of a report must not be drawn as work without the lock.
   const serverUs = Math.min(arrivedUs, Math.round(grantUs + (spanMs ?? Infinity) * US_PER_MS));
   return {
-    ...{ kind: 'lost', source: 'report', outcome: 'reported', atMs, serverUs, serverId, spanMs, owner },
+    kind: 'lost',
+    source: 'report',
+    outcome: 'reported',
+    atMs,
+    serverUs,
+    serverId,
+    spanMs,
+    owner,
     ownerInfo: name === undefined ? ownerInfo : { ...ownerInfo, name },
   };
 }

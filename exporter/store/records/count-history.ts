@@ -123,7 +123,11 @@ export class CountHistory {
       const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing } = record;
       const steps = allSteps.get(resource) ?? [];
       return {
-        ...{ store, resource, sources, reportsElsewhere, periodMs },
+        store,
+        resource,
+        sources,
+        reportsElsewhere,
+        periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
         // Renewals are left to the exporter that the lock client reports to.

@@ -144,8 +144,14 @@ export class ResourceRecord {
   /** Returns the record of what MONITOR has shown of this resource, and creates it on first use. */
   traced(): TraceRecord {
     this.trace ??= {
-      ...{ missedGrants: 0, missedSinceMs: 0, hasGrant: false, lossMs: undefined },
-      ...{ tokenlessUntilMs: NEVER, misreadUntilMs: NEVER, unfollowedMs: NEVER, callsUnknownUntilMs: NEVER },
+      missedGrants: 0,
+      missedSinceMs: 0,
+      hasGrant: false,
+      lossMs: undefined,
+      tokenlessUntilMs: NEVER,
+      misreadUntilMs: NEVER,
+      unfollowedMs: NEVER,
+      callsUnknownUntilMs: NEVER,
     };
     return this.trace;
   }

@@ -53,7 +53,9 @@ function oldMarkers(sampled: SampledStore): Warning[] {
     .filter((key) => isOldMarker(key, sampled))
     .sort((a, b) => a.heldSince.monoMs - b.heldSince.monoMs);
   return [...groupBy(old, ({ resource }) => resource)].map(([resource, keys]) => ({
-    ...{ store: sampled.store, resource, ...OLD_MARKER },
+    store: sampled.store,
+    resource,
+    ...OLD_MARKER,
     held: { ...showLock(keys[0], sampled), locks: keys.length },
   }));
 }

@@ -54,7 +54,11 @@ export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {
     return decodeReply(reply, String);
   };
   return {
-    ...{ status: 'ready', isCluster: false, options: {}, on() {}, off() {} },
+    status: 'ready',
+    isCluster: false,
+    options: {},
+    on() {},
+    off() {},
     connect: () => Promise.resolve(),
     info: (section) => send('INFO', section),
     evalsha: (...words) => send('EVALSHA', ...words),
@@ -85,13 +89,15 @@ export function emitterOf(
   return {
     open: (source) =>
       new HttpChannel({
-        ...{ identity, source, port, clock, random: chance.of('emitter').random },
-        ...{
-          queueLimit: undefined,
-          warnings: new Warnings(() => {}, clock),
-          address: 'exporter',
-          onClosed() {},
-        },
+        identity,
+        source,
+        port,
+        clock,
+        random: chance.of('emitter').random,
+        queueLimit: undefined,
+        warnings: new Warnings(() => {}, clock),
+        address: 'exporter',
+        onClosed() {},
       }),
   };
 }

@@ -69,7 +69,10 @@ function stringRecipe(recipe: StringRecipe): Recipe {
     };
   };
   return {
-    ...{ keyOf, lateSign, repeatsValue, scripts: [RELEASE, RENEW, SAVE] },
+    keyOf,
+    lateSign,
+    repeatsValue,
+    scripts: [RELEASE, RENEW, SAVE],
     open: (caller) => ({ acquire: (request) => acquire(caller, request) }),
   };
 }

@@ -35,8 +35,13 @@ it.each([
 ])('installs the rules that the command prints: %o', async (alerts, flags) => {
   await expectSameRules({ alerts }, flags);
   const labels = {
-    ...{ team: 'R&D "east"', cluster: 'eu\\1', namespace: 'shop' },
-    ...{ on: 'no', cost_center: 12_000_000, paid: false, note: " it's #1: $1, 锁 " },
+    team: 'R&D "east"',
+    cluster: 'eu\\1',
+    namespace: 'shop',
+    on: 'no',
+    cost_center: 12_000_000,
+    paid: false,
+    note: " it's #1: $1, 锁 ",
   };
   const links = { runbooks: 'https://wiki.example.net/locks', grafana: 'https://grafana.example.net' };
   await expectSameRules({ job: 'my-locks', links, alerts: { ...alerts, labels, interval: '60s' } }, [

@@ -53,8 +53,10 @@ const hot = (name: string, figures: Series) =>
   );
 const TEAMS = {
   ...exporter('a'),
-  ...{ ...info(lock(), 'team="billing"'), ...says('safe') },
-  ...{ ...info(lock('a', 'billing'), 'team="shop"'), ...says('lost', lock('a', 'billing')) },
+  ...info(lock(), 'team="billing"'),
+  ...says('safe'),
+  ...info(lock('a', 'billing'), 'team="shop"'),
+  ...says('lost', lock('a', 'billing')),
 };
 
 const TILE = 'Are the locks safe?';
@@ -271,12 +273,10 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
   ],
   'a lock that is busy across a restart, and one that was hot for a minute': [
     {
-      ...{
-        ...exporter('a', UNTIL_HALFWAY),
-        ...exporter('b', '_x11 1x9'),
-        ...info(lock('b')),
-        ...info(lock('b', 'job')),
-      },
+      ...exporter('a', UNTIL_HALFWAY),
+      ...exporter('b', '_x11 1x9'),
+      ...info(lock('b')),
+      ...info(lock('b', 'job')),
       ...one('hot_busy_ratio', `${lock('a')}, lock="x"`, '0.6x10 stale'),
       ...one('hot_busy_ratio', `${lock('b')}, lock="x"`, '_x11 0.6x9'),
       ...one('hot_busy_ratio', `${lock('b', 'job')}, lock="y"`, '_x14 1 1 stale'),

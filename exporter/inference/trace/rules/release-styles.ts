@@ -40,7 +40,11 @@ export function bareCommandOf(step: Moment, style: CommandStyle): BareCommand {
       refused = call;
   const followedUs = Math.min(streamAgeUs, atUs - firstGrantUs);
   return {
-    ...{ style, client, atUs, refused, isFromTaker: calls.isTaker(client) },
+    style,
+    client,
+    atUs,
+    refused,
+    isFromTaker: calls.isTaker(client),
     sinceRefusalUs: atUs - (refused?.lastUs ?? -Infinity),
     isSettled: lock.isKnown || followedUs > Math.min(SETTLING_US, leaseMs * US_PER_MS),
   };

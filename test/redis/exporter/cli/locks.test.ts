@@ -43,8 +43,14 @@ it('finds the locks of libraries without any setting, and nothing else', async (
   await lockWithFiveLibraries();
   const locks = await locksOf();
   expect(locks[0]).toMatchObject({
-    ...{ key: 'order:4711', library: 'redisson', resource: 'order', leftMs: null, trouble: ['no_expiry'] },
-    ...{ owner: ownerDigest(THREAD), holder: { process: CLIENT, thread: '52' }, holders: 1 },
+    key: 'order:4711',
+    library: 'redisson',
+    resource: 'order',
+    leftMs: null,
+    trouble: ['no_expiry'],
+    owner: ownerDigest(THREAD),
+    holder: { process: CLIENT, thread: '52' },
+    holders: 1,
   });
   expect(locks[1]).toMatchObject({ key: 'job-lock:prod:nightly', holder: { host: 'host-1' }, trouble: [] });
   expect(Math.round(locks[1].heldMs / 100_000)).toBe(75);

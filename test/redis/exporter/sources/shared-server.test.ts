@@ -61,7 +61,9 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
   const sampling = connectSources(reading.config.settings, {
     clock,
     servers,
-    ...{ shortestLeaseMs: () => undefined, countDropped: () => {}, usesLibrary: () => false },
+    shortestLeaseMs: () => undefined,
+    countDropped: () => {},
+    usesLibrary: () => false,
     random: seededRandom,
     readFile: () => 'word',
     log: createLog('error', () => {}, clock),

@@ -47,7 +47,10 @@ it('without findings it begins with a stuck holder, and says what may have been 
     ['findings', '--resource', 'ledger'],
     { ...FINDINGS, findings: [] },
     {
-      ...{ answer: 'unknown', sinceAtMs: 0, warnings: [], resources: [] },
+      answer: 'unknown',
+      sinceAtMs: 0,
+      warnings: [],
+      resources: [],
       reasons: [{ answer: 'unknown', statement: 'locks were not monitored for a while' }],
       troubles: [
         { kind: 'stuck', resource: 'ledger', statement: 'a holder may be stuck', advice: 'Look.', held },

@@ -19,7 +19,11 @@ const textOf = (entries: readonly TimelineEntry[]) =>
 const overlap: TimelineEntry[] = [
   { ...A, kind: 'acquire', outcome: 'acquired', serverUs: START_US, leaseMs: 300, spanMs: 2 },
   {
-    ...{ ...B, ...wall(300), kind: 'acquire', outcome: 'acquired', leaseMs: 300 },
+    ...B,
+    ...wall(300),
+    kind: 'acquire',
+    outcome: 'acquired',
+    leaseMs: 300,
     serverUs: START_US + 300_000,
     spanMs: 290,
   },
@@ -263,7 +267,11 @@ describe('a timeline as text', () => {
     const others = Array.from(
       { length: 10 },
       (_, n): TimelineEntry => ({
-        ...{ ...B, owner: String(n).repeat(16), fence: 101 + n, kind: 'acquire', outcome: 'acquired' },
+        ...B,
+        owner: String(n).repeat(16),
+        fence: 101 + n,
+        kind: 'acquire',
+        outcome: 'acquired',
         serverUs: START_US + 300_000 + n * 10_000,
         leaseMs: 5,
       }),

@@ -19,7 +19,9 @@ function makeNames(replies: Record<string, string | Error | null>) {
     return { replies: all.map((reply) => (typeof reply === 'string' ? Buffer.from(reply) : reply)) };
   };
   const names = new HolderNames({
-    ...{ clock, isTraced: true, onInternalError: (error) => expect.unreachable(String(error)) },
+    clock,
+    isTraced: true,
+    onInternalError: (error) => expect.unreachable(String(error)),
     deployment: { knownNodes: async () => ({ masterOf: () => ({ ask }) }) as unknown as NodeSet },
   });
   const see = async (event: Partial<Observation> & { kind: string; key: string }) => {

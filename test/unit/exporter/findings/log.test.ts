@@ -55,7 +55,9 @@ it('a flood of findings costs twenty lines a minute, and one that says how many 
 });
 
 const loss: Loss = {
-  ...{ kind: 'lost', resource: 'stock', lock: '0123456789abcdef' },
+  kind: 'lost',
+  resource: 'stock',
+  lock: '0123456789abcdef',
   holder: abandoned(false).holder,
   loss: { by: 'deadline', sinceGrantMs: 510, leaseMs: 500, loopDelayMs: 12 },
   goneUs: undefined,
@@ -92,13 +94,20 @@ const { resource, lock, holder } = loss;
 const about = { resource, lock, holder };
 const ghost: GhostHolder = {
   ...about,
-  ...{ kind: 'ghost_holder', found: undefined, seenUs: 2, serverId: 's', cause: 'deleted' },
+  kind: 'ghost_holder',
+  found: undefined,
+  seenUs: 2,
+  serverId: 's',
+  cause: 'deleted',
 };
 const window = { serverId: 's', fromUs: 3, untilUs: undefined, others: [holder], moreOthers: 0 };
 const overlap: Overlap = {
   ...about,
   ...window,
-  ...{ kind: 'overlap', other: holder, provenBy: 'release', cause: 'deleted' },
+  kind: 'overlap',
+  other: holder,
+  provenBy: 'release',
+  cause: 'deleted',
 };
 const regression: PlainFinding = { ...about, kind: 'fence_regression', other: holder };
 

@@ -174,7 +174,12 @@ describe('costs only history, and says so:', () => {
     const lines: string[] = [];
     let unsaved = 0;
     const file = new StateFile({
-      ...{ dir, store: 'orders', maxAgeMs: HOUR_MS, revealKeys: true, findings: store.state.findings, clock },
+      dir,
+      store: 'orders',
+      maxAgeMs: HOUR_MS,
+      revealKeys: true,
+      findings: store.state.findings,
+      clock,
       log: createLog('warn', (line) => lines.push(line), clock),
       onState: () => {},
       onUnsaved: () => {

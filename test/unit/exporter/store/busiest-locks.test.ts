@@ -45,7 +45,7 @@ it('calls a busy lock saturated once the trace shows refused attempts, or a samp
   hot.waitedFor(hold(2).lock);
   hot.tick(60_000);
   expect(hot.report().locks).toMatchObject([
-    { ...{ lock: hold(1).lock }, isSaturated: true, refusedAttempts: 3, contendedRatio: 0.75 },
+    { lock: hold(1).lock, isSaturated: true, refusedAttempts: 3, contendedRatio: 0.75 },
     { isSaturated: true },
     { isSaturated: false },
   ]);

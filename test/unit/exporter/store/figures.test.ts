@@ -20,15 +20,22 @@ function createBench() {
   coverage.of('order').key = 'order:1';
   const release = (peakUse: number) =>
     metrics.recordEvent({
-      ...{ kind: 'release', outcome: 'released', source: 'watch', resource: 'order', key: 'order:1' },
-      ...{
-        owner: 'a',
-        ownerInfo: undefined,
-        library: undefined,
-        reports: 'no' as const,
-        serverId: undefined,
-      },
-      ...{ serverUs: 0, sinceUs: 0, holdMs: 1000 * peakUse, leaseMs: 1000, renewals: 0, peakUse },
+      kind: 'release',
+      outcome: 'released',
+      source: 'watch',
+      resource: 'order',
+      key: 'order:1',
+      owner: 'a',
+      ownerInfo: undefined,
+      library: undefined,
+      reports: 'no' as const,
+      serverId: undefined,
+      serverUs: 0,
+      sinceUs: 0,
+      holdMs: 1000 * peakUse,
+      leaseMs: 1000,
+      renewals: 0,
+      peakUse,
     });
   const figuresAt = (nowMs: number, source: Source = 'watch', sinceMs: number | null = 0) => {
     coverage.tick(nowMs, {
@@ -49,7 +56,11 @@ it('shows counts at once, although /metrics holds them back, and null for those 
   const { release, figuresAt } = createBench();
   for (const peakUse of [0.05, 0.05, 0.6]) release(peakUse);
   expect(figuresAt(1000)).toMatchObject({
-    ...{ holds: 3, renewals: 0, calls: null, notOwned: null, steps: [[3, 0, 0]] },
+    holds: 3,
+    renewals: 0,
+    calls: null,
+    notOwned: null,
+    steps: [[3, 0, 0]],
     leaseUseP99: { above: 0.5, atMost: 0.6 },
   });
 });

@@ -171,8 +171,11 @@ describe('a store', () => {
     applySeen(
       store,
       event('release', clock.wallMs() * 1000, {
-        ...{ resource: 'order', key: 'order:2', outcome: 'released' },
-        ...{ owner: ownerDigest(`${ALIVE}:2`), ownerInfo: { process: ALIVE } },
+        resource: 'order',
+        key: 'order:2',
+        outcome: 'released',
+        owner: ownerDigest(`${ALIVE}:2`),
+        ownerInfo: { process: ALIVE },
       }),
     );
     store.tick();

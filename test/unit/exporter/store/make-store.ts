@@ -127,7 +127,14 @@ export function makeStore(options: TestStoreOptions = {}) {
   const watch = (key: string, live?: LiveKey) =>
     view.follow(part, nameOf(key), live ?? { state: 'gone' }, atOnce(now()));
   return {
-    ...{ store, clock, metrics, lines, redis, trace, view, watch },
+    store,
+    clock,
+    metrics,
+    lines,
+    redis,
+    trace,
+    view,
+    watch,
     answers: createAnswers(store, clock),
     sampled: () => ports?.port.publishSample(sampleReport()),
     /** The tracer concludes this from a stream. */

@@ -14,13 +14,23 @@ const held = (leftMs: number) =>
   ({ state: 'there', type: 'string', leftMs, owner: HOLD.owner, reply: Buffer.from(TOKEN) }) as const;
 const LATE = {
   hold: {
-    ...{ ...HOLD, db: 0, key: KEY, library: 'redis-lock-exporter', ownerInfo: undefined },
-    ...{ client: '10.0.0.7:5100', grantedUs: at(0), leaseMs: 1000, renewals: 0, peakUse: 1.5 },
+    ...HOLD,
+    db: 0,
+    key: KEY,
+    library: 'redis-lock-exporter',
+    ownerInfo: undefined,
+    client: '10.0.0.7:5100',
+    grantedUs: at(0),
+    leaseMs: 1000,
+    renewals: 0,
+    peakUse: 1.5,
     isMarked: true,
   },
   lapse: { by: 'expired', atUs: at(1000) },
   proof: 'token',
-  ...{ next: undefined, isTaken: false, atUs: at(1500) },
+  next: undefined,
+  isTaken: false,
+  atUs: at(1500),
 } as const;
 
 function bench(others = 'some') {

@@ -39,16 +39,16 @@ it.each<[string, string, Case]>([
     const { store, trace, answers } = makeStore({ config: CONFIG });
     const end = (owner: string, holdMs: number | undefined, fields: object) =>
       applySeen(store, {
-        ...{
-          source: 'watch',
-          reports: 'no',
-          key: 'order:1',
-          resource: 'order',
-          leaseMs: 90_000,
-          owner,
-          holdMs,
-        },
-        ...{ serverUs: START_MS * 1000, sinceUs: (START_MS - (holdMs ?? 0)) * 1000, ...fields },
+        source: 'watch',
+        reports: 'no',
+        key: 'order:1',
+        resource: 'order',
+        leaseMs: 90_000,
+        owner,
+        holdMs,
+        serverUs: START_MS * 1000,
+        sinceUs: (START_MS - (holdMs ?? 0)) * 1000,
+        ...fields,
       } as ObservedEvent);
     for (const holdMs of releasedMs) end('ann', holdMs, { kind: 'release', outcome: 'released' });
     trace.follows = isTraced;

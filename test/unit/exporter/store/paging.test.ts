@@ -11,18 +11,23 @@ type Case = Partial<Facts> & { record?: Partial<ResourceRecord> };
 
 const POLICY = { ...DEFAULT_POLICY, pageOn: 'overruns' } as const;
 const CALM: Connections = {
-  ...{ state: 'ok', idleTimeoutMs: undefined, hasOneAddress: false },
-  ...{ stableShare: () => 1, hasSilentHost: () => false },
+  state: 'ok',
+  idleTimeoutMs: undefined,
+  hasOneAddress: false,
+  stableShare: () => 1,
+  hasSilentHost: () => false,
 };
 const AS_DISCOVERED: Facts = {
-  ...{ policy: POLICY, isListed: true, isFound: false, hasUnfollowed: false, connections: CALM },
-  ...{
-    isTraceAsked: false,
-    isWatchAsked: true,
-    isReplica: false,
-    periodMs: 900_000,
-    isNormallyReleased: true,
-  },
+  policy: POLICY,
+  isListed: true,
+  isFound: false,
+  hasUnfollowed: false,
+  connections: CALM,
+  isTraceAsked: false,
+  isWatchAsked: true,
+  isReplica: false,
+  periodMs: 900_000,
+  isNormallyReleased: true,
 };
 const judge = (record: ResourceRecord, facts: Facts) =>
   judgePaging(record, { ...facts, lateHolders: lateHolderEvidence(record, facts) });

@@ -100,32 +100,30 @@ it('opens a watch of format 1', async () => {
   const time = { atMs, serverUs: atMs * 1000 };
   const changes = { released: 6, expired: 0, renewed: 0, returned: 0, regranted: 4, replaced: 0 };
   const lock = {
-    ...{ shape: 'pay:*', look: 'token', library: 'redis-py', reason: '6 released', examples: ['pay:0'] },
-    ...{
-      patterns: ['pay:*'],
-      wasReleased: true,
-      hasExpired: false,
-      isOfKnownLibrary: true,
-      usedAtMs: atMs,
-      changes,
-    },
+    shape: 'pay:*',
+    look: 'token',
+    library: 'redis-py',
+    reason: '6 released',
+    examples: ['pay:0'],
+    patterns: ['pay:*'],
+    wasReleased: true,
+    hasExpired: false,
+    isOfKnownLibrary: true,
+    usedAtMs: atMs,
+    changes,
   };
   const hold = {
-    ...{
-      key: 'pay:7',
-      owner: 'd7c5317040b22057',
-      type: 'string',
-      isOwnerReused: false,
-      leftMs: 100,
-      leaseMs: 100,
-    },
-    ...{
-      since: time,
-      lastSeen: time,
-      watched: { isGrantSeen: true, renewals: 0 },
-      serverId: 'run1',
-      heardAtMs: atMs + 50,
-    },
+    key: 'pay:7',
+    owner: 'd7c5317040b22057',
+    type: 'string',
+    isOwnerReused: false,
+    leftMs: 100,
+    leaseMs: 100,
+    since: time,
+    lastSeen: time,
+    watched: { isGrantSeen: true, renewals: 0 },
+    serverId: 'run1',
+    heardAtMs: atMs + 50,
     data: {
       name: 'run1 master 0',
       replication: { id: 'repl1' },
@@ -137,12 +135,10 @@ it('opens a watch of format 1', async () => {
   };
   const ends = { released: 9, expired: 0, cameBack: false, longestMs: 20 };
   const watch = JSON.stringify({
-    ...{
-      redis,
-      holds: [hold],
-      omittedHolds: 0,
-      resources: [{ resource: 'pay', isMarked: false, ends, counts: {} }],
-    },
+    redis,
+    holds: [hold],
+    omittedHolds: 0,
+    resources: [{ resource: 'pay', isMarked: false, ends, counts: {} }],
     finds: {
       locks: [lock],
       locksOf: ['redis-py'],

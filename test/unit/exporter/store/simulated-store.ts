@@ -47,13 +47,18 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   const producers = new Map<string, number>();
   const servers = new SharedServers(new Quota());
   const context = {
-    ...{ clock, random: seededRandom(1), log: createLog('error', () => {}, clock), readFile: () => '' },
+    clock,
+    random: seededRandom(1),
+    log: createLog('error', () => {}, clock),
+    readFile: () => '',
     connector: connectorOf(server.network),
     scheduleSweeps: () => intervalSchedule(SWEEP_MS, clock, () => 1),
     onInternalError: (fault: unknown) => void faults.push(fault),
   };
   const store = new Store(settings, {
-    ...{ ...context, metrics, memory: new MemoryLimits() },
+    ...context,
+    metrics,
+    memory: new MemoryLimits(),
     attachInference: (state, redisEvents) => createInference(context).attach(state, redisEvents, () => {}),
     connect: (current, ports) => {
       const emit: typeof ports.emit = (event) => {
@@ -74,7 +79,13 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
   if (earlier) new SavedWatch(store.state).restore(JSON.parse(earlier.watch), { isStillWatched: false });
   store.start();
   return {
-    ...{ clock, server, store, metrics, events, faults, producers },
+    clock,
+    server,
+    store,
+    metrics,
+    events,
+    faults,
+    producers,
     answers: () => answersFrom(stores, statusOf, clock)(),
     /** Ends this exporter. Pass the result to the next. */
     end: (): EarlierRun => {

@@ -11,8 +11,14 @@ const TOKEN = `${PROCESS}:52`;
 const at = (ms: number) => (START_MS + ms) * 1000;
 const KEY = { db: 0, key: 'order:1', resource: 'order', library: 'redisson' };
 const HOLD: TracedHold = {
-  ...{ ...KEY, owner: ownerDigest(TOKEN), ownerInfo: { process: PROCESS, thread: '52' } },
-  ...{ client: '10.0.0.7:5100', grantedUs: at(0), leaseMs: 1000, renewals: 0, peakUse: 1 },
+  ...KEY,
+  owner: ownerDigest(TOKEN),
+  ownerInfo: { process: PROCESS, thread: '52' },
+  client: '10.0.0.7:5100',
+  grantedUs: at(0),
+  leaseMs: 1000,
+  renewals: 0,
+  peakUse: 1,
 };
 const NEXT = {
   ...HOLD,
@@ -75,8 +81,14 @@ describe.each(['after-expiry', 'always'] as const)('with --trace %s', (mode) => 
 
     expect(listed()).toMatchObject([
       {
-        ...{ kind: 'lost', source: 'trace', key: 'order:1', certain: true, cause: 'slow_work' },
-        ...{ id: expiryId ?? expect.any(String), suspectFromUs: at(1000), suspectUntilUs: at(1500) },
+        kind: 'lost',
+        source: 'trace',
+        key: 'order:1',
+        certain: true,
+        cause: 'slow_work',
+        id: expiryId ?? expect.any(String),
+        suspectFromUs: at(1000),
+        suspectUntilUs: at(1500),
         holder: { address: '10.0.0.7:5100', ownerInfo: { process: PROCESS } },
         other: { address: '10.0.0.8:5200', grantUs: at(1100) },
       },

@@ -30,19 +30,27 @@ const NEXT_GRANT = watched(1100, { ...ACQUIRED, ...BOB });
 const SIGN_OF_LIFE = watched(1200, { ...ACQUIRED, key: 'mail:1', resource: 'mail' });
 
 const HOLD: TracedHold = {
-  ...{ db: 0, ...LOCK, ...ANN, client: '10.0.0.7:5100' },
-  ...{ grantedUs: at(0), renewals: 0, peakUse: 1 },
+  db: 0,
+  ...LOCK,
+  ...ANN,
+  client: '10.0.0.7:5100',
+  grantedUs: at(0),
+  renewals: 0,
+  peakUse: 1,
 };
 const NEXT = { ...HOLD, ...BOB, client: '10.0.0.8:5200', grantedUs: at(1100) };
 const ENDED = { hold: HOLD, lapse: { by: 'expired', atUs: at(1000) } } as const;
 const LAPSED: TraceEvent = { kind: 'lapsed', ...ENDED, atUs: at(1000) };
 const SILENT: TraceEvent = { kind: 'silent', ...ENDED, atUs: at(31_000) };
 const granted = (hold: TracedHold): TraceEvent => ({
-  ...{ kind: 'granted', hold, atUs: hold.grantedUs ?? 0 },
+  kind: 'granted',
+  hold,
+  atUs: hold.grantedUs ?? 0,
   call: { waitMs: 0, refusedAttempts: 0 },
 });
 const BACK = {
-  ...{ ...ENDED, hold: { ...HOLD, peakUse: 1.5 } },
+  ...ENDED,
+  hold: { ...HOLD, peakUse: 1.5 },
   ...({ proof: 'token', next: undefined, atUs: at(1500) } as const),
 };
 const lateRelease = (more: object = {}): TraceEvent[] => [

@@ -31,7 +31,9 @@ async function start(config = '', earlier?: Parameters<typeof simulatedStore>[1]
   };
   const hold = async (...how: Parameters<typeof keep>) => (await keep(...how))();
   return {
-    ...{ ...world, keep, hold },
+    ...world,
+    keep,
+    hold,
     usual: async (key = KEY, { times = 20, pauseMs = 0, leaseMs = HOUR_MS } = {}) => {
       for (let n = 0; n < times; n += 1) {
         await hold(key, 200, { leaseMs });
@@ -227,7 +229,9 @@ describe('what is learned', () => {
       await keep(`lock:stock:1${n}`, 0, { leaseMs });
     await keep(KEY, 70_000, { leaseMs: 30_000, renewMs: 10_000 });
     return {
-      ...{ troubles: troubles(), warnings: warnings(), uses: uses() },
+      troubles: troubles(),
+      warnings: warnings(),
+      uses: uses(),
       locks: answers()
         .locks({ limit: 5 })
         .locks.map((lock) => `${lock.key} ${lock.troubles}`)

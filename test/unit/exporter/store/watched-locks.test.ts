@@ -82,8 +82,13 @@ describe('an expiry is a finding', () => {
     const { answers } = await renewedAndExpired('--reveal-keys');
     const [finding] = answers.findings().findings;
     expect(finding).toMatchObject({
-      ...{ kind: 'expired', source: 'watch', resource: 'order', library: 'redisson' },
-      ...{ lock: lockId('orders', 'order:4711'), key: 'order:4711', suspectFromUs: START_US + 1_400_000 },
+      kind: 'expired',
+      source: 'watch',
+      resource: 'order',
+      library: 'redisson',
+      lock: lockId('orders', 'order:4711'),
+      key: 'order:4711',
+      suspectFromUs: START_US + 1_400_000,
       hold: { isGrantSeen: true, sinceUs: START_US, heldMs: 1400, leaseMs: 1000, renewals: 1 },
       holder: { owner: ownerDigest(`${PROCESS}:52`), ownerInfo: { process: PROCESS, thread: '52' } },
       other: { grantUs: START_US + 1_650_000, ownerInfo: { process: NEXT, thread: '7' } },
@@ -126,7 +131,9 @@ describe('an expiry is a finding', () => {
       else sweep({});
       const [finding] = answers.findings().findings;
       expect(finding).toMatchObject({
-        ...{ source, key: 'order:ä', holder: { grantUs: undefined, ownerInfo: { thread: '52' } } },
+        source,
+        key: 'order:ä',
+        holder: { grantUs: undefined, ownerInfo: { thread: '52' } },
         hold: { isGrantSeen: false, heldMs: 9000, leaseMs: null, renewals: null },
       });
       const facts = Object.fromEntries(finding ? findingFacts(finding, START_MS) : []);

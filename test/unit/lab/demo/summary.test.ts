@@ -2,19 +2,23 @@ import { expect, it } from 'vitest';
 import { type Figures, summarise } from '../../../../lab/demo/summary.js';
 
 const STOCK: Figures = {
-  ...{ periodMs: 10_000, calls: 200, refusedCalls: 40, gaveUpCalls: 10, renewals: 20, notOwned: 3, lost: 4 },
+  periodMs: 10_000,
+  calls: 200,
+  refusedCalls: 40,
+  gaveUpCalls: 10,
+  renewals: 20,
+  notOwned: 3,
+  lost: 4,
   leaseUseP99: { above: 0.25, atMost: 0.5 },
 };
 const WATCHED: Figures = {
-  ...{
-    periodMs: 10_000,
-    calls: null,
-    refusedCalls: null,
-    gaveUpCalls: null,
-    renewals: 10,
-    notOwned: null,
-    lost: null,
-  },
+  periodMs: 10_000,
+  calls: null,
+  refusedCalls: null,
+  gaveUpCalls: null,
+  renewals: 10,
+  notOwned: null,
+  lost: null,
   leaseUseP99: { above: 2, atMost: 3 },
 };
 

@@ -47,7 +47,9 @@ export async function trace(url: string, ...flags: string[]) {
   const sampling: RedisSources = connectSources(reading.config.settings, {
     clock,
     servers: new SharedServers(new Quota()),
-    ...{ shortestLeaseMs: () => undefined, countDropped: () => {}, usesLibrary: () => false },
+    shortestLeaseMs: () => undefined,
+    countDropped: () => {},
+    usesLibrary: () => false,
     random: seededRandom,
     readFile: () => '',
     log: createLog('warn', (line) => void (line.includes('trac') && warnings.push(line)), clock),

@@ -131,8 +131,12 @@ it('without a Sentinel that answers, a listener gives up instead of asking witho
   const listener = new ChangeListener(
     {
       address: { kind: 'sentinel', hosts, master: 'm', role: 'master' },
-      ...{ db: 0, user: undefined, readPassword: () => undefined, readTls: () => undefined },
-      ...{ clock: systemClock(), random: () => 0.5 },
+      db: 0,
+      user: undefined,
+      readPassword: () => undefined,
+      readTls: () => undefined,
+      clock: systemClock(),
+      random: () => 0.5,
     },
     { onNames: () => {}, onEvent: () => {}, onLost: () => {} },
   );

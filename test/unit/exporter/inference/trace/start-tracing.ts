@@ -115,8 +115,16 @@ export async function start(options: Partial<StoreTracingOptions> = {}, { isClus
     return { traffic: { commands: 0, inputBytes }, cpuMs, monitorCalls, textUs: 0.05 };
   };
   const tracing: StoreTracing = new StoreTracing({
-    ...{ mode: 'after-expiry', budgetBytesPerS: 1e6, needsServerLimit: true, windowMs: 10_000, share: 0.1 },
-    ...{ clock, port, view, recognizer: new LockRecognizer(), deployment: singleServer(node) },
+    mode: 'after-expiry',
+    budgetBytesPerS: 1e6,
+    needsServerLimit: true,
+    windowMs: 10_000,
+    share: 0.1,
+    clock,
+    port,
+    view,
+    recognizer: new LockRecognizer(),
+    deployment: singleServer(node),
     selection: { locksOf: [], resourceOf: (_, key) => view.resourceOf(key) },
     server: { open, check: async () => redis.stop, readTotals },
     isBudgetSet: false,

@@ -242,8 +242,13 @@ export class Exporter {
     );
     const { arrived, producers } = this.#run;
     this.#records.judged.push({
-      ...{ atMs: this.#agenda.nowMs, run: this.#run, owner, seenUs, standing },
-      ...{ arrived: { ...arrived.get(owner) }, producers: new Map(producers) },
+      atMs: this.#agenda.nowMs,
+      run: this.#run,
+      owner,
+      seenUs,
+      standing,
+      arrived: { ...arrived.get(owner) },
+      producers: new Map(producers),
     });
     if (finding) this.#tell([finding]);
   }

@@ -120,7 +120,11 @@ export class Process implements Source {
     const grant = this.#server.acquire(lock, owner, leaseMs, fencing);
     if (!grant) return;
     const hold: TrueHold = {
-      ...{ owner, lock, leaseMs, watchdog, ...grant },
+      owner,
+      lock,
+      leaseMs,
+      watchdog,
+      ...grant,
       producer: this.name,
       server: this.#server.id,
       grantMs: agenda.nowMs,
@@ -194,7 +198,11 @@ export class Process implements Source {
       isLater(hold, latest.latestFence) &&
       (latest.latestGrantUs ?? settledUs) < settledUs;
     const event = {
-      ...{ ...work, ...latest, kind: 'release', outcome, lost: outcome !== 'released' },
+      ...work,
+      ...latest,
+      kind: 'release',
+      outcome,
+      lost: outcome !== 'released',
       ...(answer ? { serverUs: answer.serverUs } : { reason: 'connection' }),
       ...(tellsEnd ? { settledUs } : {}),
     };
