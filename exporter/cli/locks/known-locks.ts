@@ -8,15 +8,17 @@ import type { ExporterClient } from '../exporter-client.js';
 import type { FoundLock } from './found-lock.js';
 
 /** A lock as a running exporter reports it. Repeated readings of Redis give only some of the fields. */
-export type KnownLock = Pick<ShownLock, 'owner'> & Partial<ShownLock>;
+export type KnownLock = Pick<ShownLock, 'owner'> &
+  Partial<ShownLock> & {
+    /** The largest TTL that `--watch` has read, which stands for the lease. */
+    readonly longestLeftMs?: number;
+  };
 
 /** The client behind one holder. */
 export type KnownClient = ShownLock['clients'][number];
 
 /** Data from a running exporter about the locks that were read from Redis. */
 export interface ExporterKnowledge {
-  /** The largest TTL that `--watch` has read, which stands for the lease. */
-  readonly longestLeftMs?: number;
   /** By lock name. Only locks whose holder matches, because the exporter may watch another Redis. */
   readonly locks: ReadonlyMap<string, KnownLock>;
   readonly troubles: readonly Trouble[];
