@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, LockClient } from '../../client/index.js';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { startRedis } from '../support/redis-server.js';
+import { signalProcess } from '../support/signal-process.js';
 import { waitFor } from '../support/wait-for.js';
 
 const asModule = (code: string) => `data:text/javascript;base64,${btoa(code)}`;
@@ -68,7 +69,7 @@ it('a reload loads the inference when the settings begin to need it', async () =
   expect(loaded(/exporter\/inference\//)).toEqual([]);
 
   writeFileSync(join(dir, 'locks.yml'), 'sample-mode: watch');
-  process.kill(exporter.process.pid, 'SIGHUP');
+  signalProcess(exporter.process.pid, 'SIGHUP');
   await waitFor(() => exporter.value('redis_lock_watching'), { what: 'the watch' });
   await server.client().set('lock:stock:1', 'a'.repeat(32), 'PX', 600_000);
   await waitFor(() => exporter.value('redis_lock_resource_source_info', { source: 'watch' }), {
