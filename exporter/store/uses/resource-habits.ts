@@ -36,8 +36,11 @@ export interface UsedGroup extends KeyGroup {
 export class ResourceHabits {
   whole = new Habit();
   readonly #groups = new Map<string, UsedGroup>();
-  /** The inverses of the holds that were followed from their grant, so that the longest stands for the shortest hold. */
-  #inverseHolds = longestOf();
+  /**
+   * The holds that were followed from their grant, and their inverses, whose longest stands for the shortest hold. The
+   * habits also learn from estimates, and that of a hold which outlasted a failover includes the time without a master.
+   */
+  #measured = { holds: longestOf(), inverses: longestOf() };
 
   get groups(): UsedGroup[] {
     return [...this.#groups.values()];
@@ -54,14 +57,18 @@ export class ResourceHabits {
 
   /** Records the length of a released hold that was followed from its grant. */
   measured(holdMs: number, nowMs: number): void {
-    this.#inverseHolds = withDuration(this.#inverseHolds, 1 / holdMs, nowMs);
+    const { holds, inverses } = this.#measured;
+    this.#measured = {
+      holds: withDuration(holds, holdMs, nowMs),
+      inverses: withDuration(inverses, 1 / holdMs, nowMs),
+    };
   }
 
   /** Whether a usual hold of the age `ageMs` may end within the next `withinMs`. True until a hold was measured. */
   mayEndWithin(ageMs: number, withinMs: number): boolean {
-    if (this.#inverseHolds.period.count === 0) return true;
-    const shortestMs = 1 / usualMsOf(this.#inverseHolds);
-    return ageMs + withinMs >= shortestMs && this.all.some(({ longestMs }) => ageMs < longestMs);
+    const { holds, inverses } = this.#measured;
+    if (holds.period.count === 0) return true;
+    return ageMs < usualMsOf(holds) && ageMs + withinMs >= 1 / usualMsOf(inverses);
   }
 
   find({ id }: KeyGroup): UsedGroup | undefined {

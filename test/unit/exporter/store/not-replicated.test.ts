@@ -12,6 +12,7 @@ interface Case {
   readonly isTraced?: boolean;
 }
 
+const ESTIMATED_MS = 7000;
 const SHORT = [500, 1000, 2000];
 const LONG = [50_000, 60_000, 70_000];
 
@@ -27,6 +28,11 @@ it.each<[string, string, Case]>([
   ['likely_lost', 'the trace can tell', { releasedMs: LONG, ageMs: 300, outageMs: 6000, isTraced: true }],
   ['lost', 'every hold outlasts the outage', { releasedMs: LONG, ageMs: 300, outageMs: 6000 }],
   ['lost', 'it had outlasted every hold', { releasedMs: SHORT, ageMs: 2500, outageMs: 6000 }],
+  [
+    'lost',
+    'it had outlasted every hold but one, whose length is estimated across the outage',
+    { releasedMs: [...SHORT, undefined], ageMs: 2500, outageMs: 6000 },
+  ],
   ['lost', 'there was no outage', { releasedMs: SHORT, ageMs: 300, outageMs: undefined }],
   [
     'lost',
@@ -47,7 +53,7 @@ it.each<[string, string, Case]>([
         owner,
         holdMs,
         serverUs: START_MS * 1000,
-        sinceUs: (START_MS - (holdMs ?? 0)) * 1000,
+        sinceUs: (START_MS - (holdMs ?? ESTIMATED_MS)) * 1000,
         ...fields,
       } as ObservedEvent);
     for (const holdMs of releasedMs) end('ann', holdMs, { kind: 'release', outcome: 'released' });
