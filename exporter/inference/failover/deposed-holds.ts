@@ -61,7 +61,9 @@ export class DeposedHolds {
     if (event.kind === 'dropped' && event.failover) this.#missingOnNew(event);
     else this.#emit(event);
     if (loss) this.#emit(loss);
-    if (this.#isEnded || event.kind === 'dropped') return;
+    // A sweep may find a key just before the watch reads its grant. The new master's view has that key meanwhile.
+    const isFound = event.kind === 'acquire' && event.source === 'sweep';
+    if (this.#isEnded || event.kind === 'dropped' || isFound) return;
     if (this.#onNew.size >= MAX_ON_NEW) this.#onNew.clear();
     this.#onNew.add(idOf(event));
   }
