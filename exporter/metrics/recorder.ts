@@ -129,7 +129,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       showStore();
       for (const family of Object.values(samples)) if (family instanceof GaugeFamily) family.publish([]);
     },
-    /** Counts an event whose source is the one that counts for its hold. */
+    /** Counts an event in the series of its source. The caller makes sure that only one source counts each hold. */
     recordEvent: (event: HoldOccurrence) => bySource[event.source ?? 'client'].record(event),
     /** Counts a change in Redis, whichever source counts for its hold. */
     recordObserved: (event: ObservedEvent) => observed.record(event),
@@ -162,8 +162,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countTraceCpu: (ms: number) => trace.trace_cpu_seconds_total.series().inc(ms / MS_PER_SECOND),
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
-    /** Counts a lock that Redis has certainly dropped, or whose loss an application has reported. */
-    countDropped: (resource: string, by: 'watch' | 'failover' | 'report', count = 1) =>
+    /** Counts a loss in `lost_total` that no lock client or late command has shown. @param by its label `detected_by` */
+    countLost: (resource: string, by: 'watch' | 'failover' | 'report', count = 1) =>
       events.lost_total.series(names.shownAs(resource), by).inc(count),
     countUnknownEnd: (resource: string) =>
       samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),

@@ -42,7 +42,7 @@ export class WatchedHolds {
     // A new counter stays at 0 for `--first-increment-hold`, which would delay the failover's page. Without the trace it
     // is not created early, because a `lost_total` of 0 would claim that late holders are seen.
     if (event.kind === 'acquire' && event.hasReplicas && coverage.of(resource).sources?.includes('trace'))
-      metrics.countDropped(resource, 'failover', 0);
+      metrics.countLost(resource, 'failover', 0);
     if (event.kind === 'unwatched' && event.hasEnded) {
       const early = trace.mayExplain ? event.early : undefined;
       unknownEnds.add(event, isTraced ? trace.tracedSinceUs : undefined, clock.monoMs(), early);

@@ -112,7 +112,7 @@ export class ReportedLosses {
     if (record) record.hasReportedLoss = true;
     if (known && isCountedAsLost(known)) return;
     // Admitting the name publishes its policy and team, which the alert reads.
-    metrics.countDropped(metrics.names.admit(finding.resource), finding.failover ? 'failover' : 'report');
+    metrics.countLost(metrics.names.admit(finding.resource), finding.failover ? 'failover' : 'report');
     findingLog.write(finding, clock.monoMs());
   }
 

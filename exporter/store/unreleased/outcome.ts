@@ -6,7 +6,7 @@ import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
 
 /** Evidence about one hold. A fact that is absent is not known, and no fact is ever taken back. */
 export interface HoldFacts {
-  /** As of the time at which the hold ended. */
+  /** Whether its holder should have released it, or its key may be meant to expire. As of the time at which it ended. */
   readonly meaning: ExpiryMeaning;
 
   /** Its lease ran out. */

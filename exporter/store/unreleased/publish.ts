@@ -56,9 +56,9 @@ function countOutcome(
   const { metrics, policies } = state;
   const { facts, resource } = hold;
   if (outcome === 'lost' && isFirst(hold, 'lost')) {
-    if (failoverOf(facts)) metrics.countDropped(resource, 'failover');
+    if (failoverOf(facts)) metrics.countLost(resource, 'failover');
     else if (late) metrics.tracedLosses.record(late);
-    else metrics.countDropped(resource, 'watch');
+    else metrics.countLost(resource, 'watch');
   }
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !policies.mayBeData(resource));
   if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);

@@ -68,7 +68,7 @@ it('keeps the history of releases, and for their time the counts that have no fi
   const { clock } = first;
   await clock.advance(500);
   await first.healthy();
-  first.metrics.countDropped('stock', 'watch');
+  first.metrics.countLost('stock', 'watch');
   await clock.advance(1000);
   const next = simulatedStore(CONFIG, first.end());
   expect(next.store.state.coverage.of('stock').habits.whole.isNormallyReleased(clock.wallMs())).toBe(true);
