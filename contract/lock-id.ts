@@ -10,7 +10,8 @@ export const DIGEST_DIGITS = 16;
  * A string key is encoded as UTF-8. The zero byte, which no store name contains, separates ("a", "bc") from ("ab", "c").
  */
 export function lockId(store: string, key: string | Uint8Array): string {
-  return createHash('sha256').update(store).update('\0').update(key).digest('hex').slice(0, DIGEST_DIGITS);
+  const head = `${store}\0`;
+  return digestOf('sha256', typeof key === 'string' ? head + key : Buffer.concat([Buffer.from(head), key]));
 }
 
 /**
@@ -19,11 +20,11 @@ export function lockId(store: string, key: string | Uint8Array): string {
  * least 128 random bits, so the digest gives nothing away.
  */
 export function ownerDigest(token: string | Uint8Array): string {
-  return sha1(token).slice(0, DIGEST_DIGITS);
+  return digestOf('sha1', token);
 }
 
 /** Prefers the faster `crypto.hash` (Node 20.12 and later), because every lock needs a digest. */
-function sha1(token: string | Uint8Array): string {
-  if (crypto.hash === undefined) return createHash('sha1').update(token).digest('hex');
-  return crypto.hash('sha1', token, 'hex');
+function digestOf(algorithm: 'sha1' | 'sha256', data: string | Uint8Array): string {
+  const hex = crypto.hash?.(algorithm, data, 'hex') ?? createHash(algorithm).update(data).digest('hex');
+  return hex.slice(0, DIGEST_DIGITS);
 }

@@ -1,4 +1,5 @@
 import { DEFAULT_RESOURCE } from '../../contract/resource.js';
+import { cached } from '../model/cached.js';
 import { isJavaString, unwrapped } from '../model/serialized.js';
 import { replaceSessionIds } from '../model/session-ids.js';
 import { UUID } from './holder-names.js';
@@ -17,6 +18,9 @@ const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 const WRAPPING = /^[*"]/;
 const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
+/** The digits of a whole word, which change no shape. Django's version and `%40` do. */
+const NUMBER = /(?<![A-Za-z\d%]|^:)\d+(?![A-Za-z\d])/g;
+const MAX_CACHED = 5000;
 
 /**
  * The name of a key with `*` in place of each id: `order:17:lock` has the shape `order:*:lock`. A shape is a valid
@@ -25,7 +29,15 @@ const MAX_SHAPE_LENGTH = 120;
  */
 export function shapeOf(name: string): string {
   // Java's header has the length of the key, so only a wildcard matches it.
-  const text = Buffer.from(isJavaString(name) ? `*${unwrapped(name)}` : name, 'latin1').toString();
+  const plain = isJavaString(name) ? `*${unwrapped(name)}` : name;
+  return cachedShapeOf(plain.replace(NUMBER, (digits) => '0'.repeat(digits.length)));
+}
+
+/** Keys that differ only in their numbers share an entry. */
+const cachedShapeOf = cached(MAX_CACHED, findShape);
+
+function findShape(name: string): string {
+  const text = Buffer.from(name, 'latin1').toString();
   const [version = ''] = CACHE_VERSION.exec(text) ?? [];
   const segments = text.slice(version.length).split(SEGMENT_SEPARATOR);
   const shape = tidy(replaceSessionIds(version + segments.map(segmentShape).join(''), () => '*'));

@@ -6,6 +6,7 @@ import {
   ResourceCap,
   type ResourceRule,
 } from '../../contract/resource.js';
+import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
 import { shapeOf, steadyName, withoutIds } from './key-shape.js';
 import {
@@ -21,6 +22,8 @@ import { createLockClassifier, type SelectionSettings, selectedPatterns } from '
 
 /** Found resources that get series of their own. They come on top of the limit for all others. */
 export const MAX_FOUND_RESOURCES = 100;
+/** Keys whose resource is remembered: those of about a second at the highest rates. */
+const MAX_CACHED = 4096;
 
 /** The user's settings. */
 export interface GivenSelection extends SelectionSettings {
@@ -87,7 +90,8 @@ export class LiveSelection {
     this.isChosen = lockMatcher(selectedPatterns({ ...given, keyPrefixes }));
     const byRule = createResourceClassifier(given.resourceRules, []);
     this.isNamedByUser = (name) =>
-      this.isChosen(name) || byRule(Buffer.from(name, 'latin1')) !== DEFAULT_RESOURCE;
+      this.isChosen(name) ||
+      (given.resourceRules.length > 0 && byRule(Buffer.from(name, 'latin1')) !== DEFAULT_RESOURCE);
     this.#givenKeys = lockKeys(this.patterns, given.ignore);
     this.#given = given;
     this.#found = found;
@@ -163,22 +167,25 @@ export class LiveSelection {
   #classifierWith(locksOf: readonly string[]): Classify {
     const given = this.#given;
     const bySiblings = createResourceClassifier(this.#found.siblings, []);
+    const hasSiblings = this.#found.siblings.length > 0;
     const byGiven = createLockClassifier(given);
     const byFound = createLockClassifier({ ...given, ...this.#found, locksOf });
-    const safe = (resource: string) => (given.resources.includes(resource) ? resource : withoutIds(resource));
+    const safe = cached(MAX_CACHED, (name) => (given.resources.includes(name) ? name : withoutIds(name)));
     const cap = new ResourceCap(MAX_FOUND_RESOURCES);
     for (const resource of this.#found.admitted ?? []) cap.admit(resource);
-    return (key) => {
-      const name = key.toString('latin1');
+    const classify = cached(MAX_CACHED, (name) => {
+      const key = Buffer.from(name, 'latin1');
       if (this.isNamedByUser(name)) return byGiven(key);
       const isGiven = this.#givenKeys.matches(name);
       const found = safe(isGiven ? byGiven(key) : byFound(key));
-      const joined = given.resources.includes(found) ? DEFAULT_RESOURCE : bySiblings(key);
+      const mayJoin = hasSiblings && !given.resources.includes(found);
+      const joined = mayJoin ? bySiblings(key) : DEFAULT_RESOURCE;
       if (joined !== DEFAULT_RESOURCE) return joined;
       if (isGiven || (found !== DEFAULT_RESOURCE && given.resources.includes(found))) return found;
       // A queue may be named "default", or by an id alone.
       return cap.admit(found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found);
-    };
+    });
+    return (key) => classify(key.toString('latin1'));
   }
 }
 

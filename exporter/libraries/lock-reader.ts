@@ -78,7 +78,7 @@ export class LockReader {
     const isExclusiveHash = content.type === 'hash' && lock.library?.isExclusiveHash?.(content.fields);
     const at = Math.max(0, digests.indexOf(before?.owner ?? ''));
     return {
-      owner: copyOf(digests[at]) ?? null,
+      owner: flatDigest(digests[at]) ?? null,
       facts: this.#intern({
         library: lock.library?.id,
         holders: holders.length,
@@ -115,7 +115,7 @@ export class LockReader {
 }
 
 /** A digest is a slice of a longer string, which V8 would retain. That would triple its memory. */
-function copyOf(digest: string | undefined): string | undefined {
+function flatDigest(digest: string | undefined): string | undefined {
   return digest && Buffer.from(digest, 'latin1').toString('latin1');
 }
 

@@ -7,6 +7,7 @@ import { FindingLog } from '../findings/log.js';
 import { type TimelineEntry, Timelines } from '../findings/timeline.js';
 import { type FoundSelection, NOTHING_FOUND } from '../libraries/live-selection.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
+import { cached } from '../model/cached.js';
 import type { OnInternalError } from '../model/internal-errors.js';
 import type { Log } from '../model/log.js';
 import { Ledger } from '../sources/client/ledger.js';
@@ -22,6 +23,8 @@ import { Policies } from './records/policies.js';
 import { usualHoldMs } from './troubles/hold-limits.js';
 import { RefusedCallers } from './uses/refused-callers.js';
 import { Uses } from './uses/uses.js';
+
+const MAX_CACHED_LOCKS = 2048;
 
 export interface StateContext {
   readonly clock: Clock;
@@ -68,7 +71,10 @@ export class StoreState {
   inference: Inference | undefined;
   /** Monotonic time at which a bug last interrupted one of the store's sources. */
   internalErrorMs = Number.NEGATIVE_INFINITY;
-  #lastLock: { readonly key: string; readonly lock: string } | undefined;
+  /** The id of a key's lock. It is a hash, which each event of a hold needs. */
+  readonly lockOf = cached(MAX_CACHED_LOCKS, (key) =>
+    lockId(this.settings.store, Buffer.from(key, 'latin1')),
+  );
 
   constructor(settings: Settings, context: StateContext, onFindingEvicted: (kept: KeptFinding) => void) {
     const { clock, log, metrics } = context;
@@ -110,13 +116,6 @@ export class StoreState {
   /** The key of a recently used lock, as a latin1 string. */
   keyOf(lock: string): string | undefined {
     return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock) ?? this.hotKeys.keyOf(lock);
-  }
-
-  /** The id of a key's lock. The last one is cached, because it is a hash and one event needs it several times. */
-  lockOf(key: string): string {
-    if (this.#lastLock?.key !== key)
-      this.#lastLock = { key, lock: lockId(this.settings.store, Buffer.from(key, 'latin1')) };
-    return this.#lastLock.lock;
   }
 
   /** Adds an entry to a lock's timeline, and to the evidence of its findings. */

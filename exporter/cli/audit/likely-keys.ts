@@ -1,8 +1,8 @@
 import type { ClientCommand } from '../../inference/trace/events.js';
 import { operationsOf } from '../../inference/trace/rules/operations.js';
-import { copyOf } from '../../inference/trace/rules/state.js';
 import { isRandom } from '../../inference/trace/rules/tokens.js';
 import { dataWordOf, hasRandomId, saysLock, shapeOf } from '../../libraries/key-shape.js';
+import { copyOf } from '../../model/cached.js';
 import { maskedKeyOf } from '../../model/session-ids.js';
 import { isCall } from './script-grouping.js';
 

@@ -117,6 +117,7 @@ export class StoreDiscovery implements Discovery {
   get uses(): KeyUses {
     return {
       db: this.#settings.redisUrl.db,
+      isProven: (key) => this.#traced.isProven(key, this.#context.clock.monoMs()),
       written: (key, how) => this.#traced.written(key, how),
       mayBeLock: (key) => this.#traced.mayBeLock(key, this.#context.clock.monoMs()),
       deleted: (hold) => this.#traced.deleted(hold, this.#context.clock.monoMs()),

@@ -9,6 +9,8 @@ import { familyOfRelease, type KeyFamily } from './seen-keys.js';
 const MAX_SHAPES = { written: 5000, proven: 500 };
 /** A lock that only MONITOR has shown counts as sampled for this long after its last release. */
 const SAMPLED_MS = 86_400_000;
+/** A proof spares the keys of its shape further proofs for this time. The next one shows that they are still in use. */
+const FRESH_MS = 60_000;
 /** Keys that are written less often than this may have escaped discovery so far. */
 const RARE_MS = 120_000;
 
@@ -31,6 +33,11 @@ export class TracedShapes implements TraceKnowledge {
 
   knows(shape: string): boolean {
     return this.#proven.has(shape) || this.#unconditional.has(shape);
+  }
+
+  isProven(key: string, nowMs: number): boolean {
+    const { untilMs = Number.NEGATIVE_INFINITY } = this.#proven.get(shapeOf(key)) ?? {};
+    return nowMs < untilMs - SAMPLED_MS + FRESH_MS;
   }
 
   mayBeLock(key: string, nowMs: number): void {

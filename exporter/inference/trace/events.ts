@@ -205,6 +205,8 @@ export interface KeyUses {
   /** A key was written only if it is missing, or a script has given it an expiry. */
   mayBeLock?(key: string): void;
   readonly db: number;
+  /** Whether keys like this one were proven to be locks a moment ago. Default never. */
+  isProven?(key: string): boolean;
   /** Not called for an attempt on a key that is known to be held. */
   written(key: string, how: KeyWrite): void;
   deleted(hold: DeletedHold): void;

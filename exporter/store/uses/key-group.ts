@@ -3,6 +3,7 @@ import { LIBRARIES } from '../../libraries/all.js';
 import { saysLeader, shapeOf } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { anyOf } from '../../libraries/names.js';
+import { cached } from '../../model/cached.js';
 
 /** The keys of a resource that differ only in their ids, and so are used alike. */
 export interface KeyGroup {
@@ -23,21 +24,19 @@ const MARKERS = namesOf(({ markers }) => markers);
 const FIXED = namesOf(({ fixedNames }) => fixedNames);
 const MAX_CACHED = 5000;
 
-/** By the name with zeros for its digits, because finding the shape of each key would slow the watch down. */
-const cached = new Map<string, KeyGroup>();
-
 export function groupOfKey(key: string): KeyGroup {
   if (FIXED.test(key)) return { id: ownerDigest(key), use: undefined, isFixed: true, isApart: true };
-  const name = key.replace(/\d/g, '0');
-  const group = cached.get(name) ?? findGroup(key);
-  if (cached.size >= MAX_CACHED) cached.clear();
-  cached.set(name, group);
-  return group;
+  const use = EXPIRING.test(key) ? 'expiring' : MARKERS.test(key) ? 'marker' : 'other';
+  return GROUP_OF_SHAPE[use](shapeOf(key));
 }
 
-function findGroup(key: string): KeyGroup {
-  const shape = shapeOf(key);
-  const use = EXPIRING.test(key) ? 'expiring' : MARKERS.test(key) ? 'marker' : undefined;
+const GROUP_OF_SHAPE = {
+  expiring: cached(MAX_CACHED, (shape) => groupOfShape(shape, 'expiring')),
+  marker: cached(MAX_CACHED, (shape) => groupOfShape(shape, 'marker')),
+  other: cached(MAX_CACHED, (shape) => groupOfShape(shape, undefined)),
+};
+
+function groupOfShape(shape: string, use: KeyGroup['use']): KeyGroup {
   const isLeader = saysLeader(shape);
   return {
     id: ownerDigest(`${use} ${shape}`),

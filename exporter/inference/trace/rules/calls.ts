@@ -2,11 +2,11 @@ import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
+import { copyOf } from '../../../model/cached.js';
 import type { Call, TracerOptions } from '../events.js';
 import { isOutdated, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
 import {
-  copyOf,
   type EndedToken,
   FOLLOW_UP_US,
   hostOf,

@@ -1,4 +1,5 @@
 import { US_PER_MS } from '../../../model/basics.js';
+import { copyOf } from '../../../model/cached.js';
 import type { Mistake } from '../events.js';
 import { learn } from './habits.js';
 import { isGrantInDoubt, mayBeRefused, SET_UP_US, wasGranted } from './holds.js';
@@ -17,7 +18,6 @@ import {
 } from './release-styles.js';
 import {
   type BareCommand,
-  copyOf,
   EDGE_US,
   FOLLOW_UP_US,
   follows,

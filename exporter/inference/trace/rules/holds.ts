@@ -1,5 +1,6 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
+import { copyOf } from '../../../model/cached.js';
 import type {
   BlindSpot,
   Comeback,
@@ -15,7 +16,6 @@ import { ageHabits, learn } from './habits.js';
 import type { KeyGroups } from './key-groups.js';
 import { isUsual, knowsConnections, scoreRelease, takeRead, UNIX_SOCKET } from './release-styles.js';
 import {
-  copyOf,
   EDGE_US,
   FOLLOW_UP_US,
   type Identity,

@@ -8,9 +8,10 @@ import { LibraryNames } from '../../../libraries/names.js';
 import { type KeyRecognizer, LockRecognizer } from '../../../libraries/recognizer.js';
 import { createLockClassifier } from '../../../libraries/selection.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
+import { copyOf } from '../../../model/cached.js';
 import { unwrapped } from '../../../model/serialized.js';
 import type { TraceEvent, TracerOptions } from '../events.js';
-import { copyOf, type Identity, type InferredHold, type KeyGroup, type Lock } from './state.js';
+import type { Identity, InferredHold, KeyGroup, Lock } from './state.js';
 
 const MAX_ENDED_TOKENS = 16;
 const MAX_GROUPS = 5000;

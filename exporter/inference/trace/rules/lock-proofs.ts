@@ -1,10 +1,10 @@
 import { US_PER_MS } from '../../../model/basics.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
+import { copyOf } from '../../../model/cached.js';
 import { unwrapped } from '../../../model/serialized.js';
 import type { ClientCommand, KeyUses, ProvenHold } from '../events.js';
 import { Arguments } from './arguments.js';
-import { type Operation, operationsByKey, operationsOf, roleOfShape, type Script } from './operations.js';
-import { copyOf } from './state.js';
+import { type KeyOperations, type Operation, roleOfShape, type Script } from './operations.js';
 import { digestOf } from './tokens.js';
 
 const MAX_KEYS = 20_000;
@@ -49,22 +49,13 @@ interface Grant {
  */
 export class LockProofs {
   readonly #uses: KeyUses;
+  readonly #needsNoProof: (key: string) => boolean;
   readonly #keys = new BoundedMap<string, { readonly attempts: Attempt[]; readonly grant: Grant }>(MAX_KEYS);
 
-  constructor(uses: KeyUses) {
+  /** @param isSelected whether the rules follow a key already */
+  constructor(uses: KeyUses, isSelected: (key: string) => boolean) {
     this.#uses = uses;
-  }
-
-  /** Returns the holds that this command proves to be locks. @param script undefined for a plain command */
-  apply(command: ClientCommand, script: Script | undefined): ProvenHold[] {
-    const { db, atUs } = command;
-    if (script === undefined)
-      return db === this.#uses.db
-        ? operationsOf(command, atUs / US_PER_MS).flatMap((one) => this.#applyCommand(one, command) ?? [])
-        : [];
-    return operationsByKey(command)
-      .filter((one) => one.db === this.#uses.db)
-      .flatMap(({ key, operations }) => this.#applyScript(key, operations, script, command) ?? []);
+    this.#needsNoProof = (key) => uses.isProven?.(key) === true && isSelected(key);
   }
 
   /** A renewal or a release may be missed from now on. */
@@ -72,9 +63,11 @@ export class LockProofs {
     this.#keys.clear();
   }
 
-  #applyCommand(operation: Operation, command: ClientCommand): ProvenHold | undefined {
+  /** Returns the hold that this operation of a plain command proves to be a lock. */
+  applyCommand(operation: Operation, command: ClientCommand): ProvenHold | undefined {
     const { key, name } = operation;
-    const { atUs } = command;
+    const { db, atUs } = command;
+    if (db !== this.#uses.db || (operation.does === 'take' && this.#needsNoProof(key))) return undefined;
     if (operation.does === 'take') this.#uses.mayBeLock?.(key);
     if (operation.does === 'take') this.#attempt(operation, command);
     else if (operation.does === 'remove' && /^del/.test(name))
@@ -86,15 +79,18 @@ export class LockProofs {
     return undefined;
   }
 
-  #applyScript(
-    key: string,
-    operations: Operation[],
+  /** Returns the hold that a script proves to be a lock by its operations on one key. */
+  applyScript(
+    { db, key, operations }: KeyOperations,
     script: Script,
     command: ClientCommand,
   ): ProvenHold | undefined {
     const { atUs } = command;
     const [first] = operations;
-    if (operations.some((one) => 'leaseMs' in one)) this.#uses.mayBeLock?.(key);
+    const hasLease = operations.some((one) => 'leaseMs' in one);
+    if (db !== this.#uses.db || (hasLease && !this.#keys.has(key) && this.#needsNoProof(key)))
+      return undefined;
+    if (hasLease) this.#uses.mayBeLock?.(key);
     const hasAsked = first?.does === 'read';
     const grant = operations.find(({ does }) => does === 'take' || (does === 'write' && hasAsked));
     if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, command);

@@ -1,4 +1,6 @@
 // Where holders read the value before they release, a GET with nothing after it has found the lock gone.
+
+import { copyOf } from '../../../model/cached.js';
 import { wasGranted } from './holds.js';
 import {
   bareCommandOf,
@@ -9,7 +11,6 @@ import {
   noteSurplus,
 } from './release-styles.js';
 import {
-  copyOf,
   FOLLOW_UP_US,
   follows,
   hostOf,

@@ -3,9 +3,9 @@ import { LIBRARIES } from '../../../libraries/all.js';
 import type { ScriptCall, ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
+import { copyOf } from '../../../model/cached.js';
 import type { ClientCommand, Command } from '../events.js';
 import { Arguments } from './arguments.js';
-import { copyOf } from './state.js';
 import { isRandom } from './tokens.js';
 
 /** `take`: if the key is missing. `rewrite`: if it exists. `renewIf`: if it has this token. */
@@ -160,7 +160,7 @@ export function operationsOf(command: Command, nowMs: number): readonly Operatio
   return parse?.(command, nowMs) ?? [];
 }
 
-interface KeyOperations {
+export interface KeyOperations {
   readonly id: string;
   readonly db: number;
   readonly key: string;
@@ -182,8 +182,9 @@ export function operationsByKey(command: ClientCommand): KeyOperations[] {
       else byKey.set(id, { id, db, key: operation.key, operations: [operation] });
     }
   }
-  const isRead = ({ operations }: KeyOperations) => operations.every(({ does }) => does === 'read');
   const all = [...byKey.values()];
+  if (all.length <= 1) return all;
+  const isRead = ({ operations }: KeyOperations) => operations.every(({ does }) => does === 'read');
   return [...all.filter((one) => !isRead(one)), ...all.filter(isRead)];
 }
 

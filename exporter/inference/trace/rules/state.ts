@@ -251,11 +251,6 @@ export function keyOf({ db, key, group }: Lock, library: Library | undefined): T
   return { db, key, resource: group.resource, library: library?.id };
 }
 
-/** A text of the stream may be a slice of a whole chunk, which V8 would retain with it. Joining makes a new string. */
-export function copyOf(text: string): string {
-  return ` ${text}`.slice(1);
-}
-
 export function hostOf(client: string): string {
   return client.slice(0, client.lastIndexOf(':'));
 }

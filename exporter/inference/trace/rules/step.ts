@@ -1,4 +1,5 @@
 import { US_PER_MS } from '../../../model/basics.js';
+import { copyOf } from '../../../model/cached.js';
 import { KEPT_EXPIRY_SHARE } from '../../../sources/keys/expired-or-released.js';
 import type { BlindSpot } from '../events.js';
 import { Arguments } from './arguments.js';
@@ -7,7 +8,7 @@ import { type InferredHolds, isUnproven, type LateCommandKind, type NewHold } fr
 import type { KeyGroups } from './key-groups.js';
 import type { Operation, OperationOf } from './operations.js';
 import { keepsConnections } from './release-styles.js';
-import { copyOf, EDGE_US, type InferredHold, type Lock, type Sighting } from './state.js';
+import { EDGE_US, type InferredHold, type Lock, type Sighting } from './state.js';
 import { isRandom } from './tokens.js';
 
 /** One command of the stream, applied to one lock. */

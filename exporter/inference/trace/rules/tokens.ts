@@ -1,7 +1,7 @@
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { isReadable, UUID } from '../../../libraries/holder-names.js';
+import { copyOf } from '../../../model/cached.js';
 import { unwrapped } from '../../../model/serialized.js';
-import { copyOf } from './state.js';
 
 /** A longer value is data. */
 export const MAX_TOKEN_BYTES = 1024;

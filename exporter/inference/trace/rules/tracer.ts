@@ -1,6 +1,7 @@
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
+import { copyOf } from '../../../model/cached.js';
 import type { TracedParties } from '../../../model/source-states.js';
 import type { ClientCommand, KnownHold, ProvenHold, TracedKey, Tracer, TracerOptions } from '../events.js';
 import { Calls } from './calls.js';
@@ -13,7 +14,7 @@ import { LockTable, MAX_SLEEP_US } from './lock-table.js';
 import { judgeLastReads, judgeReads } from './lone-reads.js';
 import { type Operation, operationsByKey, operationsOf, type Script, Scripts } from './operations.js';
 import { applyScript, applyUnseenScript } from './script-rules.js';
-import { copyOf, FOLLOW_UP_US, type Lock } from './state.js';
+import { FOLLOW_UP_US, type Lock } from './state.js';
 import type { Step } from './step.js';
 import { digestOf, MAX_TOKEN_BYTES } from './tokens.js';
 import { partiesOf } from './waiters.js';
@@ -49,8 +50,9 @@ class StreamTracer implements Tracer {
     this.#groups = new KeyGroups(options);
     this.#calls = new Calls(this.#groups, options);
     this.#holds = new InferredHolds(this.#groups, this.#calls, options);
-    const uses = options.selection?.uses;
-    this.#proofs = uses && new LockProofs(uses);
+    const { selection } = options;
+    const uses = selection?.uses;
+    this.#proofs = uses && new LockProofs(uses, (key) => selection.resourceOf(uses.db, key) !== undefined);
   }
 
   apply(command: ClientCommand): void {
@@ -62,7 +64,6 @@ class StreamTracer implements Tracer {
       for (const call of calls) this.apply(call);
       return;
     }
-    if (this.#proofs) for (const hold of this.#proofs.apply(command, script)) this.#proven(command.db, hold);
     if (script) this.#applyScript(command, script);
     else if (name === 'multi') this.#transactions.set(copyOf(client), true);
     else if (name === 'exec' || name === 'discard') this.#transactions.delete(client);
@@ -156,7 +157,8 @@ class StreamTracer implements Tracer {
   }
 
   /** A lock whose first use is a loss is selected by its holder's late command, which then proves that loss. */
-  #proven(db: number, hold: ProvenHold): void {
+  #proven(db: number, hold: ProvenHold | undefined): void {
+    if (hold === undefined) return;
     const { selection } = this.#options;
     const { key, token, grantedUs, leaseMs, expiredUs: expiresUs } = hold;
     const wasSelected = selection?.resourceOf(db, key) !== undefined;
@@ -174,6 +176,7 @@ class StreamTracer implements Tracer {
   }
 
   #applyCommand(command: ClientCommand, operation: Operation): void {
+    this.#proven(command.db, this.#proofs?.applyCommand(operation, command));
     const lock = this.#lockOfCommand(command.db, operation);
     if (lock === undefined) return;
     const step = this.#begin(lock, command);
@@ -206,10 +209,12 @@ class StreamTracer implements Tracer {
   }
 
   #applyScript(command: ClientCommand, script: Script): void {
+    const byKey = operationsByKey(command);
+    for (const one of byKey) this.#proven(command.db, this.#proofs?.applyScript(one, script, command));
     if (command.isPartial && command.inner.length === 0) this.#applyUnseenScript(command, script);
     const run = { script, granted: new Set<string>(), refused: new Set<string>() };
     const aliases = new Set(script.keys.map(nameOf));
-    for (const { id, db, key, operations } of operationsByKey(command)) {
+    for (const { id, db, key, operations } of byKey) {
       if (aliases.has(key)) continue;
       const mayGrant = operations.some(({ does }) => does !== 'unknown');
       const lock = operations.some(isData)
