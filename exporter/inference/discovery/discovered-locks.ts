@@ -127,6 +127,31 @@ export class DiscoveredLocks {
   }
 
   /**
+   * Sums up the evidence that can change what {@link add} makes of a sample. Further holds of a confirmed lock cannot.
+   * Undefined while a resource is on probation, because then time alone can.
+   */
+  evidenceOf(seen: readonly KeyFamily[]): string | undefined {
+    const resources = [...this.resources.values()];
+    if (resources.some(({ isConfirmed, kind }) => !isConfirmed || kind === 'unknown')) return undefined;
+    const families = seen.map((family) => {
+      const { keys, traced, release, hasKeyWithoutExpiry } = family;
+      const isSettled = this.#locks.get(idOf(family))?.isConfirmed;
+      const changes = isSettled ? 0 : total(keys, 'released', 'renewed', 'regranted', 'replaced', 'missed');
+      return [
+        idOf(family),
+        keys.length,
+        traced,
+        release,
+        hasKeyWithoutExpiry,
+        changes,
+        total(keys, 'expired'),
+      ];
+    });
+    const uses = resources.map(({ name }) => [this.#usedKindOf(name), this.#watched.get(name)?.hasClient]);
+    return JSON.stringify([families, uses, this.#watched.size]);
+  }
+
+  /**
    * Finds the locks in a sample of keys, and updates `selection` (which keys to monitor) and `resources`.
    * @param nowMs monotonic time
    */

@@ -7,6 +7,8 @@ export interface TraceKnowledge {
   readonly noveltyMs: number;
   /** Whether the trace has shown how keys of this shape are written. */
   knows(shape: string): boolean;
+  /** Whether it has shown that they are locks. Default never. */
+  hasProven?(shape: string): boolean;
 }
 
 /** Discovery slows down when no new kind of possible lock has appeared for this long. */
@@ -45,9 +47,11 @@ export class Novelty {
     const shape = shapeOf(name);
     const read = this.#shapes.get(shape) ?? { readings: 0, lastMs: nowMs };
     if (this.#shapes.size < MAX_SHAPES) this.#shapes.set(shape, read);
-    const isFamiliar = read.readings >= (this.#trace()?.knows(shape) ? FAMILIAR.traced : FAMILIAR.untraced);
-    // A hold that is in the sample is followed to its end, or its release would look like an overwrite.
-    if (isFamiliar && nowMs - read.lastMs < FAMILIAR.everyMs && !this.#seen.isHeld(name)) return false;
+    const trace = this.#trace();
+    const isFamiliar = read.readings >= (trace?.knows(shape) ? FAMILIAR.traced : FAMILIAR.untraced);
+    // A hold that is in the sample is followed to its end, or its release would look like an overwrite. Proof outweighs that.
+    const isFollowed = this.#seen.isHeld(name) && !trace?.hasProven?.(shape);
+    if (isFamiliar && nowMs - read.lastMs < FAMILIAR.everyMs && !isFollowed) return false;
     read.readings += 1;
     read.lastMs = nowMs;
     return true;

@@ -27,6 +27,8 @@ import { TracedShapes } from './traced-shapes.js';
 
 /** Log lines that are remembered, so that each is written once. It is far above the limit on found resources. */
 const MAX_LOGGED = 10_000;
+/** The same evidence is judged again after this time, because locks also age. */
+const REJUDGE_MS = 20_000;
 
 /** Warnings for the reasons why discovery may miss locks, limited to those that last until the user acts. */
 const BLIND_SPOTS: Readonly<Partial<Record<Gap, Problem>>> = {
@@ -82,6 +84,7 @@ export class StoreDiscovery implements Discovery {
   #seen: readonly KeyFamily[] = [];
   readonly #databases = new Set<number>();
   #report: Omit<ScanReport, 'databases'> | undefined;
+  #judged: { readonly evidence: string | undefined; readonly atMs: number } | undefined;
 
   constructor(settings: Settings, context: StoreDiscoveryContext) {
     this.#settings = settings;
@@ -122,8 +125,9 @@ export class StoreDiscovery implements Discovery {
       mayBeLock: (key) => this.#traced.mayBeLock(key, this.#context.clock.monoMs()),
       deleted: (hold) => this.#traced.deleted(hold, this.#context.clock.monoMs()),
       proven: (hold) => {
-        if (this.#traced.proven(hold, this.#context.clock.monoMs()) && hold.expiredUs !== undefined)
-          this.#judge();
+        if (!this.#traced.proven(hold, this.#context.clock.monoMs()) || hold.expiredUs === undefined) return;
+        this.#judge();
+        this.#log();
       },
     };
   }
@@ -161,6 +165,7 @@ export class StoreDiscovery implements Discovery {
     const isSame = writeRedisTarget(settings.redisUrl) === writeRedisTarget(this.#settings.redisUrl);
     const { coverage, clock } = this.#context;
     this.#settings = settings;
+    this.#judged = undefined;
     coverage.setUnselected([], clock.monoMs(), () => true);
     if (!isSame || !discovers(settings)) {
       this.#discovered = new DiscoveredLocks({ ...this.#context, watched: coverage.all });
@@ -187,18 +192,23 @@ export class StoreDiscovery implements Discovery {
     }
     for (const [db, { resources }] of this.#others) if (resources.size > 0) this.#databases.add(db);
     this.#judge();
+    this.#log();
     this.#context.onReport();
   }
 
   #judge(): void {
     const { clock, coverage, onSelection, onPolicies } = this.#context;
     const nowMs = clock.monoMs();
+    const families = this.#traced.addTo(this.#seen, nowMs);
+    const [evidence, last] = [this.#discovered.evidenceOf(families), this.#judged];
+    if (evidence !== undefined && evidence === last?.evidence && nowMs - last.atMs < REJUDGE_MS) return;
+    this.#judged = { evidence, atMs: nowMs };
     const before = {
       selection: JSON.stringify(this.selection),
       policies: JSON.stringify([...this.policies]),
     };
     const earlier = this.#discovered.resources;
-    this.#discovered.add(this.#traced.addTo(this.#seen, nowMs), this.#settings, nowMs);
+    this.#discovered.add(families, this.#settings, nowMs);
     this.policies = this.#policies();
     // Keep an example key of each resource that discovery no longer lists. With it the exporter finds the resource that
     // those keys belong to now, and removes the Prometheus series of the old one.
@@ -212,7 +222,6 @@ export class StoreDiscovery implements Discovery {
     // time it expires.
     if (JSON.stringify([...this.policies]) !== before.policies) onPolicies();
     if (JSON.stringify(this.selection) !== before.selection) onSelection(this.selection);
-    this.#log();
   }
 
   /**

@@ -35,6 +35,11 @@ export class TracedShapes implements TraceKnowledge {
     return this.#proven.has(shape) || this.#unconditional.has(shape);
   }
 
+  hasProven(shape: string): boolean {
+    return this.#proven.has(shape);
+  }
+
+  /** Whether the shape of this key has a fresh proof. */
   isProven(key: string, nowMs: number): boolean {
     const { untilMs = Number.NEGATIVE_INFINITY } = this.#proven.get(shapeOf(key)) ?? {};
     return nowMs < untilMs - SAMPLED_MS + FRESH_MS;
