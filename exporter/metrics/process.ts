@@ -1,13 +1,14 @@
 import { createHistogram, type Histogram, performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { msToMultiple, SLOW_TICK_MS } from '../sources/schedule.js';
 import { LEFT_OUT_PROCESS_FAMILIES, LOOP_DELAY_FAMILIES } from './catalogue/catalogue.js';
 
 /** No usual scrape interval is longer, so every scraper sees each stall. */
 const LOOP_DELAY_WINDOW_MS = 60_000;
 
-/** The sources wake the process at the multiples of this time anyway. Waking it more often would double its idle cost. */
-const PROBE_MS = 100;
+/** A turn of the event loop that takes longer than this counts as a delay, even if no probe was due in it. */
+const STALL_MS = 50;
 
 const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
@@ -39,6 +40,7 @@ export class LoopDelays {
 
   constructor() {
     this.#probeLater();
+    this.#watchTurn(busyMs());
   }
 
   /** The values that are read. Times in ns. */
@@ -53,19 +55,34 @@ export class LoopDelays {
     this.#newer = emptied;
   }
 
-  /** Records how late a timer fires. A long stall began before the timer was due, so all busy time counts for it. */
+  /** Records how late a timer fires. It is due when the sources wake the process anyway. */
   #probeLater(): void {
-    const waitMs = Math.ceil(PROBE_MS - (performance.now() % PROBE_MS)) + 1;
+    const waitMs = msToMultiple(performance.now(), SLOW_TICK_MS);
     const dueMs = performance.now() + waitMs;
-    const before = performance.eventLoopUtilization();
     setTimeout(() => {
-      const lateMs = performance.now() - dueMs;
-      const busyMs = lateMs > PROBE_MS / 2 ? performance.eventLoopUtilization(before).active : 0;
-      const lateNs = Math.max(1, Math.round(Math.max(lateMs, busyMs) * NS_PER_MS));
-      for (const histogram of [this.#older, this.#newer]) histogram.record(lateNs);
+      this.#record(performance.now() - dueMs);
       this.#probeLater();
     }, waitMs).unref();
   }
+
+  /** Records the stalls between two probes. An immediate that is not referenced runs once a turn, and wakes nothing. */
+  #watchTurn(beforeMs: number): void {
+    setImmediate(() => {
+      const nowMs = busyMs();
+      if (nowMs - beforeMs > STALL_MS) this.#record(nowMs - beforeMs);
+      this.#watchTurn(nowMs);
+    }).unref();
+  }
+
+  #record(delayMs: number): void {
+    const delayNs = Math.max(1, Math.round(delayMs * NS_PER_MS));
+    for (const histogram of [this.#older, this.#newer]) histogram.record(delayNs);
+  }
+}
+
+/** The time for which the event loop has been busy, from an arbitrary origin. */
+export function busyMs(): number {
+  return performance.now() - performance.nodeTiming.idleTime;
 }
 
 /** prom-client empties its record with each scrape, so that the second of two scrapers misses what the first one saw. */

@@ -76,6 +76,7 @@ export interface RedisSources {
   readonly blocks: Pick<BlockWatch, 'refusals' | 'deadQueues' | 'granted'>;
   readonly names: HolderNames;
   readonly view: KeyspaceView;
+  readonly holdsReported: Sweeping['holdsReported'];
   /** Whether the settings select this key. */
   selects(name: string): boolean;
   /** Whether the user selected this key, or gave a rule for it. */
@@ -151,6 +152,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     blocks,
     names: new HolderNames({ ...asPart('connections', shared), isTraced: settings.trace !== 'off' }),
     view,
+    holdsReported: sweep.holdsReported,
     selects: (name) => lockKeys.matches(name),
     isNamedByUser: selection.isNamedByUser,
     joinedResourceOf: (name) => selection.joinedResourceOf(name),

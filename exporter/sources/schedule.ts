@@ -11,6 +11,11 @@ export interface Schedule {
 /** Starts a schedule. A `tick` never rejects. */
 export type StartSchedule = (tick: () => Promise<void>) => Schedule;
 
+/** An idle exporter wakes only at the multiples of this time, at which all its sources do their checks together. */
+export const SLOW_TICK_MS = 500;
+/** The same for a source that waits for something, such as a new connection or a late holder. */
+export const FAST_TICK_MS = 100;
+
 /** UTC has no daylight saving time, so no hour is skipped or repeated. */
 const TIME_ZONE = 'Etc/UTC';
 /** Spreads out exporters with the same schedule. A longer delay would surprise the user who chose the time. */
@@ -117,6 +122,49 @@ export function intervalSchedule(intervalMs: number, clock: Clock, random?: Rand
       stop: () => timer.cancel(),
     };
   };
+}
+
+/** Ticks at the slow tick, and at the fast one while something is due soon. */
+export class PacedSchedule {
+  readonly #clock: Clock;
+  readonly #isSoon: () => boolean;
+  #tick: (() => Promise<void>) | undefined;
+  #timer: Timer | undefined;
+  #dueMs = 0;
+
+  /** @param isSoon whether anything may be due before the next slow tick */
+  constructor(clock: Clock, isSoon: () => boolean) {
+    this.#clock = clock;
+    this.#isSoon = isSoon;
+  }
+
+  readonly start: StartSchedule = (tick) => {
+    this.#tick = tick;
+    this.#arm();
+    return {
+      msToNext: () => Math.max(0, this.#dueMs - this.#clock.monoMs()),
+      stop: () => {
+        this.#tick = undefined;
+        this.#timer?.cancel();
+      },
+    };
+  };
+
+  /** Call it when something may have become due soon. */
+  review(): void {
+    if (this.#tick && this.#dueMs - this.#clock.monoMs() > FAST_TICK_MS && this.#isSoon()) this.#arm();
+  }
+
+  #arm(): void {
+    const nowMs = this.#clock.monoMs();
+    const waitMs = msToMultiple(nowMs, this.#isSoon() ? FAST_TICK_MS : SLOW_TICK_MS);
+    this.#timer?.cancel();
+    this.#dueMs = nowMs + waitMs;
+    this.#timer = this.#clock.setTimer(() => {
+      this.#arm();
+      void this.#tick?.();
+    }, waitMs);
+  }
 }
 
 export interface RepeatOptions {

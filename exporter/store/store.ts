@@ -3,6 +3,7 @@ import { changedOptions, discovers, needsInference, type Settings, sampledBy } f
 import type { KeptFinding } from '../findings/list.js';
 import { StateFile } from '../findings/state-file.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
+import { msToMultiple } from '../sources/schedule.js';
 import { StateGauges } from './answers/gauges.js';
 import { ClientEvents } from './events/client-events.js';
 import { ClientNames } from './events/client-names.js';
@@ -171,14 +172,16 @@ export class Store {
   }
 
   #tickLater(): void {
-    this.#timer = this.state.clock.setTimer(() => {
+    const { clock, onInternalError } = this.state;
+    const tick = () => {
       this.#tickLater();
       try {
         this.tick();
       } catch (error) {
-        this.state.onInternalError(error);
+        onInternalError(error);
       }
-    }, TICK_MS);
+    };
+    this.#timer = clock.setTimer(tick, msToMultiple(clock.monoMs(), TICK_MS));
   }
 }
 

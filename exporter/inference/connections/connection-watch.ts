@@ -8,6 +8,7 @@ import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { COMMANDS } from '../../redis/rights.js';
 import { OTHER_EXPORTERS, type OtherExporters, TWIN } from '../../sources/other-exporters.js';
+import { msToMultiple } from '../../sources/schedule.js';
 import type { Connection, ConnectionLog } from './connection-log.js';
 import { type ConnectionsState, NodeConnections, type TimingNeed } from './node-connections.js';
 
@@ -175,7 +176,7 @@ export class ConnectionWatch {
 
   async #refresh(): Promise<void> {
     const { clock, deployment, onInternalError, connectionName, timingNeed } = this.#options;
-    this.#timer = clock.setTimer(() => this.start(), MASTERS_REFRESH_MS);
+    this.#timer = clock.setTimer(() => this.start(), msToMultiple(clock.monoMs(), MASTERS_REFRESH_MS));
     this.#logState();
     this.#warnOfAddress();
     this.#warnOfTwin();

@@ -7,10 +7,10 @@ import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, NodeSet, SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { countKeys, type KeysRead } from '../../redis/scan.js';
-import { msToMultiple } from '../../sources/schedule.js';
+import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import { Novelty, type TraceKnowledge } from './novelty.js';
 import { type KeyFamily, SeenKeys } from './seen-keys.js';
-import { DatabaseReader, type ScanLimits, ServerWatch, TICK_MS } from './server-watch.js';
+import { DatabaseReader, type ScanLimits, ServerWatch } from './server-watch.js';
 
 /** A reason why locks may have been missed. */
 export type Gap =
@@ -123,7 +123,7 @@ export class KeyspaceScan {
     const supervise = async () => {
       while (!isOver()) {
         await onTick();
-        await sleep(clock, msToMultiple(clock.monoMs(), TICK_MS));
+        await sleep(clock, msToMultiple(clock.monoMs(), SLOW_TICK_MS));
       }
     };
     await Promise.all([supervise(), ...this.#watches.map((watch) => watch.run(isOver))]);

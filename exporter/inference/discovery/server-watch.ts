@@ -10,7 +10,7 @@ import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY } from '../../redis/queries.js';
 import { Scan } from '../../redis/scan.js';
 import { channelsOf, type Subscription, subscribe, unsubscribe } from '../../redis/subscription.js';
-import { msToMultiple } from '../../sources/schedule.js';
+import { FAST_TICK_MS, msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import type { Novelty } from './novelty.js';
 import type { ReadPace } from './read-pace.js';
 import type { SeenKeys } from './seen-keys.js';
@@ -23,8 +23,6 @@ import { readsUnnoticed, ValueChoice } from './value-choice.js';
  */
 const PAUSE_MS = { tracked: 1000, untracked: 100, resting: 2000, refused: 30_000 } as const;
 const IDLE_MS = 50;
-/** An idle discovery wakes at multiples of this time, together with the other sources. */
-export const TICK_MS = 100;
 /**
  * Estimated time that Redis needs to send one change notification, and to receive one request. A client can measure
  * neither.
@@ -162,8 +160,11 @@ export class ServerWatch {
   }
 
   #idle(): Promise<void> {
+    const nowMs = this.#clock.monoMs();
+    const isPolling = this.tracking !== 'on' && !this.#isResting;
+    const tickMs = isPolling || this.readers.some((one) => one.isInPass(nowMs)) ? FAST_TICK_MS : SLOW_TICK_MS;
     return new Promise((resolve) => {
-      const timer = this.#clock.setTimer(resolve, msToMultiple(this.#clock.monoMs(), TICK_MS));
+      const timer = this.#clock.setTimer(resolve, msToMultiple(nowMs, tickMs));
       this.#wake = () => {
         timer.cancel();
         resolve();
@@ -232,6 +233,11 @@ export class DatabaseReader {
 
   isDue(nowMs: number): boolean {
     return nowMs >= this.#nextPollMs || this.#isStepDue(nowMs);
+  }
+
+  /** Whether a full scan is under way, whose next step comes before the next slow tick. */
+  isInPass(nowMs: number): boolean {
+    return nowMs >= this.#nextPassMs && (this.#novelty?.stepPauseMs(nowMs) ?? 0) < SLOW_TICK_MS;
   }
 
   /** See {@link Novelty.admits}. */

@@ -188,6 +188,12 @@ export class Ledger {
     return this.#leaseEnds.locks(this.#nowMs);
   }
 
+  /** Whether {@link endingLocks} may name any within this time. */
+  mayEndWithin(ms: number, nowMonoMs: number): boolean {
+    this.#nowMs = this.#time.advance(nowMonoMs);
+    return this.#leaseEnds.mayHaveAnyBy(this.#nowMs + ms);
+  }
+
   /** Applies the readings of the keys that {@link endingLocks} named. */
   leaseEndsRead(readings: readonly HeldKeyReading[]): void {
     this.#leaseEnds.keysRead(readings);

@@ -36,6 +36,8 @@ export function watchHeldKeys(options: HeldWatchOptions): RepeatedSample {
 export interface LeaseEndPort {
   /** Lock ids of the keys to read now. */
   endingLocks(): readonly string[];
+  /** Whether there may be any before the next slow tick. Default always. */
+  mayEndSoon?(): boolean;
   leaseEndsRead(readings: readonly HeldKeyReading[]): void;
 }
 

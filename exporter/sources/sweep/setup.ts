@@ -7,7 +7,7 @@ import { type Log, type LogFields, MESSAGES } from '../../model/log.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { failureHint } from '../../redis/failure-hint.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
-import { cronSchedule, intervalSchedule } from '../schedule.js';
+import { cronSchedule, intervalSchedule, PacedSchedule } from '../schedule.js';
 import type { ServerShare } from '../shared-servers.js';
 import type { HeldSamplePort, HeldSamplerOptions } from './held-sampler.js';
 import { HeldSource } from './held-source.js';
@@ -21,9 +21,6 @@ const SWEEP_DEADLINE_MS = 10_000;
 
 /** Held keys are sampled this often: well within the usual lease of an important lock. */
 const HELD_INTERVAL_MS = 5000;
-
-/** Keys whose leases are about to end are sampled this often. */
-const LEASE_END_INTERVAL_MS = 100;
 
 interface SweepContext {
   readonly deployment: Deployment;
@@ -52,6 +49,8 @@ interface SweepContext {
 export interface Sweeping {
   readonly sampler: Sampler;
   start(): void;
+  /** Call it after each batch of a lock client, whose leases may be short. */
+  holdsReported(): void;
   /** Waits for the running samples. Never rejects. */
   stop(): Promise<void>;
 }
@@ -80,18 +79,20 @@ export function makeSweep(settings: Settings, context: SweepContext): Sweeping {
   const { scheduleSweeps = cronSchedule } = context;
   const schedule = scans ? scheduleSweeps(settings.sampleSchedule, clock, random) : held.schedule;
   const sampler = makeSampler(settings, context, { source, schedule });
+  const leaseEndPace = new PacedSchedule(clock, () => heldPort.mayEndSoon?.() ?? true);
   const samples = [
     sampler,
     ...(scans ? [watchHeldKeys({ ...held, samples: context.port })] : []),
     watchLeaseEnds({
       ...shared,
       duty: duty('lease_end'),
-      schedule: intervalSchedule(LEASE_END_INTERVAL_MS, clock),
+      schedule: leaseEndPace.start,
       leaseEnds: heldPort,
     }),
   ];
   return {
     sampler,
+    holdsReported: () => leaseEndPace.review(),
     start: () => {
       for (const one of samples) one.start();
     },

@@ -44,6 +44,7 @@ export class ClientEvents implements ReportPort {
       const findings = found.get(index);
       if (findings) this.publish(findings);
     });
+    state.sampling?.holdsReported();
   }
 
   applyHolds(part: HoldsPart, batch: BatchFacts): void {
@@ -51,6 +52,7 @@ export class ClientEvents implements ReportPort {
     const holds = clientNames.ofHolds(part.holds, batch);
     for (const { resource } of holds) coverage.of(resource).hasClient = true;
     this.publish(ledger.applyHolds({ ...part, holds }, batch));
+    this.#state.sampling?.holdsReported();
   }
 
   heartbeat(batch: BatchFacts): void {

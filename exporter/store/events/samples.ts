@@ -1,4 +1,5 @@
 import type { SourcePorts } from '../../sources/redis-sources.js';
+import { SLOW_TICK_MS } from '../../sources/schedule.js';
 import type { StoreState } from '../state.js';
 import { waitedLocks } from '../troubles/running-holds.js';
 import { locksOfSources } from '../troubles/sampled-store.js';
@@ -41,6 +42,7 @@ export function heldKeysPort(
       ledger.heldSampleEnded(clock.monoMs());
     },
     endingLocks: () => ledger.endingLocks(clock.monoMs()),
+    mayEndSoon: () => ledger.mayEndWithin(SLOW_TICK_MS, clock.monoMs()),
     leaseEndsRead: (readings) => ledger.leaseEndsRead(readings),
   };
 }

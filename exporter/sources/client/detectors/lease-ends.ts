@@ -45,6 +45,11 @@ export class LeaseEnds {
     return [...locks].slice(0, MAX_KEYS);
   }
 
+  /** Whether {@link locks} may return any by this time. */
+  mayHaveAnyBy(untilMs: number): boolean {
+    return [...this.#table.producers()].some(({ leasesEndFromMs }) => leasesEndFromMs - READ_MS <= untilMs);
+  }
+
   /** Most clients renew or release long before, so their holds are rarely checked. */
   #addEnding(producer: Producer, nowMs: number, locks: Set<string>): void {
     let firstEndMs = Number.POSITIVE_INFINITY;

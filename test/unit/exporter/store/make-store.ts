@@ -106,6 +106,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         selects: () => true,
         view: { restore() {}, all: () => [], values: () => [], find() {} },
         setFound() {},
+        holdsReported() {},
         isNamedByUser: () => true,
         start: () => followers?.start(),
         async stop() {},
