@@ -2413,7 +2413,7 @@ groups:
           subject: redis
           signal: state
         annotations:
-          summary: Redis does not report changes of locks, so most expiries are not seen
+          summary: Changes of Redis locks are not followed, so most expiries are not seen
           description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only scanned now and then, most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" $labels.job $labels.store) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). A lost lock would probably not page."
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" $labels.store }}'
           findings_url: https://exporter.example.com/?store={{ $labels.store | urlquery }}

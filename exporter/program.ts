@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { systemClock } from '../contract/clock.js';
 import { type CliTools, run } from './cli/run.js';
 import { startExporter } from './main.js';
+import { busyMs } from './metrics/process.js';
 import { readRegularFile } from './model/read-file.js';
 
 /** A terminal and npm both pass Ctrl-C on, so that one press arrives twice. */
@@ -34,7 +35,14 @@ export function runProgram(version = packageVersion()): Promise<number> {
       writeFileSync(path, text);
     },
     start: (settings, log) =>
-      startExporter(settings, { clock, random: Math.random, log, version, readFile: readRegularFile }),
+      startExporter(settings, {
+        clock,
+        random: Math.random,
+        log,
+        version,
+        readFile: readRegularFile,
+        busyMs,
+      }),
     question: process.stdin.isTTY && process.stderr.isTTY ? askPerson : undefined,
     width: process.stdout.isTTY ? process.stdout.columns : undefined,
     isTerminal: process.stdin.isTTY === true,

@@ -156,7 +156,7 @@ function notWatched(thresholds: Thresholds): AlertSpec {
     ...spec,
     name: 'NotWatched',
     needs: 'watch',
-    summary: 'Redis does not report changes of locks, so most expiries are not seen',
+    summary: 'Changes of Redis locks are not followed, so most expiries are not seen',
     says: `${since}, some or all selected locks were only scanned now and then, most of the time (${reasons}). A lost lock would probably not page.`,
   };
 }

@@ -35,7 +35,7 @@ tests:
               signal: state
               subject: redis
             exp_annotations:
-              summary: Redis does not report changes of locks, so most expiries are not seen
+              summary: Changes of Redis locks are not followed, so most expiries are not seen
               description: "Store main (job redis-lock): for 5m or longer, some or all selected locks were only scanned now and then, most of the time (lagging, too_many_changes). A lost lock would probably not page."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main

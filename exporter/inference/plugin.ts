@@ -1,31 +1,51 @@
 // The entry of the inference. `main.ts` loads it when the settings need it.
 
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
+import type { GivenUp } from '../model/source-states.js';
 import type { Surroundings } from '../sources/redis-sources.js';
 import type { Store } from '../store/store.js';
 import type { InferencePlugin } from '../store/stores.js';
 import { DiscoveryManager } from './discovery/discovery-manager.js';
+import { Overload } from './overload/overload.js';
 import { connectInference, type SourceTools } from './sources.js';
 import { StoreInference } from './store-inference.js';
 import { SharedStreams } from './watch/shared-streams.js';
 
-export type InferenceSurroundings = Surroundings & Pick<SourceTools, 'startDrain'>;
+export interface InferenceSurroundings extends Surroundings, Pick<SourceTools, 'startDrain'> {
+  /** Returns the time for which the event loop has been busy. Default 0, so that no work is ever given up. */
+  readonly busyMs?: () => number;
+}
 
 export function createInference(
   context: InferenceSurroundings & { readonly onInternalError: OnInternalError },
 ): InferencePlugin {
   const tools = { streams: new SharedStreams(), startDrain: context.startDrain };
-  const discovery = new DiscoveryManager(asPart('discovery', context));
+  let running: readonly StoreInference[] = [];
+  const overload = new Overload({
+    clock: asPart('watch', context).clock,
+    busyMs: context.busyMs ?? (() => 0),
+    loads: () => running.map(({ load }) => load),
+    onChange: () => {
+      for (const { relief } of running) relief.update();
+    },
+  });
+  const givesUp = (work: GivenUp) => overload.givesUp(work);
+  const isPaused = () => givesUp('search');
+  const discovery = new DiscoveryManager({ ...asPart('discovery', context), isPaused });
   return {
     attach: (state, events, onDiscoveryReport) =>
       new StoreInference(state, events, {
         connect: (redis, ports) => connectInference(redis, ports, tools),
         onDiscoveryReport,
+        givesUp,
       }),
     setStores: (all, added) => {
       const addedDiscoveries = added.flatMap((store) => inferenceOf(store)?.discovery ?? []);
       const members = all.map((store) => ({ state: store.state, inference: inferenceOf(store) }));
       for (const { inference } of members) if (inference) inference.discovery.added = addedDiscoveries;
+      running = members.flatMap(({ inference }) => inference ?? []);
+      if (running.length > 0) overload.start();
+      else overload.stop();
       return discovery.apply(members);
     },
   };

@@ -6,9 +6,12 @@ import type { Followers, SampledRedis } from '../sources/redis-sources.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
 import type { TimingNeed } from './connections/node-connections.js';
 import { DeposedMaster } from './failover/deposed-master.js';
+import type { ShownHolds } from './holds/shown-holds.js';
+import type { Relief } from './overload/relief.js';
 import type { StartDrain } from './trace/drain-worker.js';
 import type { KeyUses, TracePort, Tracing } from './trace/events.js';
 import { makeTracing } from './trace/tracing.js';
+import type { WatchRelief } from './watch/follower.js';
 import { makeWatch } from './watch/setup.js';
 import type { SharedStreams } from './watch/shared-streams.js';
 import type { LiveWatch } from './watch/watch.js';
@@ -19,6 +22,9 @@ export interface InferencePorts {
   readonly trace: TracePort;
   /** With `--discover`, learns from the trace which keys are locks. */
   readonly uses?: KeyUses;
+  /** Default: the watch reads every change. */
+  readonly shown?: ShownHolds;
+  readonly relief: WatchRelief & Pick<Relief, 'givesUp'>;
   readonly timingNeed: () => TimingNeed;
   /** Counts an expiry whose holder's connections were not checked, because too many were waiting. */
   readonly countUnchecked: () => void;
@@ -48,13 +54,15 @@ export function connectInference(
   tools: SourceTools,
 ): InferenceSources {
   const { settings, selection, emit, connectionName, sweepSoon, ...shared } = redis;
-  const { timingNeed } = ports;
+  const { timingNeed, shown, relief } = ports;
   const isWatching = settings.sampleMode === 'watch';
   let deposed: DeposedMaster | undefined;
   const watch = makeWatch(settings, {
     ...asPart('watch', shared),
     port: ports.watch,
     needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
+    sparing: shown,
+    relief,
     streamOf: tools.streams.of(settings, shared.clock),
     sweepSoon,
     onDeposed: ({ address, ...old }, options) => {
@@ -68,6 +76,7 @@ export function connectInference(
     ...asPart('trace', shared),
     patterns: () => selection.allPatterns,
     port: ports.trace,
+    givesUp: relief.givesUp,
     startDrain: tools.startDrain,
     uses: discovers(settings) ? ports.uses : undefined,
     recognizer: selection.recognizer,
@@ -88,7 +97,11 @@ export function connectInference(
     tracing,
     connections,
     watchedSinceMs: (name) => (selection.isGiven(name) ? watch.watchedSinceMs(name) : undefined),
-    emit: (event) => (deposed ? deposed.holds.fromNew(event) : emit(event)),
+    emit: (event) => {
+      if (event.kind === 'acquire') shown?.read(event, shared.view.get(event.key));
+      if (deposed) deposed.holds.fromNew(event);
+      else emit(event);
+    },
     swept: () => watch.swept(),
     selectionChanged: () => watch.setFound(selection.foundToWatch),
     start: () => {

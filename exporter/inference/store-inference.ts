@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { ObservedEvent } from '../model/events.js';
+import type { ClientEvent, ObservedEvent } from '../model/events.js';
+import type { GivenUp } from '../model/source-states.js';
 import { NOT_TRACED } from '../model/traced-events.js';
 import { saveHold } from '../sources/keys/saved-hold.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
@@ -12,11 +13,14 @@ import type { StoreDiscovery } from './discovery/store-discovery.js';
 import type { HoldsContext } from './holds/context.js';
 import { awaitEarlierHolders } from './holds/earlier-expiries.js';
 import { timingNeedOf } from './holds/evidence.js';
+import { ShownHolds } from './holds/shown-holds.js';
 import { TraceReach } from './holds/trace-reach.js';
 import { TracedHolds } from './holds/traced-holds.js';
 import { UnknownEnds } from './holds/unknown-ends.js';
 import { WatchedHolds } from './holds/watched-holds.js';
 import { WrongTokens } from './holds/wrong-tokens.js';
+import type { Load } from './overload/overload.js';
+import { Relief } from './overload/relief.js';
 import { reachOf } from './reach.js';
 import type { InferencePorts, InferenceSources } from './sources.js';
 import type { TracePort, UnfollowedReason } from './trace/events.js';
@@ -34,6 +38,8 @@ interface StoreInferenceOptions {
   readonly connect: (redis: SampledRedis, ports: InferencePorts) => InferenceSources;
   /** Called each time `--discover` has searched Redis for lock keys and the result is applied. */
   readonly onDiscoveryReport: () => void;
+  /** Whether the process gives up this work now, for lack of CPU. Default never. */
+  readonly givesUp?: (work: GivenUp) => boolean;
 }
 
 /** Wires the inference to the core of one store. */
@@ -43,7 +49,9 @@ export class StoreInference implements Inference {
   readonly discovery: StoreDiscovery;
   readonly wrongTokens = new WrongTokens();
   readonly traced: TracedHolds;
+  readonly relief: Relief;
   readonly #watched: WatchedHolds;
+  readonly #shown: ShownHolds;
   readonly #holds: HoldsContext;
   readonly #options: StoreInferenceOptions;
   readonly #largeValues: LargeValues;
@@ -79,12 +87,25 @@ export class StoreInference implements Inference {
     };
     this.#watched = new WatchedHolds(this.#holds);
     this.traced = new TracedHolds(this.#holds);
+    this.relief = new Relief(state, options.givesUp ?? (() => false));
+    this.#shown = new ShownHolds(this.#holds, {
+      isTracedAlways: () => this.sources?.tracing.state().mode === 'always',
+      traceLagMs: () => this.sources?.tracing.backlog().lagMs ?? 0,
+      isUncounted: (resource) => this.relief.uncounted.has(resource),
+      onStep: (step) => this.#watched.liveHolders.changeRead(step),
+    });
     this.reach = reachOf(state, this.#holds.reach, () => this.sources);
   }
 
   /** Undefined while the store does not read Redis. */
   get sources(): InferenceSources | undefined {
     return this.state.sampling && this.#sources;
+  }
+
+  get load(): Load {
+    const { watch, tracing } = this.sources ?? {};
+    const { lagMs = 0, bytes: backlogBytes = 0 } = tracing?.backlog() ?? {};
+    return { lagMs: Math.max(lagMs, watch?.lagMs ?? 0), backlogBytes, changes: this.relief.changes };
   }
 
   connect(redis: SampledRedis): Followers {
@@ -97,6 +118,8 @@ export class StoreInference implements Inference {
       },
       trace: this.#tracePort(),
       uses: this.discovery.uses,
+      shown: this.#shown,
+      relief: this.relief,
       timingNeed: () => timingNeedOf(coverage.all.values()),
       countUnchecked: () => metrics.count('exporter_ledger_evicted_total', 1, 'connections'),
     });
@@ -120,6 +143,10 @@ export class StoreInference implements Inference {
     };
   }
 
+  reported(event: ClientEvent, ageMs: number): void {
+    this.#shown.reported(event, ageMs);
+  }
+
   freedByPerson(owner: string): void {
     this.#watched.liveHolders.runs.freedByPerson(owner, this.state.clock.monoMs());
   }
@@ -133,6 +160,8 @@ export class StoreInference implements Inference {
     this.traced.ends.tick(nowMs);
     this.#holds.unknownEnds.tick(nowMs);
     this.#holds.reach.modeIs(this.sources?.tracing.state().mode ?? 'off');
+    this.relief.tick(nowMs);
+    this.#shown.tick(nowMs);
   }
 
   /** Open holds contain keys, so they are saved only with `--reveal-keys`. */
@@ -167,7 +196,14 @@ export class StoreInference implements Inference {
     const { clock, coverage, metrics, policies, reports } = this.state;
     return {
       largeValues: this.#largeValues,
-      emit: (event) => this.traced.apply(event),
+      emit: (event) => {
+        this.traced.apply(event);
+        this.#shown.traced(event);
+      },
+      streamEnded: () => {
+        this.#shown.review();
+        this.sources?.watch.readPostponed();
+      },
       traceChanged: (trace) => {
         metrics.publishTracing(trace);
         this.#holds.reach.modeIs(trace.mode);

@@ -61,6 +61,11 @@ export const REASONS = {
   abandoned: counted(355, 'abandoned'),
   zombie_renewal: counted(350, 'zombieRenewals'),
   missing_events: counted(345, 'missingEvents'),
+  overloaded: unknown(
+    342,
+    'the exporter was short of CPU',
+    'Give the exporter more CPU. Its log says what it gave up; Redis is not the cause.',
+  ),
   unknown_ends: counted(340, 'unknownEnds'),
   gap: counted(335, 'unwatchedS'),
   not_selected: unknown(330, 'some locks are not monitored', 'The web UI offers settings that select them.'),

@@ -6,13 +6,15 @@ import type { OwnerInfo, TraceMode } from './events.js';
  * State of the watch. `starting`: connecting or reconnecting. `refused`: the user lacks permission, or the server lacks
  * support. `lagging`: changes are read late. `too_many_changes`: more than `--watch-limit`, or than the budget allows.
  * `patterns`: no prefix is known. `partly`: some keys are watched, and others only swept. `learned`: a pattern begins
- * with `*`, and the prefixes of all its locks that were found so far are watched.
+ * with `*`, and the prefixes of all its locks that were found so far are watched. `overloaded`: the exporter is short of
+ * CPU, and reads only a part of the changes of its busiest resources.
  */
 export type WatchReason =
   | 'ok'
   | 'learned'
   | 'partly'
   | 'lagging'
+  | 'overloaded'
   | 'starting'
   | 'refused'
   | 'too_many_changes'
@@ -25,8 +27,10 @@ export type TraceStop =
   // The server does not end the stream by itself, and shows no limit on a stalled reader's buffer.
   | 'no_server_limit'
   | 'low_memory'
-  // The traffic is above the budget, Redis is short of CPU, or the reader cannot keep up.
+  // The traffic is above the budget, or Redis is short of CPU.
   | 'over_budget'
+  // The exporter is short of CPU.
+  | 'overloaded'
   | 'connection'
   // A bug of the exporter.
   | 'internal_error';
@@ -72,6 +76,15 @@ export interface TracedParties {
 
 /** Shares of one core: what the trace may add as a mean and at any time, and what Redis may then use in all. */
 export const MAX_CPU = { mean: 0.05, added: 0.4, total: 0.8 };
+
+/** The work that the exporter gives up when it is short of CPU, in this order. Each has the words for its loss. */
+export const GIVEN_UP = {
+  search: 'the search for new locks',
+  stream: 'the trace between expiries, which counts calls',
+  counts: 'counting the healthy holds of the busiest resources',
+  following: 'following those resources between scans',
+} as const;
+export type GivenUp = keyof typeof GIVEN_UP;
 
 /** Receives the state of the watch. */
 export interface WatchPort {

@@ -3,8 +3,8 @@
 
 import type { ResourcePolicy } from '../config/policy.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
-import type { ExpiredEvent, ObservedEvent, Source } from '../model/events.js';
-import type { TraceCost, TracedParties, TraceState } from '../model/source-states.js';
+import type { ClientEvent, ExpiredEvent, ObservedEvent, Source } from '../model/events.js';
+import type { GivenUp, TraceCost, TracedParties, TraceState } from '../model/source-states.js';
 import type { OtherExporters } from '../sources/other-exporters.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
 import type { DiscoveryView } from './answers/discovery-view.js';
@@ -16,6 +16,8 @@ export interface Inference {
   connect(redis: SampledRedis): Followers;
   /** Takes over an event that was read from Redis. */
   follow(event: ObservedEvent): FollowedEvent;
+  /** Takes an event of a lock client, so that its hold need not be read. @param ageMs when its batch was sent */
+  reported(event: ClientEvent, ageMs: number): void;
   freedByPerson(owner: string): void;
   settingsChanged(): void;
   /** Called every second. */
@@ -26,6 +28,8 @@ export interface Inference {
   restore(saved: object): boolean;
 
   readonly reach: InferenceReach;
+  /** The work that is given up now for lack of CPU, and the monotonic time at which any last was. */
+  readonly relief: { readonly givenUp: readonly GivenUp[]; readonly lastMs: number };
   readonly discovery: Discovery;
   /** Holds that stayed until they expired, because their release had the wrong token. Times are monotonic. */
   readonly wrongTokens: {

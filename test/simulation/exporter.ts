@@ -26,6 +26,8 @@ interface ExporterOptions {
   readonly chance: Chance;
   /** The command line after the address of Redis. */
   readonly flags: readonly string[];
+  /** The time for which its event loop has been busy. Default 0. */
+  readonly busyMs?: () => number;
   readonly onLog: (line: string) => void;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -37,7 +39,9 @@ export class SimulatedExporter {
   readonly #settings: Settings;
   readonly #parts: ReturnType<typeof createParts>;
 
-  constructor({ clock, network, chance: { random }, flags, onLog, onInternalError }: ExporterOptions) {
+  constructor(options: ExporterOptions) {
+    const { clock, network, flags, onLog, onInternalError, busyMs = () => 0 } = options;
+    const { random } = options.chance;
     const readFile = () => '';
     const reading = loadConfig({ argv: [ADDRESS, ...flags], env: {}, readFile });
     if (!reading.ok) throw new Error(reading.problems.join('; '));
@@ -48,6 +52,7 @@ export class SimulatedExporter {
       log: createLog('info', onLog, clock),
       version: '0',
       processMetrics: false,
+      busyMs,
       connector: connectorOf(network),
       startDrain: drainOf(network),
       scheduleSweeps: (expression: string) => {

@@ -4,6 +4,14 @@ import { LargeValues } from '../../exporter/inference/trace/large-values.js';
 import type { TraceState } from '../../exporter/model/source-states.js';
 import type { TracedEvent } from '../../exporter/model/traced-events.js';
 
+/** A process that is never short of CPU. */
+export const NO_RELIEF = {
+  changed() {},
+  givesUp: () => false,
+  uncounted: new Set<string>(),
+  unfollowed: new Set<string>(),
+};
+
 /** A store's side of tracing that keeps all it receives. Expiries of the resource `cron` are by design, and those of `throttle` seem so. */
 export function recordTrace() {
   const seen = {

@@ -5,6 +5,7 @@ import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { type DataSet, wasFlushed } from '../../redis/data-set.js';
 import type { Deployment, NodeSet, SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
+import { SLOW_TICK_MS } from '../../sources/schedule.js';
 import { databaseOpener, type Gap, KeyspaceScan } from './keyspace-scan.js';
 import type { TraceKnowledge } from './novelty.js';
 import { ReadPace } from './read-pace.js';
@@ -55,6 +56,8 @@ export interface ScanReport {
 
 export interface DiscoveryLoopContext extends ConnectionContext {
   readonly onInternalError: (error: unknown) => void;
+  /** Whether the search is given up now, because the exporter is short of CPU. Default never. */
+  readonly isPaused?: () => boolean;
 }
 
 /** Callbacks to the stores (monitored databases) that are on one Redis server and share its discovery loop. */
@@ -137,11 +140,14 @@ export class DiscoveryLoop {
     const budgets = nodes.sweep.map((node) => this.#limitsOf(node).budget);
     const runUntil = (isOver: (tookMs: number) => boolean) => {
       const startMs = clock.monoMs();
-      const hasEnded = () => this.#isStopped || reporter.isInvalid || isOver(clock.monoMs() - startMs);
+      const hasEnded = () =>
+        this.#isStopped || this.#isPaused() || reporter.isInvalid || isOver(clock.monoMs() - startMs);
       return scan.run(hasEnded, () => reporter.reportIfDue());
     };
     try {
       while (!this.#isStopped && !reporter.isInvalid && !reporter.isOld && (await this.#hasNodes(nodes))) {
+        await this.#waitWhilePaused(reporter);
+        if (this.#isStopped) return;
         await scan.track();
         await runUntil((ms) => ms >= (budgets.some((one) => one.isSpent) ? LEAST_BURST_MS : this.#burstMs));
         scan.rest();
@@ -158,6 +164,15 @@ export class DiscoveryLoop {
     } finally {
       scan.close();
     }
+  }
+
+  #isPaused(): boolean {
+    return this.#context.isPaused?.() ?? false;
+  }
+
+  /** The sample is still reported, because the locks that were found are judged by how their holds end. */
+  async #waitWhilePaused(reporter: ScanReporter): Promise<void> {
+    while (!this.#isStopped && this.#isPaused()) await this.#wait(SLOW_TICK_MS, () => reporter.reportIfDue());
   }
 
   async #hasNodes({ sweep }: NodeSet): Promise<boolean> {

@@ -25,6 +25,7 @@ const BLIND_MS = 3_600_000;
 const RECONNECT_MS = 5000;
 /** Limit of remembered server ids, because each restart of a server adds one. */
 const MAX_SERVERS = 1000;
+const MAX_LEFT_OPEN = 10_000;
 
 export interface TraceReachContext {
   readonly coverage: Coverage;
@@ -41,6 +42,8 @@ export class TraceReach {
   readonly #context: TraceReachContext;
   /** Redis server time of the last event from continuous MONITOR, by server id. */
   readonly #tracedUntilUs = new BoundedMap<string | undefined, number>(MAX_SERVERS);
+  /** The holds that were open when the stream ended, by owner and key. It has shown none of their later changes. */
+  readonly #leftOpen = new BoundedMap<string, true>(MAX_LEFT_OPEN);
   #offSinceMs: number | undefined;
   #isPartial = false;
 
@@ -79,6 +82,7 @@ export class TraceReach {
   covers(event: ObservedEvent, sinceUs: number | undefined): boolean {
     const { kind, source, resource, serverId, serverUs, notBeforeUs = serverUs } = event;
     const trace = this.#of(resource);
+    if (kind === 'release' && this.#wasLeftOpen(event) && sinceUs === undefined) return false;
     const isTraced =
       sinceUs === undefined
         ? // MONITOR is off now, but may have shown this change before it stopped: notifications can lag.
@@ -93,6 +97,16 @@ export class TraceReach {
   /** Records that continuous MONITOR has shown this server's commands up to `atUs`, in Redis server time. */
   reached(serverId: string | undefined, atUs: number): void {
     this.#tracedUntilUs.set(serverId, Math.max(atUs, this.#tracedUntilUs.get(serverId) ?? 0));
+  }
+
+  /** Records that MONITOR will not show the end of this hold. */
+  leftOpen({ owner, key }: Pick<ObservedEvent, 'owner' | 'key'>): void {
+    this.#leftOpen.set(`${owner} ${key}`, true);
+  }
+
+  /** Whether continuous MONITOR recognises the grants and releases of this resource. */
+  showsHolds(resource: string): boolean {
+    return !this.#isMissed(this.#of(resource));
   }
 
   /** @param isCounted false if the grant is left to its lock client, so that the trace is no source of its calls */
@@ -192,6 +206,10 @@ export class TraceReach {
     if (seesLosses && !isSpent) metrics.tracedLosses.admit(resource);
     else if (!this.#hasOpenPage(trace) && !hasClient) metrics.tracedLosses.withdraw(resource);
     return [...(isAlways ? ['trace_always' as const] : []), ...(seesLosses ? ['trace' as const] : [])];
+  }
+
+  #wasLeftOpen({ owner, key }: ObservedEvent): boolean {
+    return this.#leftOpen.size > 0 && this.#leftOpen.delete(`${owner} ${key}`);
   }
 
   #hasTokens({ tokenProofUntilMs = -Infinity, tokenlessUntilMs }: TraceRecord): boolean {

@@ -46,7 +46,8 @@ export class TracedHolds {
       if (event.hides === 'calls') reach.callsUnknown(resource);
       else if (event.hides === 'holds') reach.misread(resource);
       else reach.tokenless(resource);
-    } else if (event.kind !== 'unwatched') {
+    } else if (event.kind === 'unwatched') reach.leftOpen(event);
+    else {
       if (event.kind === 'acquire') {
         reach.granted(resource, { isCounted: state.coverage.isMeasuredHere(event) });
         state.findings.holderSeen(event);

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
+import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import { overBudget, type Stopped } from './stopped.js';
 
 export interface AnswerTimesOptions {
@@ -12,7 +13,7 @@ export interface AnswerTimesOptions {
 /** Time between probes. Neither is a multiple of 100 ms, the period in which Linux applies a CPU limit. */
 const PROBE_MS = { calm: 1030, alert: 230 };
 /** From this share of a core on, the stream may be the cause of slow answers, and probes are frequent. */
-const ALERT_COST = 0.01;
+export const ALERT_COST = 0.01;
 /** An answer is slow if it takes `factor` times the usual time, and `ms` more. */
 const SLOW = { factor: 1.5, ms: 25 };
 /** The stream is closed when this many of the last probes were slow. A stall delays only one, however long it is. */
@@ -70,7 +71,7 @@ export class AnswerTimes {
     const isCheap = this.#trial === undefined && (openCost() ?? Infinity) < ALERT_COST;
     if (isCheap && this.#answersMs.length === USUAL_ANSWERS) {
       this.#evidence = [];
-      return this.#probeAfter(PROBE_MS.calm);
+      return this.#probeAfter(msToMultiple(clock.monoMs(), 2 * SLOW_TICK_MS));
     }
     const limitMs = this.#trial?.limitMs ?? this.#usualMs() * SLOW.factor + SLOW.ms;
     const isTraced = openCost() !== undefined || (this.#trial?.probes ?? Infinity) < TRIAL.skipped;

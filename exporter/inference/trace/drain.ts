@@ -23,11 +23,12 @@ export interface DrainJob {
 
 /**
  * `startsStream`: the reply to this text is the stream, to which the budget applies. `step`: the text to send whenever a
- * step of a leased stream was read.
+ * step of a leased stream was read. `finish`: like `close`, after the lines that have arrived.
  */
 export type ToWorker =
   | { readonly text: string; readonly startsStream: boolean }
   | { readonly step: string }
+  | 'finish'
   | 'close';
 
 export interface DrainEnd {
@@ -49,6 +50,7 @@ const PAUSE_MS = { quiet: 125, busy: 40 };
 const QUIET_BYTES_PER_S = 1e6;
 // A larger read may have emptied only the kernel's receive buffer, with more waiting behind it.
 const SMALL_READ_BYTES = 32 * 1024;
+const LAST_READ_MS = 2;
 const LINE_FEED = 0x0a;
 
 /** Reads the socket of a job, and posts its bytes to the job's port. Runs in the worker thread. */
@@ -121,6 +123,14 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
     end('socket', error);
   };
 
+  const finish = () => {
+    socket?.resume();
+    time.setTimeout(() => {
+      forward();
+      end('asked');
+    }, LAST_READ_MS);
+  };
+
   try {
     // Only with `onread` does `pause` stop the reads at once.
     const options = { ...job.address, onread: { buffer, callback } };
@@ -134,6 +144,7 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
   port.on('close', () => socket?.destroy());
   port.on('message', (message: ToWorker) => {
     if (message === 'close') return end('asked');
+    if (message === 'finish') return finish();
     if ('step' in message) step = message.step;
     else {
       isStream ||= message.startsStream;

@@ -3,11 +3,12 @@ import { ExpiryQueue } from '../../sources/expiry-queue.js';
 import { mayBeRelease } from '../../sources/keys/expired-or-released.js';
 import type { KeyspaceView } from '../../sources/keys/keyspace.js';
 import { expiryMonoMs, hasCompanionExpiry, type KnownKey } from '../../sources/keys/known-key.js';
+import { SLOW_TICK_MS } from '../../sources/schedule.js';
 
 /** A lease is near its end when the smaller of these is left. Libraries renew at 80 % of a lease or earlier. */
 const LEAD = { ms: 500, leaseShare: 0.1 };
 /** The queue is too coarse for short leases, so a key gets a timer of its own this long before it is due. */
-const TIMER_MS = 250;
+const TIMER_MS = SLOW_TICK_MS + 150;
 const MAX_KEYS = 250_000;
 
 /** Reports each watched lock whose lease comes near its end. */
@@ -46,7 +47,7 @@ export class EndingLeases {
     this.#timers.delete(name);
   }
 
-  /** Call it every 100 ms. */
+  /** Call it at least at each slow tick. */
   tick(): void {
     for (const name of this.#queue.take(this.#clock.monoMs())) this.update(name);
   }

@@ -2,6 +2,7 @@ import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo } from '../../model/events.js';
 import type { TraceCost, TracedParties, TraceState, TraceStop } from '../../model/source-states.js';
 import type { TraceAnswer, TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
+import type { Backlog } from './chunk-queue.js';
 import type { LargeValues } from './large-values.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
@@ -296,6 +297,8 @@ export interface TracePort {
   /** A window gives only blind spots, the events of watched holds from their end on, and releases where Redis evicts. */
   emit(event: TracedEvent): void;
   traceChanged(state: TraceState): void;
+  /** A stream that stayed open has emitted its last event, and the state says so. */
+  streamEnded?(): void;
   /** Adds to the time for which MONITOR was open on any master, and to the bytes that it sent. */
   countStream(openMs: number, bytes: number): void;
   /** Adds to the CPU time that the streams have cost Redis. */
@@ -316,6 +319,8 @@ export interface Tracing {
   state(): TraceState;
   /** Of the master on which a stream costs most. Undefined while that is not known. */
   cost(): TraceCost | undefined;
+  /** Of the stream that is furthest behind. */
+  backlog(): Backlog;
   /** Of the master with the least budget. */
   reach(): WindowReach;
   /** Takes each event of the watch and the sweep whose hold no client reports. Emits nothing while it runs. */

@@ -4,7 +4,7 @@ import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { SAME_TICK_MS } from '../../redis/info-reader.js';
 import { nextMultiple } from '../../sources/schedule.js';
-import { AnswerTimes } from './answer-times.js';
+import { ALERT_COST, AnswerTimes } from './answer-times.js';
 import { AutoMode } from './auto-mode.js';
 import { Budget, FIRST_WAIT_MS, type WindowNeed } from './budget.js';
 import type { TracePort, WindowReach } from './events.js';
@@ -65,6 +65,11 @@ export class TraceLimits {
   /** False while `auto` does not know the load. */
   get isMeasured(): boolean {
     return this.#auto?.mode.isMeasured ?? true;
+  }
+
+  /** Whether an open stream costs Redis enough that it must close promptly when it may not stay. */
+  get isCostly(): boolean {
+    return this.#price >= ALERT_COST;
   }
 
   /** Whether the stream should stay open. */

@@ -1,22 +1,24 @@
-import { sizeText } from '../../text/plain.js';
+import type { Clock } from '../../../contract/clock.js';
+import { type Backlog, ChunkQueue, NO_BACKLOG } from './chunk-queue.js';
 import type { DrainEnd, DrainJob, FromWorker, Port, ToWorker } from './drain.js';
 import { drainInWorker, type StartDrain, workerError } from './drain-worker.js';
 import type { Words } from './lease.js';
-import { connectionFailed, internalError, MB, overBudget, type Stopped, tooMuchTraffic } from './stopped.js';
+import { connectionFailed, internalError, MB, OVERLOADED, type Stopped, tooMuchTraffic } from './stopped.js';
 
 /** Most bytes that may wait for a busy event loop. */
 export const MAX_BACKLOG_BYTES = 32 * MB;
 const MAX_REPLY_BYTES = 64 * 1024;
+const NO_TIME = { monoMs: () => 0 };
 
 /** A connection whose socket is read by the worker thread. It answers a few commands, and then carries the stream. */
 export class MonitorSocket {
   /** Resolves after the last chunk; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
   readonly #port: Port<FromWorker, ToWorker>;
-  readonly #backlog = new Int32Array(new SharedArrayBuffer(4));
+  readonly #postedBytes = new Int32Array(new SharedArrayBuffer(4));
   /** Chunks that came before `stream()`. */
   #received: Buffer[] = [];
-  #onChunk: ((chunk: Buffer) => void) | undefined;
+  #queue: ChunkQueue | undefined;
   #wake = () => {};
   #isEnded = false;
   #stop: Stopped | undefined;
@@ -25,7 +27,7 @@ export class MonitorSocket {
     target: Pick<DrainJob, 'address' | 'tls' | 'budgetBytesPerS'>,
     startDrain: StartDrain = drainInWorker,
   ) {
-    const port = startDrain({ ...target, backlog: this.#backlog, maxBacklogBytes: MAX_BACKLOG_BYTES });
+    const port = startDrain({ ...target, backlog: this.#postedBytes, maxBacklogBytes: MAX_BACKLOG_BYTES });
     this.#port = port;
     let end: DrainEnd | undefined;
     port.on('message', (message: FromWorker) => {
@@ -33,9 +35,10 @@ export class MonitorSocket {
       else this.#receive(Buffer.from(message.buffer));
     });
     this.ended = new Promise((resolve) => {
-      port.on('close', () => {
+      port.on('close', async () => {
         this.#isEnded = true;
         this.#wake();
+        await this.#queue?.whenEmpty();
         resolve(
           this.#stop ?? (end ? stopOf(end, target.budgetBytesPerS) : workerError().then(internalError)),
         );
@@ -71,10 +74,22 @@ export class MonitorSocket {
     this.#port.postMessage({ step: encode(step) } satisfies ToWorker);
   }
 
-  /** Delivers everything after the last reply. */
-  stream(onChunk: (chunk: Buffer) => void): void {
-    this.#onChunk = onChunk;
+  /** Delivers everything after the last reply. @param clock with it, a backlog leaves turns to other work */
+  stream(onChunk: (chunk: Buffer) => void, clock: Pick<Clock, 'monoMs'> = NO_TIME): void {
+    this.#queue = new ChunkQueue(clock, (chunk) => {
+      Atomics.sub(this.#postedBytes, 0, chunk.length);
+      onChunk(chunk);
+    });
     for (const chunk of this.#received.splice(0)) this.#receive(chunk);
+  }
+
+  get backlog(): Backlog {
+    return this.#queue?.backlog ?? NO_BACKLOG;
+  }
+
+  /** Like {@link close}, but first reads what Redis has sent so far. */
+  finish(): void {
+    this.#port.postMessage('finish' satisfies ToWorker);
   }
 
   /** Safe to repeat. @param stop the result of `ended`, unless an earlier call gave one */
@@ -84,13 +99,11 @@ export class MonitorSocket {
   }
 
   #receive(chunk: Buffer): void {
-    if (this.#onChunk === undefined) {
+    if (this.#queue) this.#queue.push(chunk);
+    else {
       this.#received.push(chunk);
       this.#wake();
-      return;
     }
-    Atomics.sub(this.#backlog, 0, chunk.length);
-    this.#onChunk(chunk);
   }
 
   #takeReply(): string | Error | undefined {
@@ -105,7 +118,7 @@ export class MonitorSocket {
       return undefined;
     }
     this.#received = [bytes.subarray(length)];
-    Atomics.sub(this.#backlog, 0, length);
+    Atomics.sub(this.#postedBytes, 0, length);
     if (line.startsWith('-')) return new Error(line.slice(1));
     return bulkBytes === undefined ? line.slice(1) : bytes.toString('latin1', lineEnd + 2, length - 2);
   }
@@ -123,7 +136,7 @@ function stopOf(end: DrainEnd, budgetBytesPerS: number): Stopped | undefined {
     case 'budget':
       return tooMuchTraffic('the stream exceeded', budgetBytesPerS);
     case 'backlog':
-      return overBudget(`this process is ${sizeText(MAX_BACKLOG_BYTES)} behind the stream. Give it more CPU`);
+      return OVERLOADED;
     case 'refused':
       return connectionFailed('Redis refused a command that keeps the stream open');
     case 'socket':

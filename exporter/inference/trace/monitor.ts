@@ -2,6 +2,7 @@ import type { Timer } from '../../../contract/clock.js';
 import { renewLogin } from '../../redis/login.js';
 import type { SentinelMaster } from '../../redis/sentinel.js';
 import { nextMultiple } from '../../sources/schedule.js';
+import type { Backlog } from './chunk-queue.js';
 import { type ConnectOptions, connectForTrace, type TraceConnection } from './connect.js';
 import { readyWorker } from './drain-worker.js';
 import { type GuardOptions, Guards } from './guards.js';
@@ -38,8 +39,13 @@ export interface Monitor {
   readonly counts: { readonly bytes: number; readonly lines: number };
   /** See {@link Guards.afterEnd}. */
   findLargeValue(): Promise<Stopped | undefined>;
-  /** Safe to repeat. Commands that were read before may be delivered until it resolves. */
-  close(): Promise<void>;
+  /** Default none. */
+  readonly backlog?: Backlog;
+  /**
+   * Safe to repeat. Commands that were read before may be delivered until it resolves.
+   * @param how `finishes`: so are all that Redis has sent by now
+   */
+  close(how?: { readonly finishes: boolean }): Promise<void>;
 }
 
 /** How a server that has passed the checks is traced. */
@@ -168,7 +174,7 @@ class OpenMonitor implements Monitor {
     this.#reader = new CommandReader({ ...options, isAtStart: true, intercept: seams });
     // Deferred, so that the caller has its Monitor before the first callback.
     const streaming = new Promise((resolve) => setImmediate(resolve)).then(() =>
-      socket.stream((chunk) => this.#read(chunk)),
+      socket.stream((chunk) => this.#read(chunk), options.clock),
     );
     const { redis } = options.node;
     const stopRenewing = renewLogin(redis.settings, async (login) => {
@@ -193,8 +199,13 @@ class OpenMonitor implements Monitor {
     if (sentinels !== undefined) this.#repeat(CHECK_EVERY_MS.other, () => this.#checkMaster(sentinels));
   }
 
-  async close(): Promise<void> {
-    this.#socket.close();
+  get backlog(): Backlog {
+    return this.#socket.backlog;
+  }
+
+  async close({ finishes = false } = {}): Promise<void> {
+    if (finishes) this.#socket.finish();
+    else this.#socket.close();
     await this.ended;
   }
 

@@ -1,10 +1,11 @@
 import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
-import type { TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
+import type { GivenUp, TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
 import type { StreamMode } from '../../model/traced-events.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import { AwaitedHolds } from './awaited-holds.js';
 import type { WindowNeed } from './budget.js';
+import { type Backlog, NO_BACKLOG } from './chunk-queue.js';
 import type {
   TraceEvent,
   TracePort,
@@ -17,6 +18,7 @@ import { LastWindow } from './last-window.js';
 import { LeaseProbe } from './lease-probe.js';
 import { TraceLimits, type TraceLimitsOptions } from './limits.js';
 import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
+import { NarrowWindow } from './narrow-window.js';
 import { emitTraced } from './observations.js';
 import { createTracer } from './rules/tracer.js';
 import {
@@ -27,7 +29,7 @@ import {
   readHolders,
   SeededStream,
 } from './seeding.js';
-import { internalError, type Stopped } from './stopped.js';
+import { internalError, OVERLOADED, type Stopped } from './stopped.js';
 import { WithheldEnds } from './withheld-ends.js';
 
 export interface NodeTracingOptions
@@ -40,9 +42,13 @@ export interface NodeTracingOptions
     readonly open: typeof openMonitor;
     readonly check: typeof checkServer;
   };
-  readonly port: Omit<TracePort, 'countStream' | 'emit'>;
+  readonly port: Omit<TracePort, 'countStream' | 'emit' | 'streamEnded'>;
   readonly emit: TracePort['emit'];
   readonly countStream: TracePort['countStream'];
+  /** Called when a stream that stayed open has emitted its last event. It may be within a call of the store. */
+  readonly onStreamEnd: () => void;
+  /** Whether the exporter gives up this work now, for lack of CPU. Default never. */
+  readonly givesUp?: (work: GivenUp) => boolean;
   readonly onInternalError: (error: unknown) => void;
 }
 
@@ -65,6 +71,10 @@ interface Stream {
   readonly unseeded: string[];
   seededMs: number;
   countedBytes: number;
+  /** Set for a window that was opened while the exporter is short of CPU. */
+  readonly narrow: NarrowWindow | undefined;
+  /** Its socket is closed, and its last commands are still being applied. */
+  isFinishing?: boolean;
   /** Why a window was kept open at the last tick. */
   need?: WindowNeed | undefined;
   /** Since when a window delays the stream that stays open. */
@@ -88,16 +98,18 @@ const WAIT_FOR_TOKEN_MS = 3_600_000;
 const BUDGET_BYTES_PER_SEED = 1200;
 const SEED_EVERY_MS = 1000;
 /** A large value can end a stream for any of these reasons. */
-const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'connection'];
+const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'overloaded', 'connection'];
 /** A master gets this command for each key that a cluster moves to it. */
 const MOVE_IN = 'restore-asking';
+const NO_FILTER: readonly string[] = [];
 
 /**
  * Decides when MONITOR is open on one server. The state is the first that applies:
  *
  * - `off`: the server is not checked yet, a check or a window has failed, or `auto` finds it overloaded. It is checked
  *   again after a pause.
- * - `always`: one stream stays open. It pauses after an overload, and with `auto` while it costs too much.
+ * - `always`: one stream stays open. It pauses after an overload of Redis or of the exporter, and with `auto` while it
+ *   costs too much.
  * - `after-expiry`: a window is open while a holder is awaited, within the budgets.
  */
 export class NodeTracing {
@@ -130,7 +142,12 @@ export class NodeTracing {
   #isClosed = false;
 
   constructor(node: SampledNode, isOwnKey: (key: string) => boolean, options: NodeTracingOptions) {
-    const { mode, clock, port, selection, windowMs } = options;
+    const { mode, clock, port, windowMs } = options;
+    const selection: TraceSelection = {
+      ...options.selection,
+      resourceOf: (db, key) =>
+        this.#stream?.narrow?.leavesOut(key) ? undefined : options.selection.resourceOf(db, key),
+    };
     const onEvicted = () => port.countEvicted();
     const waitForTokenMs = mode === 'after-expiry' ? windowMs : WAIT_FOR_TOKEN_MS;
     this.node = node;
@@ -176,7 +193,7 @@ export class NodeTracing {
     const mode = stop || this.#checkedMs === undefined ? 'off' : 'after-expiry';
     const isAuto = this.#options.mode === 'auto';
     const { reason, message } =
-      stop ?? this.#lastWindow.stop ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
+      stop ?? this.#lastWindow.stop ?? this.#ownOverload() ?? (isAuto ? undefined : this.#alwaysPause) ?? {};
     if (reason && message) return { mode, reason, message };
     const isChosen = this.#limits.isMeasured && this.#hasWindows;
     return isChosen && mode !== 'off' ? { mode, reason: 'ok' } : { mode: 'off', reason: 'starting' };
@@ -184,6 +201,17 @@ export class NodeTracing {
 
   get isOpen(): boolean {
     return this.#stream !== undefined;
+  }
+
+  get backlog(): Backlog {
+    return this.#stream?.monitor.backlog ?? NO_BACKLOG;
+  }
+
+  /** Whether anything may be due before the next slow tick. */
+  get isWaiting(): boolean {
+    if (this.awaitsHolder) return true;
+    if (this.#stream) return this.#stream.mode !== 'always' || this.#limits.isCostly;
+    return !this.#limits.isMeasured || this.#attempt !== undefined;
   }
 
   get cost(): TraceCost | undefined {
@@ -222,7 +250,8 @@ export class NodeTracing {
   leaseEnds(key: KnownKey): void {
     const hold = holdOfKey(key, this.node.db);
     if (hold === undefined) return;
-    if (this.tracedSinceUs === undefined) {
+    this.#checkConnection();
+    if (this.tracedSinceUs === undefined || this.#stream?.isFinishing) {
       const claim = this.#whyNoStream() ? 'none' : this.#options.port.claimWindow(key.resource);
       if (claim === 'none') return;
       this.#awaited.expect(hold, claim);
@@ -233,6 +262,7 @@ export class NodeTracing {
   /** Also a stream that stays open may not know the hold, as when its key came from another master. */
   expired(expiry: ExpiredEvent): void {
     const { port } = this.#options;
+    this.#checkConnection();
     if (this.#awaited.expired(expiry)) return;
     const hold = holdOfEnd(expiry, this.node.db);
     const claim = hold ? port.claimWindow(expiry.resource) : 'none';
@@ -258,9 +288,10 @@ export class NodeTracing {
     const hold = holdOfStranded(seen, this.node.db);
     const claim = hold ? this.#options.port.claimWindow(hold.resource) : 'none';
     if (hold === undefined || claim === 'none') return;
+    // The stream may still be that of the old master, where a release succeeds.
+    this.#checkConnection();
     this.#awaited.stranded(hold, claim);
-    // Until the next tick the stream may still be that of the old master, where a release succeeds.
-    if (this.#connection === this.node.redis.connections()) this.#seedOrOpen(hold.key);
+    this.#seedOrOpen(hold.key);
   }
 
   /** Takes the end of any hold. A release that the old master got may be repeated on this one, and proves nothing. */
@@ -288,24 +319,12 @@ export class NodeTracing {
   tick(): void {
     this.#count();
     this.#awaited.tick(this.#whyNoStream());
-    const connection = this.node.redis.connections();
-    // The new connection may lead to another server, with other settings.
-    if (connection !== this.#connection && this.#connection > 0) {
-      this.#limits.restart();
-      this.#end('connection');
-      // Holders come back right after a failover, so the next attempt does not wait.
-      this.#pause = {
-        reason: 'connection',
-        message: 'The connection to Redis was lost.',
-        untilMs: -Infinity,
-      };
-    }
-    this.#connection = connection;
+    this.#checkConnection();
     void this.#limits.sampleIfDue(() => this.awaitsHolder).catch(this.#options.onInternalError);
     this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
     this.#endLastWindowIfDue();
     if (this.#stream) this.#endIfDue(this.#stream);
-    if (this.#stream) this.#seedMore(this.#stream);
+    if (this.#stream && !this.#stream.isFinishing) this.#seedMore(this.#stream);
     this.#startIfDue();
   }
 
@@ -317,6 +336,22 @@ export class NodeTracing {
     this.#awaited.end();
     await this.#attempt;
     await Promise.all(this.#closing);
+  }
+
+  /** A new connection may lead to another server, with other settings. */
+  #checkConnection(): void {
+    const [before, now] = [this.#connection, this.node.redis.connections()];
+    this.#connection = now;
+    if (now === before || before === 0) return;
+    this.#limits.restart();
+    this.#end('connection');
+    // Holders come back right after a failover, so the next attempt does not wait.
+    this.#pause = { reason: 'connection', message: 'The connection to Redis was lost.', untilMs: -Infinity };
+  }
+
+  /** Undefined unless the exporter's own lack of CPU is why no stream stays open. */
+  #ownOverload(): Stopped | undefined {
+    return this.#limits.wantsAlways && this.#options.givesUp?.('stream') ? OVERLOADED : undefined;
   }
 
   #route(event: TraceEvent, endsBy: UnfollowedReason | undefined): void {
@@ -352,8 +387,8 @@ export class NodeTracing {
   }
 
   #seedOrOpen(key: string): void {
-    if (this.#stream) this.#stream.seeded.seed([key]);
-    else this.#startIfDue();
+    if (this.#stream === undefined) this.#startIfDue();
+    else if (!this.#stream.isFinishing) this.#stream.seeded.seed([key]);
   }
 
   async #examineEnd(): Promise<void> {
@@ -368,16 +403,28 @@ export class NodeTracing {
   }
 
   #isAlwaysDue(): boolean {
-    if (this.#lastWindow.stop) return false;
+    if (this.#lastWindow.stop || this.#ownOverload()) return false;
     return (
       this.#limits.wantsAlways && this.#options.clock.monoMs() >= (this.#alwaysPause?.untilMs ?? -Infinity)
     );
   }
 
   #endIfDue(stream: Stream): void {
+    if (stream.isFinishing) return;
     if (this.#limits.overload) this.#end('over_budget');
     else if (stream.mode === 'after-expiry') this.#endWindowIfDue(stream);
-    else if (!this.#isAlwaysDue() && !this.#limits.mayLinger(this.#awaited.need)) this.#end('over_budget');
+    else if (this.#options.givesUp?.('stream')) this.#finish(stream, 'overloaded');
+    else if (!this.#isAlwaysDue() && !this.#limits.mayLinger(this.#awaited.need))
+      this.#finish(stream, 'over_budget');
+  }
+
+  /** Ends a stream without dropping a command that Redis has sent, because one may be a late holder's. */
+  #finish(stream: Stream, reason: UnfollowedReason): void {
+    stream.isFinishing = true;
+    void stream.monitor
+      .close({ finishes: true })
+      .then(() => this.#stream === stream && this.#end(reason))
+      .catch(this.#options.onInternalError);
   }
 
   /** A change of the mode is a gap, so the awaited holders get one more window's time before it. */
@@ -443,14 +490,16 @@ export class NodeTracing {
   }
 
   async #open(mode: StreamMode): Promise<void> {
-    const { server, clock, mustContain, selection, onInternalError } = this.#options;
-    const seeded = this.#seededStream(mode);
+    const { server, clock, mustContain, selection, givesUp, onInternalError } = this.#options;
+    const narrow = mode === 'after-expiry' && givesUp?.('stream') ? new NarrowWindow() : undefined;
+    const seeded = this.#seededStream(mode, narrow);
+    // A window is for a busy server, and has no time for other keys.
+    const isSearching = () => mode === 'always' && selection.uses !== undefined && !givesUp?.('search');
     const { id, isCluster } = await this.node.readServerInfo();
     const terms = this.#serverOptions(mode);
     const monitor = await server.open({
       ...terms,
-      // A window is for a busy server, and has no time for other keys.
-      mustContain: mode === 'always' && selection.uses ? undefined : mustContain,
+      mustContain: () => narrow?.parts ?? (isSearching() ? undefined : mustContain?.()) ?? NO_FILTER,
       onCommand: (command) => {
         if (command.name === MOVE_IN) this.found(command.args[0] ?? '');
         seeded.apply(command);
@@ -466,7 +515,16 @@ export class NodeTracing {
     const held = mode === 'always' || monitor.mayEvict ? this.#knownKeys() : [];
     const unseeded = mode === 'always' ? [...later, ...held] : held;
     const openedMs = clock.monoMs();
-    const stream = { mode, monitor, seeded, unseeded, openedMs, seededMs: -Infinity, countedBytes: 0 };
+    const stream = {
+      mode,
+      monitor,
+      seeded,
+      narrow,
+      unseeded,
+      openedMs,
+      seededMs: -Infinity,
+      countedBytes: 0,
+    };
     this.#stream = stream;
     this.#serverId = id ?? undefined;
     this.#isCluster = isCluster;
@@ -481,10 +539,13 @@ export class NodeTracing {
       .catch(onInternalError);
   }
 
-  #seededStream(mode: StreamMode): SeededStream {
+  #seededStream(mode: StreamMode, narrow: NarrowWindow | undefined): SeededStream {
     return new SeededStream({
       tracer: this.#tracer,
-      read: (keys) => readHolders(this.node, keys, this.#options),
+      read: (keys) => {
+        narrow?.add(keys);
+        return readHolders(this.node, keys, this.#options);
+      },
       onRead: (key, holders) => this.#awaited.read(key, holders),
       onReached: (key, holders) => {
         this.#doubted.reached(key, holders);
@@ -531,8 +592,9 @@ export class NodeTracing {
     const wasLasting = this.#stream?.mode === 'always';
     this.#end(reason);
     if (reason === 'low_memory') this.#lastWindow.stop = undefined;
-    if (reason !== 'over_budget') this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
-    if (reason !== 'over_budget' && !(reason === 'low_memory' && wasLasting)) return;
+    const isTooMuch = reason === 'over_budget' || reason === 'overloaded';
+    if (!isTooMuch) this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
+    if (!isTooMuch && !(reason === 'low_memory' && wasLasting)) return;
     // After-expiry backs off less, because its next attempt is only a check.
     const longestMs = mode === 'always' ? BACKOFF_MS.longest : BACKOFF_MS.longest / 10;
     const pause = {
@@ -559,6 +621,7 @@ export class NodeTracing {
     this.#stream = undefined;
     this.#awaited.interrupt(reason);
     if (stream === undefined) return;
+    if (stream.mode === 'always') this.#options.onStreamEnd();
     if (isCalm || clock.monoMs() - stream.openedMs >= BACKOFF_MS.longest) this.#overloads[stream.mode] = 0;
     const closing: Promise<void> = stream.monitor.close().then(() => void this.#closing.delete(closing));
     this.#closing.add(closing);

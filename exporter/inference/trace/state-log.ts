@@ -18,7 +18,8 @@ export function logTracing(
   const lost = `Until then, a holder that outlives its lock does not page, unless its library names its process (${WITH_RUN_ID.join(', ')})${unless}.`;
   let workingMode: NodeState['mode'] | undefined;
   return ({ mode, reason, message }) => {
-    if (reason === 'starting') return;
+    // The overload has its own lines.
+    if (reason === 'starting' || (reason === 'overloaded' && mode !== 'off')) return;
     if (reason === 'ok') {
       if (mode !== workingMode) log.info(MESSAGES.tracing, { mode });
       workingMode = mode;

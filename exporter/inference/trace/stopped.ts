@@ -28,6 +28,12 @@ export function overBudget(cause: string): Stopped {
   return { reason: 'over_budget', message: `The trace would burden Redis: ${cause}.` };
 }
 
+export const OVERLOADED: Stopped = {
+  reason: 'overloaded',
+  message:
+    'The exporter is too short of CPU to read the stream; Redis is not the cause. Give the exporter more CPU.',
+};
+
 export function tooMuchTraffic(traffic: string, budgetBytesPerS: number): Stopped {
   const budget = `the budget of ${sizeText(budgetBytesPerS)} a second`;
   return overBudget(`${traffic} ${budget}. Trace at a quieter time, or raise --trace-budget`);

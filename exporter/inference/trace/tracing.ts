@@ -16,7 +16,8 @@ import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { mayBeKept } from '../../sources/keys/expired-or-released.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
-import { msToMultiple } from '../../sources/schedule.js';
+import { FAST_TICK_MS, msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
+import { type Backlog, NO_BACKLOG } from './chunk-queue.js';
 import type { StartDrain } from './drain-worker.js';
 import { EndingLeases } from './ending-leases.js';
 import { type KeyUses, type TracePort, type Tracing, WINDOW_REACHES, type WindowReach } from './events.js';
@@ -28,7 +29,8 @@ import { readTotals } from './server-load.js';
 import { logTracing } from './state-log.js';
 import { TokenChecks } from './token-checks.js';
 
-export interface StoreTracingOptions extends Omit<NodeTracingOptions, 'countStream' | 'emit'> {
+export interface StoreTracingOptions
+  extends Omit<NodeTracingOptions, 'countStream' | 'emit' | 'onStreamEnd'> {
   readonly port: TracePort;
   readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   /** Whether the watch reads the changes of this key. */
@@ -36,7 +38,6 @@ export interface StoreTracingOptions extends Omit<NodeTracingOptions, 'countStre
   readonly onChange: (state: NodeState) => void;
 }
 
-const TICK_MS = 100;
 const STARTING: TraceState = { mode: 'off', reason: 'starting' };
 
 /** Traces one store: passes each ending lease to the master of its key, and reports the lowest state of all masters. */
@@ -50,6 +51,8 @@ export class StoreTracing implements Tracing {
   /** Expiries from before the start, until their masters are known. */
   readonly #unplaced: ExpiredEvent[] = [];
   #isAnswering = false;
+  #hasStreamEnded = false;
+  #tickMs = SLOW_TICK_MS;
   #state = STARTING;
   #refreshMs = -Infinity;
   #countedMs = 0;
@@ -65,7 +68,7 @@ export class StoreTracing implements Tracing {
     };
     const emit = (event: TracedEvent) =>
       this.#isAnswering ? void this.#confirmed.push(event) : port.emit(event);
-    this.#options = { ...options, countStream, emit };
+    this.#options = { ...options, countStream, emit, onStreamEnd: () => this.#streamEnded() };
     this.#leases = new EndingLeases(options.view, clock, (key) => this.#leaseEnds(key));
     this.#tokens = new TokenChecks(clock, (lock, atUs) => emit(blindSpotOf(lock, atUs)));
   }
@@ -76,6 +79,12 @@ export class StoreTracing implements Tracing {
 
   cost(): TraceCost | undefined {
     return [...this.#nodes.values()].flatMap(({ cost }) => cost ?? []).sort((a, b) => b.share - a.share)[0];
+  }
+
+  backlog(): Backlog {
+    let worst = NO_BACKLOG;
+    for (const { backlog } of this.#nodes.values()) if (backlog.lagMs > worst.lagMs) worst = backlog;
+    return worst;
   }
 
   reach(): WindowReach {
@@ -107,6 +116,7 @@ export class StoreTracing implements Tracing {
     } finally {
       this.#isAnswering = false;
     }
+    if (event.kind !== 'acquire' && event.kind !== 'release' && event.kind !== 'renew') this.#hurry();
     const tracedSinceUs = node?.isOn(event.serverId) ? node.tracedSinceUs : undefined;
     const expiry = event.kind === 'expired' ? event : unseenExpiryOf(event);
     const mayBeUnplaced = event.kind !== 'dropped' && expiry?.isUnseen === true;
@@ -145,6 +155,7 @@ export class StoreTracing implements Tracing {
 
   awaitStranded(hold: Observation): void {
     if (!this.#options.port.needsNoWindow(hold.resource)) this.#nodes.of(hold.key)?.stranded(hold);
+    this.#hurry();
   }
 
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
@@ -176,16 +187,39 @@ export class StoreTracing implements Tracing {
     const { watches, port } = this.#options;
     if (mayBeKept(key) || (key.owner !== null && port.isExplained?.(key.owner))) return;
     if (watches(key.name) && !port.needsNoWindow(key.resource)) this.#nodes.of(key.name)?.leaseEnds(key);
+    this.#hurry();
+  }
+
+  /** The store is notified at the next tick, because this may be within one of its calls. */
+  #streamEnded(): void {
+    this.#hasStreamEnded = true;
+    this.#hurry();
+  }
+
+  /** Brings a slow tick forward. */
+  #hurry(): void {
+    if (this.#timer && this.#tickMs === SLOW_TICK_MS) this.#tickAfter(FAST_TICK_MS);
+  }
+
+  #tickAfter(tickMs: number): void {
+    const { clock } = this.#options;
+    this.#timer?.cancel();
+    this.#tickMs = tickMs;
+    this.#timer = clock.setTimer(() => this.#tick(), msToMultiple(clock.monoMs(), tickMs));
   }
 
   #tick(): void {
-    const { clock, onInternalError } = this.#options;
-    this.#timer = clock.setTimer(() => this.#tick(), msToMultiple(clock.monoMs(), TICK_MS));
+    const { clock, port, onInternalError } = this.#options;
+    this.#tickAfter(SLOW_TICK_MS);
     try {
       if (clock.monoMs() >= this.#refreshMs) void this.#refresh().catch(onInternalError);
       this.#leases.tick();
       for (const node of this.#nodes.values()) node.tick();
       this.#publish();
+      if (this.#hasStreamEnded) port.streamEnded?.();
+      this.#hasStreamEnded = false;
+      const nodes = [...this.#nodes.values()];
+      if (nodes.length === 0 || nodes.some(({ isWaiting }) => isWaiting)) this.#hurry();
     } catch (error) {
       onInternalError(error);
     }
@@ -227,7 +261,15 @@ function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
   return event.failover || event.cause === 'eviction' ? asExpiry(event) : undefined;
 }
 
-type SharedOption = 'deployment' | 'view' | 'recognizer' | 'watches' | 'port' | 'clock' | 'onInternalError';
+type SharedOption =
+  | 'givesUp'
+  | 'deployment'
+  | 'view'
+  | 'recognizer'
+  | 'watches'
+  | 'port'
+  | 'clock'
+  | 'onInternalError';
 
 export interface TracingContext extends Pick<StoreTracingOptions, SharedOption> {
   readonly lockKeys: LockKeys;
@@ -250,6 +292,7 @@ export function makeTracing(
     return {
       state: () => state,
       cost: () => undefined,
+      backlog: () => NO_BACKLOG,
       reach: () => 'whole',
       observed: () => NOT_TRACED,
       awaitHolder: () => {},

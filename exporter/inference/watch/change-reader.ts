@@ -17,8 +17,11 @@ import {
   type KnownKey,
   type ReadingTime,
 } from '../../sources/keys/known-key.js';
-import { msToMultiple } from '../../sources/schedule.js';
+import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
+import { addChange, type Change, joinChanges } from './change.js';
 import { judgeFlush } from './flush.js';
+import { PostponedChanges, type Rest, type Sparing } from './postponed.js';
+import { ServerClock } from './server-clock.js';
 import { ShortHolds } from './short-holds.js';
 
 interface ChangeReaderOptions {
@@ -38,6 +41,8 @@ interface ChangeReaderOptions {
   readonly checkEvictions?: () => Promise<void> | undefined;
   /** Reads the replication offset. Returns undefined for a server without replicas. */
   readonly readOffset?: () => Promise<number | undefined> | undefined;
+  /** Default: every change is read at once. */
+  readonly sparing?: Sparing | undefined;
   /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
   readonly disturbances?: Disturbances | undefined;
   readonly clock: Clock;
@@ -66,7 +71,11 @@ const BATCH_MS = 8;
 /** Queries in flight at a time, so that a distant server is read fast enough. */
 const QUERIES = 4;
 /** Time between pings. It bounds how well the time of a change is known, which matters most around an expiry. */
-const PING_MS = { coarse: 300, calm: 100, nearExpiry: 20 };
+const PING_MS = { idle: SLOW_TICK_MS, coarse: 300, calm: 100, nearExpiry: 20 };
+/** The reader is idle after this time without a message. */
+const IDLE_AFTER_MS = 10_000;
+/** For this time after a failover nothing is postponed, because grants are compared with those of the old master. */
+const AFTER_FAILOVER_MS = 60_000;
 /** The reader lags while its newest ping or its oldest unread change is older than this. */
 const LAG_MS = 1000;
 /** It also lags for this time after a late change, so that a scrape sees it. */
@@ -80,19 +89,6 @@ const HORIZON_MS = 120_000;
 /** It is first read this long before, because the sweep's reading may be older than a message that has passed. */
 const AHEAD_MS = 2000;
 
-/** The messages about one key since its last reading. Times are monotonic. */
-interface Change {
-  /** Up to this time the key had not changed. */
-  readonly afterMs: number;
-  /** See {@link ChangeTime.unaskedMs}. */
-  readonly unaskedMs: number;
-  readonly firstMs: number;
-  /** Undefined: the key is read because it is due. */
-  lastMs: number | undefined;
-  writes: number;
-  hasEnd: boolean;
-}
-
 /** A change whose reading showed an end that no message has confirmed yet. */
 type UnconfirmedEnd = Change & { readonly readMs: number };
 
@@ -102,7 +98,7 @@ type Batch = readonly (readonly [string, Change])[];
 
 /**
  * Reads locks right after they change, and at their expiry, which Redis may not report for minutes. One reader serves
- * one uninterrupted stream of messages.
+ * one uninterrupted stream of messages. {@link PostponedChanges} spares it the holds that another source shows.
  *
  * A message carries no time, and may have waited for long. So the reader sends pings through the same connection: a
  * change whose message comes after the reply to a ping happened after that ping was sent.
@@ -116,7 +112,10 @@ export class ChangeReader {
   readonly #serverClock = new ServerClock();
   /** Oldest first. */
   readonly #unread = new Map<string, Change>();
+  readonly #postponed: PostponedChanges | undefined;
   readonly #inFlight = new Set<Batch>();
+  /** The keys of those batches. */
+  readonly #asked = new Set<string>();
   readonly #unconfirmed = new Map<string, UnconfirmedEnd>();
   /** Flushes that are not judged yet. No reading is applied meanwhile, because it would take a flush for a release. */
   #flushes = 0;
@@ -129,18 +128,25 @@ export class ChangeReader {
   /** The part of `#silentMs` for which pings were left out. */
   #unaskedMs = 0;
   #lateMs = Number.NEGATIVE_INFINITY;
+  #messageMs = Number.NEGATIVE_INFINITY;
+  #hasReplicas = false;
   #hasHeard = false;
   #hasMissed = false;
   #isReading = false;
   #isClosed = false;
   #batchTimer: Timer | undefined;
   #pingTimer: Timer | undefined;
+  /** Times at which that timer was set, and is due. */
+  #slept = { fromMs: 0, untilMs: 0 };
 
   constructor(options: ChangeReaderOptions) {
     this.#options = options;
     this.part.beginRound();
     this.#sinceMs = this.#heardMs = options.clock.monoMs();
     this.#expiries = new ExpiryQueue(this.#sinceMs);
+    const { sparing, view } = options;
+    const [part, serverClock, hasReplicas] = [this.part, this.#serverClock, () => this.#hasReplicas];
+    this.#postponed = sparing && new PostponedChanges({ sparing, view, part, serverClock, hasReplicas });
     this.#pingLater();
   }
 
@@ -150,13 +156,22 @@ export class ChangeReader {
   }
 
   get unread(): number {
-    return this.#unread.size;
+    return this.#unread.size + (this.#postponed?.size ?? 0);
+  }
+
+  /** Age of the newest ping, or of the oldest change that is due for its reading. */
+  get lagMs(): number {
+    const [oldest] = this.#unread.values();
+    const sinceMs = oldest?.postponed?.untilMs ?? oldest?.afterMs ?? this.#heardMs;
+    return this.#options.clock.monoMs() - Math.min(sinceMs, this.#heardMs);
   }
 
   get isLagging(): boolean {
-    const nowMs = this.#options.clock.monoMs();
-    const [oldest] = this.#unread.values();
-    return nowMs - (oldest?.afterMs ?? this.#heardMs) > LAG_MS || nowMs - this.#lateMs < LAG_SHOWN_MS;
+    return this.lagMs > LAG_MS || this.#options.clock.monoMs() - this.#lateMs < LAG_SHOWN_MS;
+  }
+
+  get hasPostponed(): boolean {
+    return (this.#postponed?.size ?? 0) > 0;
   }
 
   /** A lock has ended, and no notification has ever come. */
@@ -168,21 +183,34 @@ export class ChangeReader {
     return this.#unread.has(name);
   }
 
-  /** Handles a message about a lock. */
-  changed(name: string, message: Message): void {
-    if (this.#unconfirmed.size > 0) this.#settleUnconfirmed(name);
-    const change = this.#enqueue(name);
-    change.lastMs = this.#options.clock.monoMs();
-    if (message !== 'ttl') change.writes += 1;
-    change.hasEnd ||= message === 'end';
+  /** Handles a message about a lock. @param resource without it, the key is read at once */
+  changed(name: string, message: Message, resource?: string): void {
+    const nowMs = this.#options.clock.monoMs();
+    const change = this.#changeAt(nowMs);
+    change.lastMs = this.#messageMs = nowMs;
+    change.writes = Number(message !== 'ttl');
+    change.hasEnd = message === 'end';
     this.#hasHeard = true;
+    if (resource === undefined || !this.#postpone(name, resource, change)) {
+      this.#takeOver(this.#postponed?.take(name, nowMs));
+      if (this.#unconfirmed.size > 0) this.#settleUnconfirmed(name);
+      this.#enqueue(name, change);
+    }
+    this.#wakeIfNeeded();
+  }
+
+  /** Ends every wait, because the source that has shown the holds has stopped. */
+  readPostponed(): void {
+    for (const rest of this.#postponed?.takeDue(this.#options.clock.monoMs(), Infinity) ?? [])
+      this.#takeOver(rest);
   }
 
   /** Redis has named an evicted key. */
   evicted(name: string): void {
     const { view, clock } = this.#options;
-    const key = view.get(name);
     const nowMs = clock.monoMs();
+    this.#takeOver(this.#postponed?.take(name, nowMs));
+    const key = view.get(name);
     const isPending = this.#pending().get(name)?.lastMs !== undefined;
     if (key && !isPending && this.#isCurrent(key) && isRunning(key, nowMs))
       view.drop(name, { cause: 'eviction' }, nowMs);
@@ -192,6 +220,7 @@ export class ChangeReader {
 
   /** Some database was flushed. Finds out whether that has dropped these locks. */
   flushed(): void {
+    this.readPostponed();
     this.#flushes += 1;
     if (this.#flushes === 1) void this.#judgeFlushes().catch(this.#options.onInternalError);
   }
@@ -206,12 +235,14 @@ export class ChangeReader {
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
     if (expiresMs === null || expiresMs - this.#heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
     this.#expiries.set(key.name, expiresMs - AHEAD_MS);
+    this.#wakeIfNeeded();
   }
 
   /** Stops following a resource, whose messages are no longer passed on. */
   pause(resource: string): void {
     const { view } = this.#options;
     this.#resumedMs.set(resource, Number.POSITIVE_INFINITY);
+    this.#postponed?.forget(resource);
     for (const changes of [this.#unread, this.#unconfirmed])
       for (const name of changes.keys()) if (view.resourceOf(name) === resource) changes.delete(name);
     view.forgetFollowed(resource);
@@ -237,13 +268,11 @@ export class ChangeReader {
 
   /** The followed holds, as the next reader would get them if this one ended now. */
   *openHolds(data: Interruption['data'], { isLost = false } = {}): Iterable<InterruptedHold> {
-    const heardMs = this.#heardMs;
-    const isSudden = isLost && this.#options.clock.monoMs() - heardMs <= LAG_MS;
-    const [interruption, untilMs] = [{ data, heardMs, isSudden }, heardMs + INTERRUPTED_MS];
+    const facts = this.#interruptedNow(data, { isLost });
     const pending = this.#pending();
     for (const key of this.#ownKeys()) {
       const wasOpen = pending.get(key.name)?.lastMs === undefined;
-      if (this.#isCurrent(key)) yield { key, interruption, wasOpen, continuity: 'unknown', untilMs };
+      if (this.#isCurrent(key)) yield { key, wasOpen, ...facts };
     }
   }
 
@@ -259,9 +288,21 @@ export class ChangeReader {
     }
   }
 
-  /** Leaves the followed holds to the next reader. Call it before {@link close}. */
-  interrupt(data: Interruption['data'], how: { readonly isLost: boolean }): void {
-    for (const hold of this.openHolds(data, how)) this.#options.view.interrupt(hold);
+  /**
+   * Leaves the followed holds to the next reader. Call it before {@link close}.
+   * @returns a function that does the same for the postponed holds. Call it when the trace has had time to show them
+   */
+  interrupt(data: Interruption['data'], how: { readonly isLost: boolean }): () => void {
+    const { view, clock } = this.#options;
+    const facts = this.#interruptedNow(data, how);
+    for (const hold of this.openHolds(data, how)) view.interrupt(hold);
+    return () => {
+      for (const { key, change } of this.#postponed?.takeDue(clock.monoMs(), Infinity) ?? []) {
+        if (key === undefined) continue;
+        view.interrupt({ key, wasOpen: change === undefined, ...facts });
+        view.unfollow(key);
+      }
+    };
   }
 
   /** Drops pending changes, and hides the locks that no sweep has found. */
@@ -273,22 +314,79 @@ export class ChangeReader {
     this.#unread.clear();
   }
 
+  #interruptedNow(
+    data: Interruption['data'],
+    { isLost }: { readonly isLost: boolean },
+  ): Omit<InterruptedHold, 'key' | 'wasOpen'> {
+    const heardMs = this.#heardMs;
+    const isSudden = isLost && this.#options.clock.monoMs() - heardMs <= LAG_MS;
+    return {
+      interruption: { data, heardMs, isSudden },
+      continuity: 'unknown',
+      untilMs: heardMs + INTERRUPTED_MS,
+    };
+  }
+
+  /** The time until the next ping is due. The pings of all stores fall on its multiples, so that one serves a server. */
+  #pingPace(): keyof typeof PING_MS {
+    const { clock, needsCloseTiming } = this.#options;
+    if (this.#expiresWithin(PING_MS.calm * 2)) return 'nearExpiry';
+    if (this.#expiresWithin(LAG_MS) || needsCloseTiming?.() !== false) return 'calm';
+    return clock.monoMs() - this.#messageMs < IDLE_AFTER_MS ? 'coarse' : 'idle';
+  }
+
   #pingLater(): void {
-    const { clock, disturbances = {}, needsCloseTiming, onInternalError } = this.#options;
-    const waitMs = msToMultiple(
-      clock.monoMs(),
-      this.#expiresWithin(PING_MS.calm * 2) ? PING_MS.nearExpiry : PING_MS.calm,
-    );
-    this.#pingTimer = clock.setTimer(() => {
-      this.#silentMs += waitMs;
-      if (this.#silentMs >= STALL_MS) disturbances.stall = clock.monoMs();
-      // The pings of all stores fall on the same multiples, so that those of one server are sent as one.
-      const isDue = Math.floor(clock.monoMs() / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
-      if (isDue || this.#expiresWithin(LAG_MS) || needsCloseTiming?.() !== false)
-        void this.#ping().catch(onInternalError);
-      else this.#unaskedMs += waitMs;
-      this.#pingLater();
-    }, waitMs);
+    const { clock } = this.#options;
+    const [fromMs, pace] = [clock.monoMs(), this.#pingPace()];
+    const waitMs = msToMultiple(fromMs, PING_MS[pace === 'coarse' ? 'calm' : pace]);
+    this.#slept = { fromMs, untilMs: fromMs + waitMs };
+    this.#pingTimer = clock.setTimer(() => this.#tick(waitMs), waitMs);
+  }
+
+  /** Ends the sleep of an idle reader. */
+  #wakeIfNeeded(): void {
+    const nowMs = this.#options.clock.monoMs();
+    if (this.#isClosed || this.#slept.untilMs - nowMs <= PING_MS.calm || this.#pingPace() === 'idle') return;
+    this.#pingTimer?.cancel();
+    this.#silentMs += nowMs - this.#slept.fromMs;
+    this.#unaskedMs += nowMs - this.#slept.fromMs;
+    this.#pingLater();
+  }
+
+  #tick(waitedMs: number): void {
+    const { clock, disturbances = {}, onInternalError } = this.#options;
+    const nowMs = clock.monoMs();
+    const pace = this.#pingPace();
+    this.#pingLater();
+    this.#silentMs += waitedMs;
+    if (this.#silentMs >= STALL_MS + (pace === 'idle' ? PING_MS.idle : 0)) disturbances.stall = nowMs;
+    const isDue = Math.floor(nowMs / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
+    if (isDue || pace !== 'coarse') void this.#ping().catch(onInternalError);
+    else this.#unaskedMs += waitedMs;
+    if (!this.hasPostponed) return;
+    void this.#readOffset().catch(onInternalError);
+    for (const rest of this.#postponed?.takeDue(nowMs) ?? []) this.#takeOver(rest);
+  }
+
+  async #readOffset(): Promise<void> {
+    const { clock, readOffset } = this.#options;
+    const sentMs = clock.monoMs();
+    const offset = await readOffset?.();
+    if (offset !== undefined) this.#postponed?.offsetRead(offset, sentMs, clock.monoMs());
+  }
+
+  /** Returns whether the reading of this message waits. A key that is followed, or about to be, is read at once. */
+  #postpone(name: string, resource: string, message: Change): boolean {
+    const { view, disturbances } = this.#options;
+    if (this.#postponed === undefined || this.part.isEvicting || this.#flushes > 0) return false;
+    if (message.firstMs < (disturbances?.failover ?? -Infinity) + AFTER_FAILOVER_MS) return false;
+    if (view.get(name) || this.#unread.has(name) || this.#asked.has(name)) return false;
+    return this.#postponed.add(name, resource, message);
+  }
+
+  /** A hold that was handed over is read too, because the trace only infers that a grant has succeeded. */
+  #takeOver(rest: Rest | undefined): void {
+    if (rest) this.#enqueue(rest.name, rest.change);
   }
 
   #expiresWithin(ms: number): boolean {
@@ -297,7 +395,7 @@ export class ChangeReader {
 
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */
   async #ping(): Promise<void> {
-    const { clock, ping, view, onBroken } = this.#options;
+    const { clock, ping, view, sparing, onBroken } = this.#options;
     const sentMs = clock.monoMs();
     const isAlive = await ping();
     if (this.#isClosed) return;
@@ -308,29 +406,26 @@ export class ChangeReader {
       if (view.get(name) === undefined) this.#unconfirmed.delete(name);
       else this.#enqueue(name);
     }
-    for (const { name, time } of this.shortHolds.take(sentMs)) view.missed(this.part, name, time);
+    for (const { name, time } of this.shortHolds.take(sentMs))
+      if (sparing?.countsShortHold(name, view.resourceOf(name)) ?? true) view.missed(this.part, name, time);
   }
 
-  #enqueue(name: string): Change {
+  /** A change without any message. */
+  #changeAt(firstMs: number): Change {
+    const { fromMs, untilMs } = this.#slept;
+    // An idle reader leaves out all pings until it wakes.
+    const sleptMs = untilMs - fromMs > PING_MS.calm ? Math.min(firstMs, untilMs) - fromMs : 0;
+    const [afterMs, unaskedMs] = [this.#heardMs, this.#unaskedMs + sleptMs];
+    return { afterMs, unaskedMs, firstMs, lastMs: undefined, writes: 0, hasEnd: false, postponed: undefined };
+  }
+
+  #enqueue(name: string, change = this.#changeAt(this.#options.clock.monoMs())): void {
     const { clock, onInternalError } = this.#options;
-    let change = this.#unread.get(name);
-    if (change === undefined) {
-      const firstMs = clock.monoMs();
-      change = {
-        afterMs: this.#heardMs,
-        unaskedMs: this.#unaskedMs,
-        firstMs,
-        lastMs: undefined,
-        writes: 0,
-        hasEnd: false,
-      };
-      this.#unread.set(name, change);
-    }
+    this.#unread.set(name, addChange(this.#unread.get(name), change));
     this.#batchTimer ??= clock.setTimer(() => {
       this.#batchTimer = undefined;
       void this.#readAll().catch(onInternalError);
     }, BATCH_MS);
-    return change;
   }
 
   /** Changes that come meanwhile wait for their own batch, unless its time has passed. */
@@ -357,6 +452,7 @@ export class ChangeReader {
     const { node, clock, onRead, onBroken, checkEvictions, readOffset } = this.#options;
     const sentMs = clock.monoMs();
     this.#inFlight.add(changes);
+    for (const [name] of changes) this.#asked.add(name);
     const query = node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
     const offset = readOffset?.();
     const answer = await query;
@@ -367,13 +463,30 @@ export class ChangeReader {
     if (this.#isClosed) return;
     if (reply === undefined) return onBroken();
     this.#inFlight.delete(changes);
+    for (const [name] of changes) this.#asked.delete(name);
+    this.#hasReplicas = offset !== undefined;
     onRead(reply.costUs);
     this.#serverClock.learn(reply.serverUs, sentMs, answeredMs);
     for (const [index, [name, change]] of changes.entries()) {
       const reading = reply.readings[index];
       if (this.#flushes > 0) this.#putBack(name, change);
-      else if (reading) this.#apply(name, change, reading, reply);
+      else if (reading) this.#apply(name, change, ...this.#asOfChange(change, reading, reply));
     }
+    this.#wakeIfNeeded();
+  }
+
+  /** Dates the reading of a postponed change back to its last message, since which the key has only aged. */
+  #asOfChange({ postponed, lastMs }: Change, reading: KeyReading, reply: Reply): [KeyReading, Reply] {
+    if (postponed === undefined || lastMs === undefined || reading.state !== 'there') return [reading, reply];
+    const ageMs = Math.max(
+      0,
+      Math.floor((reply.serverUs - this.#serverClock.latestUsAt(lastMs)) / US_PER_MS),
+    );
+    const offset = reply.offset === undefined ? undefined : (postponed.mostOffset ?? reply.offset);
+    return [
+      { ...reading, leftMs: reading.leftMs === null ? null : reading.leftMs + ageMs },
+      { ...reply, serverUs: reply.serverUs - ageMs * US_PER_MS, offset },
+    ];
   }
 
   #putBack(name: string, change: Change): void {
@@ -382,7 +495,7 @@ export class ChangeReader {
   }
 
   #apply(name: string, latest: Change, reading: KeyReading, reply: Reply): void {
-    const { view, clock, isNotified, wasAbandoned } = this.#options;
+    const { view, clock, sparing, isNotified, wasAbandoned } = this.#options;
     if (wasAbandoned?.(name)) return;
     if (this.#resumedMs.size > 0 && this.#resumedMs.get(view.resourceOf(name)) === Number.POSITIVE_INFINITY)
       return;
@@ -394,7 +507,8 @@ export class ChangeReader {
     // A lock that was forgotten while it was due has not been granted anew.
     if (known === undefined && change.lastMs === undefined) return;
     const isOutdated = known !== undefined && this.#isOutdated(known);
-    if (!isOutdated && isLate(this.#timeOf(latest, reply))) this.#lateMs = clock.monoMs();
+    if (!isOutdated && !latest.postponed && isLate(this.#timeOf(latest, reply)))
+      this.#lateMs = clock.monoMs();
     // The message of an outdated lock's end may have come before this reader did.
     if (known !== undefined && !isOutdated && !change.hasEnd && hasEnded(known, reading)) {
       if (unconfirmed === undefined) {
@@ -408,8 +522,13 @@ export class ChangeReader {
     }
     const time = this.#timeOf(change, reply, isOutdated ? known.lastSeen.serverUs : undefined);
     if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
+    const isTakenAgain = known && change.hasEnd && reading.state === 'there' && hasEnded(known, reading);
+    // A key that is never free would otherwise be read at each of its changes.
+    const isLeft = isTakenAgain && (sparing?.waitMs(known.resource) ?? 0) > 0;
+    if (isLeft) view.follow(this.part, name, { state: 'gone' }, time);
+    if (isLeft && this.#postpone(name, known.resource, { ...change, writes: 1 })) return;
     const key = view.follow(this.part, name, reading, time);
-    if (key) this.#readAtExpiry(key);
+    if (key) this.#readAtExpiry(key, change.postponed ? (change.lastMs ?? time.monoMs) : clock.monoMs());
   }
 
   /** A message that comes after a ping that followed the reading is about a later hold, so the unconfirmed one ended silently. */
@@ -484,41 +603,20 @@ export class ChangeReader {
       writes: change.writes,
       mayBeForeign: this.#options.isMixed?.() ?? false,
       offset,
+      leastOffset: change.postponed?.leastOffset,
       disturbances: this.#options.disturbances,
     };
-    if (isLate(time)) time.monoMs = nowMs;
+    if (isLate(time)) time.monoMs = change.postponed ? this.#serverClock.monoMsAt(serverUs) : nowMs;
     return time;
   }
 
-  #readAtExpiry(key: KnownKey): void {
+  /** @param readMs the time for which the key's TTL holds */
+  #readAtExpiry(key: KnownKey, readMs: number): void {
     const unsweptMs = key.part === this.part ? UNSWEPT_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
     const leftMs = hasCompanionExpiry(key) ? null : key.leftMs;
     const waitMs = Math.min(leftMs ?? Number.POSITIVE_INFINITY, unsweptMs);
-    if (Number.isFinite(waitMs)) this.#expiries.set(key.name, this.#options.clock.monoMs() + waitMs);
-  }
-}
-
-/** Converts this machine's monotonic time to Redis's clock, which is known only to within a round trip. */
-class ServerClock {
-  /** Bounds of how far Redis's clock is ahead. */
-  #leastUs = Number.NEGATIVE_INFINITY;
-  #mostUs = Number.POSITIVE_INFINITY;
-
-  /** Redis read its clock between these two times. Each reply narrows the bounds, unless it shows that a clock has moved. */
-  learn(serverUs: number, sentMs: number, answeredMs: number): void {
-    const [leastUs, mostUs] = [serverUs - answeredMs * US_PER_MS, serverUs - sentMs * US_PER_MS];
-    const hasMoved = leastUs > this.#mostUs || mostUs < this.#leastUs;
-    this.#leastUs = hasMoved ? leastUs : Math.max(this.#leastUs, leastUs);
-    this.#mostUs = hasMoved ? mostUs : Math.min(this.#mostUs, mostUs);
-  }
-
-  earliestUsAt(monoMs: number): number {
-    return Math.round(monoMs * US_PER_MS + this.#leastUs);
-  }
-
-  latestUsAt(monoMs: number): number {
-    return Math.round(monoMs * US_PER_MS + this.#mostUs);
+    if (Number.isFinite(waitMs)) this.#expiries.set(key.name, readMs + waitMs);
   }
 }
 
@@ -530,14 +628,4 @@ function hasEnded(known: KnownKey, reading: KeyReading): boolean {
 
 function bytesOf(name: string): Buffer {
   return Buffer.from(name, 'latin1');
-}
-
-/** Joins two changes of which no reading was applied. */
-function addChange(first: Change | undefined, second: Change): Change {
-  return first ? { ...joinChanges(first, second), hasEnd: first.hasEnd || second.hasEnd } : second;
-}
-
-function joinChanges(first: Change, second: Change): Change {
-  const lastMs = second.lastMs ?? first.lastMs;
-  return { ...first, lastMs, writes: first.writes + second.writes, hasEnd: second.hasEnd };
 }

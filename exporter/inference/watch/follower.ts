@@ -8,6 +8,7 @@ import type { KeyspaceView } from '../../sources/keys/keyspace.js';
 import { ChangeRate, WatchAccount } from './budget.js';
 import { ChangeReader, type Message } from './change-reader.js';
 import type { Evictions } from './evictions.js';
+import type { Sparing } from './postponed.js';
 
 /** Options of one store, for all its nodes. */
 export interface FollowerOptions {
@@ -26,6 +27,10 @@ export interface FollowerOptions {
   readonly clock: Clock;
   /** Whether a page may depend on the exact time of a grant. Default: always. */
   readonly needsCloseTiming?: () => boolean;
+  /** Default: every change is read at once. */
+  readonly sparing?: Sparing | undefined;
+  /** Default: no work is given up. */
+  readonly relief?: WatchRelief | undefined;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;
   /** Called when locks may have been lost unseen since this monotonic time. */
@@ -34,6 +39,14 @@ export interface FollowerOptions {
   readonly sweepSoon: () => void;
   /** Called for an internal error. */
   readonly onInternalError: (error: unknown) => void;
+}
+
+/** The work of the watch that is given up while the exporter is short of CPU. */
+export interface WatchRelief {
+  changed(resource: string): void;
+  /** Resources whose healthy holds are not counted, and those among them that are not followed at all. */
+  readonly uncounted: ReadonlySet<string>;
+  readonly unfollowed: ReadonlySet<string>;
 }
 
 /** Connects a follower to its stream and to its store's watch. */
@@ -77,6 +90,7 @@ export class Follower {
   readonly #hasKey: FollowerLink['hasKey'];
   #formerPrefixes: readonly string[] = [];
   #channels: ReadonlySet<string> = new Set();
+  #unfollowed: ReadonlySet<string> = new Set();
   readonly #rates: Readonly<Record<'locks' | 'keys', ChangeRate>>;
 
   constructor({ node, method, stream, disturbances, hasKey, stop }: FollowerLink, options: FollowerOptions) {
@@ -131,11 +145,20 @@ export class Follower {
 
   /** Whether the changes of this key are read here. */
   owns(name: string): boolean {
-    return (
-      this.#hasPrefix(name) &&
-      this.#hasKey(name) &&
-      !this.account.isAside(this.#options.view.resourceOf(name))
-    );
+    return this.#hasPrefix(name) && this.#hasKey(name) && this.follows(this.#options.view.resourceOf(name));
+  }
+
+  follows(resource: string): boolean {
+    return !this.account.isAside(resource) && !this.#unfollowed.has(resource);
+  }
+
+  /** Stops following the resources that are given up now, and follows those again that are not. */
+  applyRelief(): void {
+    const [before, now] = [this.#unfollowed, this.#options.relief?.unfollowed];
+    if (now === undefined || now === before) return;
+    this.#unfollowed = now;
+    for (const resource of now) if (!before.has(resource)) this.reader.pause(resource);
+    for (const resource of before) this.resume(resource);
   }
 
   /** Locks may have been dropped just now, and counted as released. */
@@ -154,6 +177,7 @@ export class Follower {
   }
 
   resume(resource: string): void {
+    if (!this.follows(resource)) return;
     this.reader.resume(resource);
     this.#options.sweepSoon();
   }
@@ -205,6 +229,7 @@ export class Follower {
     if (isGiven && (message !== 'ttl' || !reader.isUnread(name))) this.#rates.locks.add(1);
     if (!isGiven) account.found.add(resource);
     account.changed(resource);
-    if (!account.isAside(resource)) reader.changed(name, message);
+    this.#options.relief?.changed(resource);
+    if (this.follows(resource)) reader.changed(name, message, resource);
   }
 }

@@ -8,7 +8,7 @@ import type { WatchMethod } from '../../redis/subscription.js';
 import { type Disturbances, REJOIN_MS, STALL_MS } from '../../sources/keys/disturbances.js';
 import type { InterruptedHold, ServerNow } from '../../sources/keys/interruption.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
-import { msToMultiple } from '../../sources/schedule.js';
+import { FAST_TICK_MS, msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import type { UnreadGrant } from './change-reader.js';
 import type { ChangeStream } from './change-stream.js';
 import { Follower, type FollowerOptions } from './follower.js';
@@ -46,7 +46,8 @@ interface Following {
   readonly data: DataSet | undefined;
 }
 
-const TICK_MS = 100;
+/** The trace shows a command up to this long after the watch has heard of it. */
+const TRACE_DELAY_MS = 250;
 const RETRY_MS = 5000;
 const OVERLOAD_PAUSE_MS = 20_000;
 /** An old master that has been silent for longer is taken to be dead, because waiting for it delays the findings. */
@@ -69,6 +70,8 @@ export class NodeWatch {
   #lost: (Following & { readonly atMs: number }) | undefined;
   #whyNot: 'starting' | 'refused' | 'too_many_changes' = 'starting';
   #timer: Timer | undefined;
+  /** Set until the postponed holds of the last stream wait for the next one, which must not begin before. */
+  #handOver: (() => void) | undefined;
   #retryMs = 0;
   #connection = -1;
   #isClosed = false;
@@ -83,13 +86,23 @@ export class NodeWatch {
     if (this.#following === undefined) return this.#whyNot;
     const { reader, account } = this.#following.follower;
     if (reader.isDeaf) return 'refused';
+    if (this.#options.relief?.uncounted.size) return 'overloaded';
     if (reader.isLagging) return 'lagging';
     return account.isPartial ? 'partly' : 'ok';
   }
 
   /** Whether the changes of this resource are read. */
   follows(resource: string): boolean {
-    return this.#following !== undefined && !this.#following.follower.account.isAside(resource);
+    return this.#following?.follower.follows(resource) ?? false;
+  }
+
+  get lagMs(): number {
+    return this.#following?.follower.reader.lagMs ?? 0;
+  }
+
+  /** See `ChangeReader.readPostponed`. */
+  readPostponed(): void {
+    this.#following?.follower.reader.readPostponed();
   }
 
   get isOnReplica(): boolean {
@@ -121,16 +134,20 @@ export class NodeWatch {
     this.#isClosed = true;
     this.#timer?.cancel();
     this.#stop('starting');
+    this.#handOver?.();
   }
 
   #tickLater(): void {
     const { clock, onInternalError } = this.#options;
+    const reader = this.#following?.follower.reader;
+    const isWaiting = reader ? reader.shortHolds.isWaiting : this.#whyNot === 'starting';
     this.#timer = clock.setTimer(
       async () => {
+        this.#timer = undefined;
         await this.#tick().catch(onInternalError);
         if (!this.#isClosed) this.#tickLater();
       },
-      msToMultiple(clock.monoMs(), TICK_MS),
+      msToMultiple(clock.monoMs(), isWaiting ? FAST_TICK_MS : SLOW_TICK_MS),
     );
   }
 
@@ -142,9 +159,10 @@ export class NodeWatch {
     if (isOtherConnection) this.#stop('starting');
     if (this.#following) {
       const { stream, follower } = this.#following;
+      follower.applyRelief();
       void stream.tick(follower, nowMs).catch(onInternalError);
       if (follower.isOverLimit(nowMs)) this.#stop('too_many_changes');
-    } else {
+    } else if (this.#handOver === undefined) {
       const isWaitOver = this.#whyNot !== 'refused' && nowMs >= this.#retryMs;
       if (isWaitOver || (isOtherConnection && this.#whyNot !== 'too_many_changes')) await this.#start();
     }
@@ -243,11 +261,25 @@ export class NodeWatch {
     this.#whyNot = why;
     this.#retryMs = why === 'starting' ? 0 : clock.monoMs() + OVERLOAD_PAUSE_MS;
     // After an overload the next stream is too far off.
-    if (why === 'starting') follower.reader.interrupt(data, { isLost: !this.#isClosed });
+    const handOver = why === 'starting' && follower.reader.interrupt(data, { isLost: !this.#isClosed });
+    if (handOver && follower.reader.hasPostponed) this.#handOverSoon(handOver);
     onInterrupted(follower.reader.heardMs, follower.reader.unreadGrants());
     follower.reader.close();
     stream.leave(follower);
     view.forgetFollowed();
-    if (!this.#isClosed) onChange();
+    if (this.#isClosed) return;
+    onChange();
+    // During a tick there is no timer.
+    this.#timer?.cancel();
+    if (this.#timer) this.#tickLater();
+  }
+
+  #handOverSoon(handOver: () => void): void {
+    const timer = this.#options.clock.setTimer(() => this.#handOver?.(), TRACE_DELAY_MS);
+    this.#handOver = () => {
+      timer.cancel();
+      this.#handOver = undefined;
+      handOver();
+    };
   }
 }

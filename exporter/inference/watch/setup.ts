@@ -15,6 +15,8 @@ type SharedOption =
   | 'port'
   | 'clock'
   | 'needsCloseTiming'
+  | 'sparing'
+  | 'relief'
   | 'onInternalError';
 
 interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {
@@ -66,7 +68,7 @@ function logWatching({ log, port, clock }: WatchContext): WatchPort {
         log.info('changes of locks are read late, so some ends are unknown', {
           hint: 'give the exporter more CPU',
         });
-      } else if (reason !== 'starting')
+      } else if (reason !== 'starting' && reason !== 'overloaded')
         log.warn('locks are swept only', { reason, hint: WATCH_HINTS[reason] });
     },
   };

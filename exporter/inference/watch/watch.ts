@@ -5,6 +5,7 @@ import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import type { InterruptedHold } from '../../sources/keys/interruption.js';
+import { msToMultiple } from '../../sources/schedule.js';
 import { FormerMasters } from './former-masters.js';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.js';
 import { WatchedPrefixes } from './watched-prefixes.js';
@@ -70,6 +71,16 @@ export class LiveWatch {
   /** Since when every change of this key is read. Undefined if it is not, or if its prefix was added later. */
   watchedSinceMs(name: string): number | undefined {
     return this.#firstPrefixes.some((prefix) => name.startsWith(prefix)) ? this.#workingSinceMs : undefined;
+  }
+
+  /** Of the master whose changes are read latest. */
+  get lagMs(): number {
+    return Math.max(0, ...[...this.#nodes.values()].map(({ lagMs }) => lagMs));
+  }
+
+  /** Reads every change that waits for another source, because that has stopped. */
+  readPostponed(): void {
+    for (const node of this.#nodes.values()) node.readPostponed();
   }
 
   get isOnReplica(): boolean {
@@ -145,7 +156,7 @@ export class LiveWatch {
     const { clock, deployment, view } = this.#options;
     this.#timer = clock.setTimer(
       () => void this.#refresh().catch(this.#options.onInternalError),
-      MASTERS_REFRESH_MS,
+      msToMultiple(clock.monoMs(), MASTERS_REFRESH_MS),
     );
     if (this.#prefixes.review(clock.monoMs())) {
       this.#options.onUnwatched(this.#prefixes.unwatched);
@@ -192,7 +203,7 @@ export class LiveWatch {
   #publish(): void {
     const reason = this.#reason();
     if (this.#blindSinceMs !== undefined) this.#options.port.watchWasBlind(this.#blindSinceMs);
-    const isReading = WORKING.has(reason) || reason === 'lagging';
+    const isReading = WORKING.has(reason) || reason === 'lagging' || reason === 'overloaded';
     if (isReading) this.#blindSinceMs = undefined;
     this.#workingSinceMs = isReading ? (this.#workingSinceMs ?? this.#options.clock.monoMs()) : undefined;
     if (reason === this.#published) return;

@@ -266,7 +266,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU or slower answers), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
+    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU of Redis or slower answers), "overloaded" (the exporter is short of CPU), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',

@@ -110,7 +110,8 @@ export function wasReplicated({
   interruption: { data },
   inheritedOffset = Number.NaN,
 }: InterruptedHold): 'yes' | 'no' | 'unknown' {
-  if (hold?.state === 'granted' && (heldSince.offset ?? 0) > inheritedOffset) return 'no';
+  if (hold?.state === 'granted' && (heldSince.leastOffset ?? heldSince.offset ?? 0) > inheritedOffset)
+    return 'no';
   return (hold?.offset ?? data?.replication?.offset ?? Infinity) <= inheritedOffset ? 'yes' : 'unknown';
 }
 

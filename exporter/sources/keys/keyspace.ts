@@ -177,6 +177,14 @@ export class KeyspaceView {
     return key;
   }
 
+  /** Records the grant of a free lock that another source has shown, and follows its hold from there. */
+  followShown(part: KeyspacePart, name: string, grant: LockReading, time: ChangeTime): KnownKey {
+    const key = newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, grant);
+    this.#keys.set(name, key);
+    this.#follower.granted(key, time);
+    return key;
+  }
+
   /**
    * Records a lock that was set and deleted before the exporter could read its key. It counts as released, unless it
    * may have expired or been evicted.

@@ -97,6 +97,8 @@ export interface ReadingTime {
   readonly serverId?: string | undefined;
   /** The replication offset of a master that has replicas. It is read only after change notifications. */
   readonly offset?: number | undefined;
+  /** Set if `offset` was read long after the change: the least that it was then. */
+  readonly leastOffset?: number | undefined;
 }
 
 /** A hold whose renewals and end the exporter sees through Redis's change notifications. Times are monotonic. */

@@ -127,6 +127,7 @@ export function createAnswers(
       const troubles = findTroubles({ store, recent, policyOf, sampled });
       const resources = state.history.followed(monoMs);
       const kindOf = (name: string) => policyOf(name).kind;
+      const relief = state.inference?.relief;
       const verdict = judgeStore({
         status,
         resources,
@@ -139,6 +140,7 @@ export function createAnswers(
         kindOf,
         discovery: state.inference?.discovery.view(),
         hadInternalError: monoMs - state.internalErrorMs < RECENT_MS,
+        overload: relief && monoMs - relief.lastMs < RECENT_MS ? relief.givenUp : undefined,
         nowMs,
         resource,
       });

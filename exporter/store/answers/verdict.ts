@@ -5,7 +5,8 @@ import type { ShownFinding } from '../../findings/shown-finding.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy } from '../../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../../model/figures.js';
-import type { ReasonCode } from '../../model/reasons.js';
+import { REASONS, type ReasonCode } from '../../model/reasons.js';
+import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
 import { ANSWERS, type Answer, VERDICT_COUNTERS } from '../../model/verdict.js';
 import { type RecentCounts, sumOf } from '../records/count-history.js';
 import type { ResourceRecord } from '../records/record.js';
@@ -67,6 +68,8 @@ export interface VerdictInput {
   readonly discovery?: Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems'> | undefined;
   /** A bug has recently interrupted a source. Default false. */
   readonly hadInternalError?: boolean;
+  /** The work that is given up now for lack of CPU. Empty if all is back; undefined unless any was given up recently. */
+  readonly overload?: readonly GivenUp[] | undefined;
   readonly nowMs: number;
   /** If set, only this resource is judged. */
   readonly resource?: string | undefined;
@@ -111,7 +114,8 @@ export function judgeStore(all: VerdictInput): Verdict {
     }),
   );
   const interrupted: Reason[] = input.hadInternalError ? [{ store, ...INTERNAL_ERROR }] : [];
-  const reasons = [...found, ...blind, ...interrupted, ...counted, ...troubled]
+  const overloaded: Reason[] = input.overload ? [{ store, ...overloadText(input.overload) }] : [];
+  const reasons = [...found, ...overloaded, ...blind, ...interrupted, ...counted, ...troubled]
     .filter(
       ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
     )
@@ -282,6 +286,14 @@ type ReasonText = Pick<Reason, 'answer' | 'code' | 'statement' | 'advice'>;
 
 function unknown(code: ReasonCode, statement: string, advice: string): ReasonText {
   return { answer: 'unknown', code, statement, advice };
+}
+
+function overloadText(givenUp: readonly GivenUp[]): ReasonText {
+  const statement =
+    givenUp.length === 0
+      ? 'the exporter was short of CPU for a while, so it may have missed a loss'
+      : `the exporter is short of CPU, and has given up ${givenUp.map((work) => GIVEN_UP[work]).join('; ')}`;
+  return unknown('overloaded', statement, REASONS.overloaded.advice);
 }
 
 function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreStatus): Reason | undefined {

@@ -33,6 +33,8 @@ export class ClientEvents implements ReportPort {
       this.#count(event, wallMs);
     });
     this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
+    if (state.inference)
+      this.#forEach(events, (event) => state.inference?.reported(event, batch.sentAtMs - event.atMs));
     this.#forEach(events, (event, index) => {
       const findings = this.#detect(event, batch);
       if (findings.length > 0) found.set(index, findings);

@@ -90,9 +90,13 @@ export class Coverage implements Reports {
     return record !== undefined && (record.hasClient || (record.isMarked && !record.hearing.standsIn));
   }
 
-  /** Whether the calls, hold time and renewals of a hold count from Redis, and not where its lock client reports them. */
+  /**
+   * Whether the calls, hold time and renewals of a hold count from Redis, and not where its lock client reports them.
+   * None does while only the long holds of its resource are read, because those would distort the hold times.
+   */
   isMeasuredHere({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
-    return reports !== 'yes' || this.of(resource).hearing.standsIn;
+    const record = this.#records.get(resource);
+    return !record?.isUncounted && (reports !== 'yes' || record?.hearing.standsIn === true);
   }
 
   remove(resource: string): void {

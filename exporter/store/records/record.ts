@@ -44,6 +44,8 @@ export class ResourceRecord {
   hasClient = false;
   /** One of the resource's keys recently had a token of our lock client, which may report to another exporter. */
   isMarked = false;
+  /** Its healthy holds are not counted now, because the exporter is short of CPU. */
+  isUncounted = false;
   /** An application has posted a loss of this resource. */
   hasReportedLoss = false;
   /** The resource's most recently seen key. */

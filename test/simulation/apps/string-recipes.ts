@@ -3,13 +3,13 @@ import type { Words } from '../redis/protocol.js';
 import { modelScript } from '../redis/script.js';
 import { type Caller, evalScript, type Lock, type LockRequest, type Recipe } from './recipe.js';
 
-const RELEASE = modelScript(
+export const RELEASE = modelScript(
   `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
    return redis.call('del', KEYS[1])`,
   (call, [key = ''], [token]) => (call('get', key) === token ? call('del', key) : 0),
 );
 
-const RENEW = modelScript(
+export const RENEW = modelScript(
   `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
    return redis.call('pexpire', KEYS[1], ARGV[2])`,
   (call, [key = ''], [token, leaseMs = '']) =>

@@ -1,0 +1,117 @@
+import { expect, onTestFinished } from 'vitest';
+import { LockClient } from '../../../../client/index.js';
+import { connectionOf, emitterOf, ourClient } from '../../../simulation/apps/our-client.js';
+import { AppProcess } from '../../../simulation/apps/process.js';
+import { RELEASE, RENEW } from '../../../simulation/apps/string-recipes.js';
+import { Chance } from '../../../simulation/chance.js';
+import { SECOND, VirtualClock } from '../../../simulation/clock.js';
+import { SimulatedExporter } from '../../../simulation/exporter.js';
+import { Network } from '../../../simulation/redis/network.js';
+import { ModelRedis } from '../../../simulation/redis/server.js';
+import type { EmitterState } from '../../../simulation/scenario.js';
+import { sumOf } from '../../../support/exporter-process.js';
+
+export const LEASE_MS = 5000;
+
+/** The real exporter in virtual time, beside a modelled Redis and a shop whose holds the test plays. */
+export async function busyShop(...flags: string[]) {
+  const clock = new VirtualClock();
+  const chance = new Chance('shop');
+  const server = new ModelRedis(clock, [RELEASE, RENEW, ...ourClient('heard').scripts]);
+  const network = new Network(server);
+  const [errors, log]: [unknown[], string[]] = [network.modelErrors, []];
+  const cpu = { isFull: false, busyMs: 0, untilMs: 0 };
+  const busyMs = () => {
+    if (cpu.isFull) cpu.busyMs += clock.monoMs() - cpu.untilMs;
+    cpu.untilMs = clock.monoMs();
+    return cpu.busyMs;
+  };
+  const exporter = new SimulatedExporter({
+    clock,
+    network,
+    chance,
+    busyMs,
+    flags: ['--first-increment-hold', '0s', ...flags],
+    onLog: (line) => log.push(JSON.parse(line).msg),
+    onInternalError: (error) => errors.push(error),
+  });
+  onTestFinished(() => expect(errors).toEqual([]));
+  await exporter.start();
+  let connection = server.connect('10.1.0.1');
+  const truth = { granted: 0, released: 0, renewed: 0 };
+  const pass = (ms: number) => clock.runUntil(clock.monoMs() + ms);
+
+  /** Takes a lock as redis-py does. */
+  const hold = (key: string, holdMs: number, { isRenewed = false } = {}) => {
+    const token = chance.uuid();
+    const run = ({ source }: typeof RELEASE, ...more: string[]) =>
+      Number(server.execute(connection, ['EVAL', source, '1', key, token, ...more]));
+    if (server.execute(connection, ['SET', key, token, 'NX', 'PX', `${LEASE_MS}`]) === null) return;
+    truth.granted += 1;
+    if (isRenewed) clock.setTimer(() => (truth.renewed += run(RENEW, `${LEASE_MS}`)), holdMs / 2);
+    clock.setTimer(() => (truth.released += run(RELEASE)), holdMs);
+  };
+
+  /** A process with our lock client. */
+  const pod = (name: string, state: EmitterState) => {
+    const process = new AppProcess(server, `10.2.0.${name.charCodeAt(0)}`, chance.uuid());
+    const own = process.connect();
+    const client = new LockClient({
+      redis: connectionOf({ send: (...words) => process.sleep(1).then(() => server.execute(own, words)) }),
+      emitter: emitterOf({ process, report: exporter.receive, chance: chance.of(name) }, state),
+      clock: process,
+      random: chance.of(`${name} client`).random,
+      fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
+      jointCommands: false,
+      onWarning() {},
+    });
+    return (key: string, holdMs: number) =>
+      void client
+        .withLock(key, { leaseMs: LEASE_MS, watchdog: false }, () => process.sleep(holdMs))
+        .then(
+          () => (truth.released += 1),
+          () => {},
+        );
+  };
+
+  /** Calls `take` at this interval until the returned function is called. */
+  const every = (ms: number, take: (n: number) => void) => {
+    let n = 0;
+    const next = () => {
+      n += 1;
+      take(n);
+      timer = clock.setTimer(next, ms);
+    };
+    let timer = clock.setTimer(next, ms);
+    return () => timer.cancel();
+  };
+
+  await pass(5 * SECOND);
+  return {
+    exporter,
+    server,
+    network,
+    cpu,
+    log,
+    truth,
+    pass,
+    hold,
+    pod,
+    every,
+    /** A hundred holds a second of 60 to 200 ms on distinct keys, of which one in ten is renewed. */
+    orders: () =>
+      every(10, (n) => hold(`lock:order:${n}`, chance.between(60, 200), { isRenewed: n % 10 === 0 })),
+    restartRedis: () => {
+      server.restart('empty');
+      server.keys.flush();
+      connection = server.connect('10.1.0.1');
+    },
+    total: async (name: string, labels = {}) => sumOf(await exporter.scrape(), `redis_lock_${name}`, labels),
+    /** The exporter's commands for each released hold, over this time. */
+    commandsPerHold: async (ms: number) => {
+      const [commands, holds] = [network.commands, truth.released];
+      await pass(ms);
+      return (network.commands - commands) / (truth.released - holds);
+    },
+  };
+}

@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { ChunkQueue } from '../../../../../exporter/inference/trace/chunk-queue.js';
+
+it('passes on a backlog whole and in order, and leaves turns to other work', async () => {
+  const text = Array.from({ length: 5000 }, (_, n) => `line ${n} of the stream\n`).join('');
+  const [time, pieces]: [{ ms: number }, string[]] = [{ ms: 0 }, []];
+  const queue = new ChunkQueue({ monoMs: () => time.ms }, (piece) => {
+    time.ms += 4;
+    pieces.push(piece.toString());
+  });
+  queue.push(Buffer.from(text.slice(0, 70_000)));
+  queue.push(Buffer.from(text.slice(70_000)));
+  expect(pieces).toHaveLength(3);
+  expect(queue.backlog).toEqual({ lagMs: 12, bytes: text.length - pieces.join('').length });
+  await queue.whenEmpty();
+  expect(pieces.join('')).toBe(text);
+  expect(queue.backlog).toEqual({ lagMs: 0, bytes: 0 });
+});
