@@ -52,7 +52,7 @@ export function answerLocks(
   const found = 'keys' in query ? source?.findKeys(query.keys) : source?.find(query.resource, query.limit);
   const { matching, locks } = found ?? { matching: 0, locks: [] };
   const { sampled } = options;
-  const troubles = groupBy(sampled && locks.length > 0 ? lockTroubles(sampled) : [], ({ key }) => key.name);
+  const troubles = groupBy(sampled ? troublesOf(locks, sampled) : [], ({ key }) => key.name);
   return {
     store,
     sample: state?.status ?? 'off',
@@ -66,6 +66,12 @@ export function answerLocks(
       troubles: troubles.get(lock.key.toString('latin1'))?.map(({ kind }) => kind) ?? [],
     })),
   };
+}
+
+/** Judges only the locks of the answer, because `locks` asks for all locks in many small requests. */
+function troublesOf(locks: readonly SampledLock[], sampled: SampledStore) {
+  const keys = locks.flatMap(({ key }) => sampled.sources.view.get(key.toString('latin1')) ?? []);
+  return lockTroubles(sampled, new Set(keys));
 }
 
 function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) {

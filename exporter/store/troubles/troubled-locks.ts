@@ -36,12 +36,15 @@ export interface LockJudge {
   readonly monoMs: number;
 }
 
-/** Finds the held locks that need attention. Callers filter out those without expiry that a policy excuses. */
-export function findTroubledKeys(judge: LockJudge): TroubledKey[] {
+/**
+ * Finds the held locks that need attention. Callers filter out those without expiry that a policy excuses.
+ * @param only judge these keys instead of all
+ */
+export function findTroubledKeys(judge: LockJudge, only?: ReadonlySet<KnownKey>): TroubledKey[] {
   const { sources, uses, monoMs } = judge;
-  const troubled = deadlockedKeys(judge);
+  const troubled = only ? deadlockedAmong(only, judge) : deadlockedKeys(judge);
   const deadlocked = new Set(troubled.map(({ key }) => key));
-  for (const key of sources.view.values()) {
+  for (const key of only ?? sources.view.values()) {
     const use = uses.ofKey(key);
     if (lacksExpiry(key) && !isEndlessByHabit(key, use, judge))
       troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
@@ -111,10 +114,16 @@ function lacksExpiry(key: KnownKey): boolean {
   return !hasCompanionExpiry(key) && !worksWithoutExpiry(key.facts.library);
 }
 
-function deadlockedKeys({ sources, monoMs }: LockJudge): TroubledKey[] {
+/** A cycle can pass through any key, so all keys are searched, but only if one of these can be in a cycle. */
+function deadlockedAmong(keys: ReadonlySet<KnownKey>, judge: LockJudge): TroubledKey[] {
+  if (awaitedOldLocks(keys, judge).length === 0) return [];
+  return deadlockedKeys(judge).filter(({ key }) => keys.has(key));
+}
+
+function awaitedOldLocks(keys: Iterable<KnownKey>, { sources, monoMs }: LockJudge) {
   const { longHoldMs } = TROUBLE_LIMITS;
   const old = [];
-  for (const key of sources.view.values()) {
+  for (const key of keys) {
     // Skip locks acquired recently. Also skip libraries whose tokens have no globally unique process id, because pids
     // and thread ids repeat across hosts and could form a false cycle.
     if (monoMs - key.heldSince.monoMs <= longHoldMs || !libraryById(key.facts.library)?.hasRunId) continue;
@@ -122,7 +131,11 @@ function deadlockedKeys({ sources, monoMs }: LockJudge): TroubledKey[] {
     const waiters = heldMs > longHoldMs ? waitersOf(key, sources, monoMs) : [];
     if (waiters.length > 0) old.push({ key, heldMs, holder: key.facts.owner, waiters });
   }
-  return findDeadlocks(old).flatMap((locks) => {
+  return old;
+}
+
+function deadlockedKeys(judge: LockJudge): TroubledKey[] {
+  return findDeadlocks(awaitedOldLocks(judge.sources.view.values(), judge)).flatMap((locks) => {
     const keys = locks.map(({ key }) => key);
     return locks.map(({ key, heldMs }, at): TroubledKey => {
       return { kind: 'deadlock', key, heldMs, cycle: [...keys.slice(at), ...keys.slice(0, at)] };

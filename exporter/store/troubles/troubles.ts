@@ -98,13 +98,14 @@ export function byUrgency(a: Trouble, b: Trouble): number {
 /**
  * The held locks that are deadlocked, held too long or without TTL, except where their resource's policy allows it. The
  * longest held first.
+ * @param only judge these keys instead of all
  */
-export function lockTroubles(sampled: SampledStore): TroubledKey[] {
+export function lockTroubles(sampled: SampledStore, only?: ReadonlySet<KnownKey>): TroubledKey[] {
   const { sources, policyOf, monoMs } = sampled;
-  const troubled = findTroubledKeys(sampled).filter(
+  const troubled = findTroubledKeys(sampled, only).filter(
     ({ kind, key }) => kind !== 'no_expiry' || policyOf(key.resource).expiry === 'optional',
   );
-  for (const key of sources.view.values())
+  for (const key of only ?? sources.view.values())
     if (key.leftMs === null && policyOf(key.resource).expiry === 'required')
       troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
   return troubled.sort((a, b) => b.heldMs - a.heldMs);

@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { troubleLines } from '../../../../exporter/cli/trouble-lines.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
+import { Uses } from '../../../../exporter/store/uses/uses.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { simulatedStore } from './simulated-store.js';
 
@@ -56,6 +57,19 @@ describe('a running hold', () => {
     expect(answers().resources().resources).toMatchObject([
       { longestHold: { isRunning: true, holdMs: expect.closeTo(61_000, -2) } },
     ]);
+  });
+
+  it('is judged alone when only its key is asked for', async () => {
+    const { usual, hang, server, answers } = await start();
+    await usual();
+    for (let n = 0; n < 5; n += 1) server.take(`lock:cart:${n}`, TOKEN, HOUR_MS);
+    await hang(61_000);
+    const ofKey = vi.spyOn(Uses.prototype, 'ofKey');
+    const { locks } = answers().locks({ keys: [Buffer.from(KEY)] });
+    const judged = new Set(ofKey.mock.calls.map(([key]) => key.name));
+    ofKey.mockRestore();
+    expect(locks).toMatchObject([{ troubles: ['overdue'] }]);
+    expect(judged).toEqual(new Set([KEY]));
   });
 
   it('is shown with the command that frees it', async () => {
