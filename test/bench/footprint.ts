@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { startExporterProcess, sumOf } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { cpuMsOf } from './cpu-time.js';
+import { peakRssBytesOf } from './peak-memory.js';
 import { type AnyExporter, REDIS_EXPORTER, startRedisExporter } from './redis-exporter.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
 
@@ -177,8 +177,4 @@ async function readTotals({ server, client, exporter }: Side, page = '') {
     sampledLocks: sumOf(page, 'redis_lock_keys') ?? 0,
     holds: sumOf(page, 'redis_lock_hold_seconds_count') ?? 0,
   };
-}
-
-function peakRssBytesOf(pid: number): number {
-  return Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024;
 }

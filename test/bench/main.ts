@@ -6,6 +6,7 @@ import { runDiscoverBench } from './discover.js';
 import { runFootprintBench } from './footprint.js';
 import { runIngestBench } from './ingest.js';
 import { runMemoryBench } from './memory.js';
+import { runRatesBench } from './rates.js';
 import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
 import { runSamplerBench } from './sampler.js';
@@ -26,6 +27,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   trace: runTraceBench,
   discover: runDiscoverBench,
   footprint: runFootprintBench,
+  rates: () => runRatesBench(),
   sizing: runSizingBench,
 };
 

@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest';
+import { HoldCounter } from '../../bench/hold-counter.js';
+import { type Locker, LockLoad, planHold } from '../../bench/rates-load.js';
+import { judgeRate, type Measurement, type Usage } from '../../bench/rates-result.js';
+import { sumOf } from '../../support/exporter-process.js';
+
+describe('the result of a rate', () => {
+  const reader: Usage = { cpuMs: 100, commands: 12_000, holds: 3000, peakBytes: 5e7, trace: 'none' };
+  const off: Usage = { ...reader, cpuMs: 500 };
+  const exporter: Usage = {
+    cpuMs: 1500,
+    commands: 13_500,
+    holds: 3000,
+    peakBytes: 15e7,
+    trace: 'always, ok',
+  };
+  const measured: Measurement = { rate: 100, locks: 3000, loadMs: 30_000, exporter, reader, off };
+  const guard = { againstReader: 15, againstOff: 3, commands: 0.5, peakMb: 150 };
+
+  it('passes at its guard levels', () => {
+    expect(judgeRate('a', measured, guard)).toMatchObject({
+      ratio: 15,
+      againstOff: 3,
+      locksPerSecond: 100,
+      cpuPercent: 5,
+      peakMb: 150,
+      addedCommandsPerLock: 0.5,
+      countedShare: 1,
+      pass: true,
+      failed: [],
+    });
+  });
+
+  it.each<[string, string, Partial<Measurement>]>([
+    ['more CPU time than the reader allows', 'ratio', { reader: { ...reader, cpuMs: 99 } }],
+    ['more CPU time than events alone allow', 'againstOff', { off: { ...off, cpuMs: 490 } }],
+    ['a missing reference', 'againstOff', { off: undefined }],
+    ['more memory', 'peakMb', { exporter: { ...exporter, peakBytes: 16e7 } }],
+    ['more commands', 'addedCommandsPerLock', { exporter: { ...exporter, commands: 14_000 } }],
+    [
+      'a cheap exporter that misses holds',
+      'countedShare',
+      { exporter: { ...exporter, cpuMs: 1, holds: 2900 } },
+    ],
+    ['holds that are counted twice', 'countedShare', { exporter: { ...exporter, holds: 6000 } }],
+    ['an unanswered scrape', 'countedShare', { exporter: { ...exporter, holds: Number.NaN } }],
+    ['a reader that misses holds', 'referenceCountedShare', { reader: { ...reader, holds: 0 } }],
+    ['a load that fell behind', 'locksPerSecond', { loadMs: 40_000 }],
+  ])('fails for %s', (_, figure, change) => {
+    expect(judgeRate('a', { ...measured, ...change }, guard)).toMatchObject({
+      pass: false,
+      failed: [figure],
+    });
+  });
+});
+
+describe('the load of a rate', () => {
+  it('holds distinct keys for 5 to 200 ms, renews one in 20, and contends for one in 20', () => {
+    const plans = Array.from({ length: 1000 }, (_, number) => planHold(number));
+    const times = plans.map(({ holdMs }) => holdMs);
+    expect(new Set(plans.map(({ key }) => key)).size).toBe(1000);
+    expect([Math.min(...times), Math.max(...times)]).toEqual([5, 200]);
+    expect(plans.filter(({ halfway }) => halfway === 'renewal')).toHaveLength(50);
+    expect(plans.filter(({ halfway }) => halfway === 'second caller')).toHaveLength(50);
+  });
+
+  it('fails when a lock is not granted, because the true count would be wrong', async () => {
+    const refusing: Locker = { tryAcquire: async () => undefined, close: async () => {} };
+    await expect(new LockLoad([refusing]).run(1, 1000)).rejects.toThrow('was not granted');
+  });
+});
+
+describe('the minimal reader', () => {
+  function countsOf(...commands: (readonly [seconds: number, ...words: string[]])[]) {
+    const counter = new HoldCounter();
+    counter.read('+OK\r');
+    for (const [seconds, ...words] of commands)
+      counter.read(`+${seconds.toFixed(6)} [0 lua] "${words.join('" "')}"\r`);
+    const count = (family: string) => sumOf(counter.page(), family);
+    return {
+      calls: count('calls_total'),
+      refused: count('refused_total'),
+      renewals: count('renewals_total'),
+      late: count('late_total'),
+      holds: count('redis_lock_hold_seconds_count'),
+    };
+  }
+
+  it('counts a renewed hold that refused a second caller', () => {
+    const counts = countsOf(
+      [1, 'set', 'order:1', 'a', 'PX', '1000', 'NX'],
+      [1.5, 'pexpire', 'order:1', '1000'],
+      [2.2, 'set', 'order:1', 'b', 'PX', '1000', 'NX'],
+      [2.3, 'evalsha', 'sha', '1', 'order:1', 'a'],
+      [2.3, 'del', 'order:1'],
+    );
+    expect(counts).toEqual({ calls: 2, refused: 1, renewals: 1, late: 0, holds: 1 });
+  });
+
+  it('counts a release after the lease as late', () => {
+    const counts = countsOf(
+      [1, 'set', 'order:1', 'a', 'PX', '1000', 'NX'],
+      [3, 'evalsha', 'sha', '1', 'order:1', 'a'],
+    );
+    expect(counts).toMatchObject({ late: 1, holds: 0 });
+  });
+
+  it('counts a hold of our client, and not its fence key', () => {
+    const counts = countsOf(
+      [1, 'SET', 'fence:order:1', '7 1000000', 'PX', '60000'],
+      [1, 'SET', 'lock:order:1', 'a', 'PX', '1000'],
+      [1.1, 'DEL', 'lock:order:1'],
+    );
+    expect(counts).toMatchObject({ calls: 1, holds: 1 });
+  });
+});
