@@ -1,5 +1,5 @@
 // `npm run bench -- client`: sets up what is missing, builds, and runs the benches of test/bench/ on real servers.
-// One JSON line for each result; exit code 1 when a bar is missed, 2 when a bench could not run.
+// One JSON line for each result; exit code 1 for a regression, 2 when a bench could not run.
 import { register } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

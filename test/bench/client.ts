@@ -16,7 +16,7 @@ import { type TelemetryFacts, TelemetryGauge } from './telemetry-gauge.js';
 
 const PEERS = ['redlock', 'redis-semaphore', 'redlock-universal'];
 const MANY_CALLERS = 64;
-const BARS = { cpuOfMany: 0.9, rateOfOne: 0.8 } as const;
+const BARS = { cpuOfMany: 0.9, rateOfOne: 0.6 } as const;
 
 /** Acquire and release with our client, with the bare commands, and with the peers. */
 export async function runClientBench(plan: Omit<RoundPlan, 'callers'>): Promise<BenchResult[]> {

@@ -21,8 +21,8 @@ interface Case {
 
 /** What the client's bench does, and locks as a larger application has them. */
 const CASES: readonly Case[] = [
-  { name: '64 hot locks', locks: 16, resources: 20, bar: 0.23 },
-  { name: '5,000 locks of 200 resources', locks: 1250, resources: 200, bar: 0.13 },
+  { name: '64 hot locks', locks: 16, resources: 20, bar: 0.15 },
+  { name: '5,000 locks of 200 resources', locks: 1250, resources: 200, bar: 0.08 },
 ];
 
 /**

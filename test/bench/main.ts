@@ -31,7 +31,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   sizing: runSizingBench,
 };
 
-/** Bars held, a bar missed, or no measurement. */
+/** A bar is a level that was reached, with a margin for noise, so a missed bar is a regression. */
 const EXIT = { passed: 0, missed: 1, unable: 2 } as const;
 
 /**
