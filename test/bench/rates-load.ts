@@ -6,6 +6,8 @@ import type { RedisServer } from '../support/redis-server.js';
 const RESOURCES = ['order', 'stock', 'cart', 'seat', 'report'];
 const LEASE_MS = 5000;
 const CONNECTIONS = 16;
+/** Most open holds, in seconds of the rate. On a busy machine the load then slows down, and builds no backlog. */
+const MAX_OPEN_S = 0.3;
 const IF_OWNER = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end";
 const RELEASE = `${IF_OWNER} return redis.call('del', KEYS[1])`;
 const RENEW = `${IF_OWNER} return redis.call('pexpire', KEYS[1], ARGV[2])`;
@@ -65,13 +67,18 @@ export async function libraryLocker(server: RedisServer): Promise<Locker> {
 
 /** Locks with our client, which reports to the exporter at this address. */
 export async function clientLocker({ host, port }: RedisServer, exporterUrl: string): Promise<Locker> {
-  const redis = createLockConnection({ host, port, lazyConnect: true });
+  // Longer than the defaults, so that a stall of the machine does not end the bench.
+  const timeouts = { commandTimeout: LEASE_MS, socketTimeout: 3 * LEASE_MS };
+  const redis = createLockConnection({ host, port, lazyConnect: true, ...timeouts });
   await redis.connect();
-  const client = new LockClient({ redis, emitter: createHttpEmitter({ url: exporterUrl, app: 'bench' }) });
+  const emitter = createHttpEmitter({ url: exporterUrl, app: 'bench' });
+  const client = new LockClient({ redis, emitter, commandTimeoutMs: LEASE_MS });
   return {
     tryAcquire: async (key) => {
       const result = await client.tryAcquire(`lock:${key}`, { leaseMs: LEASE_MS });
-      return result.outcome === 'acquired' ? result.lease : undefined;
+      if (result.outcome === 'acquired') return result.lease;
+      if (result.outcome === 'contended') return undefined;
+      throw new Error(`the call for ${key} failed`, { cause: result });
     },
     close: () => client.close().finally(() => redis.disconnect()),
   };
@@ -92,16 +99,19 @@ export class LockLoad {
    */
   async run(locks: number, perSecond: number): Promise<void> {
     const startMs = performance.now();
-    const holds: Promise<void>[] = [];
+    const open = new Set<Promise<unknown>>();
     const errors: unknown[] = [];
     for (let taken = 0; taken < locks && errors.length === 0; taken += 1) {
       const waitMs = startMs + (taken * 1000) / perSecond - performance.now();
       if (waitMs > 0) await sleep(waitMs);
+      while (open.size >= perSecond * MAX_OPEN_S) await sleep(1);
       const plan = planHold(this.#planned++);
-      for (const locker of this.#lockers)
-        holds.push(hold(locker, plan).catch((error: unknown) => void errors.push(error)));
+      const holds: Promise<unknown> = Promise.all(this.#lockers.map((locker) => hold(locker, plan)))
+        .catch((error: unknown) => errors.push(error))
+        .finally(() => open.delete(holds));
+      open.add(holds);
     }
-    await Promise.all(holds);
+    await Promise.all(open);
     if (errors.length > 0) throw errors[0];
   }
 }

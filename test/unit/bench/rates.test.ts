@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { HoldCounter } from '../../bench/hold-counter.js';
 import { type Locker, LockLoad, planHold } from '../../bench/rates-load.js';
@@ -62,6 +63,21 @@ describe('the load of a rate', () => {
     expect([Math.min(...times), Math.max(...times)]).toEqual([5, 200]);
     expect(plans.filter(({ halfway }) => halfway === 'renewal')).toHaveLength(50);
     expect(plans.filter(({ halfway }) => halfway === 'second caller')).toHaveLength(50);
+  });
+
+  it('takes no further locks while too many are open', async () => {
+    let [open, mostOpen] = [0, 0];
+    const slow: Locker = {
+      tryAcquire: async () => {
+        open += 1;
+        mostOpen = Math.max(mostOpen, open);
+        await sleep(500);
+        return { renew: async () => {}, release: async () => (open -= 1) };
+      },
+      close: async () => {},
+    };
+    await new LockLoad([slow]).run(3, 5);
+    expect([open, mostOpen <= 2]).toEqual([0, true]);
   });
 
   it('fails when a lock is not granted, because the true count would be wrong', async () => {
