@@ -13,4 +13,10 @@ await ensureBuilt();
 
 register('./typescript-hooks.mjs', import.meta.url);
 const { main } = await import(pathToFileURL(join(ROOT, 'test', 'bench', 'main.ts')).href);
-process.exitCode = await main(process.argv.slice(2));
+try {
+  process.exitCode = await main(process.argv.slice(2));
+} catch (error) {
+  console.error(error);
+  // Open connections of the failed bench would keep the process alive.
+  process.exit(2);
+}

@@ -15,7 +15,9 @@ import { runTraceBench } from './trace.js';
 import type { ValueResult } from './value-result.js';
 import { runWatchBench } from './watch.js';
 
-type Bench = (plan: Omit<RoundPlan, 'callers'>) => Promise<(BenchResult | ValueResult)[]>;
+type Result = BenchResult | ValueResult;
+/** A long bench yields its results one by one, so that a later error does not lose them. */
+type Bench = (plan: Omit<RoundPlan, 'callers'>) => Promise<Result[]> | AsyncIterable<Result>;
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   client: runClientBench,
@@ -59,7 +61,7 @@ export async function main(args: readonly string[]): Promise<number> {
   print({ machine: describeMachine(), ...plan });
   let passed = true;
   for (const name of names) {
-    for (const result of (await BENCHES[name]?.(plan)) ?? []) {
+    for await (const result of (await BENCHES[name]?.(plan)) ?? []) {
       print(result);
       passed &&= result.pass;
     }

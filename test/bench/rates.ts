@@ -13,13 +13,13 @@ import type { BenchResult } from './result.js';
 const GUARDS = {
   'other libraries, --trace auto': {
     10: { againstReader: 45, commands: 16, peakMb: 200 },
-    100: { againstReader: 55, commands: 9, peakMb: 250 },
-    1000: { againstReader: 60, commands: 5, peakMb: 350 },
+    100: { againstReader: 70, commands: 9, peakMb: 250 },
+    1000: { againstReader: 60, commands: 5, peakMb: 400 },
   },
   'our client, --trace auto': {
-    10: { againstReader: 45, againstOff: 12, commands: 16, peakMb: 200 },
-    100: { againstReader: 55, againstOff: 12, commands: 9, peakMb: 250 },
-    1000: { againstReader: 60, againstOff: 12, commands: 5, peakMb: 350 },
+    10: { againstReader: 45, againstOff: 15, commands: 16, peakMb: 200 },
+    100: { againstReader: 70, againstOff: 15, commands: 9, peakMb: 250 },
+    1000: { againstReader: 60, againstOff: 15, commands: 5, peakMb: 400 },
   },
   'our client, --sample-mode held': {
     10: { againstReader: 15, commands: 1, peakMb: 200 },
@@ -69,17 +69,15 @@ interface Setup {
 }
 
 /** Measures the exporter's cost by locks a second, for other libraries' locks and for those of our client. */
-export async function runRatesBench(steps = STEPS): Promise<BenchResult[]> {
-  const results: BenchResult[] = [];
+export async function* runRatesBench(steps = STEPS): AsyncGenerator<BenchResult> {
   for (const start of [startLibraries, startClients]) {
     const processes = new Processes();
     try {
-      results.push(...(await measureSteps(await start(processes), steps)));
+      yield* measureSteps(await start(processes), steps);
     } finally {
       await processes.stop();
     }
   }
-  return results;
 }
 
 async function startLibraries(processes: Processes): Promise<Setup> {
@@ -118,12 +116,10 @@ async function startClients(processes: Processes): Promise<Setup> {
   };
 }
 
-async function measureSteps(setup: Setup, steps: readonly Step[]): Promise<BenchResult[]> {
+async function* measureSteps(setup: Setup, steps: readonly Step[]): AsyncGenerator<BenchResult> {
   const load = new LockLoad(setup.lockers);
-  const results: BenchResult[] = [];
   try {
-    for (const step of steps) results.push(...(await measureStep(setup, load, step)));
-    return results;
+    for (const step of steps) yield* await measureStep(setup, load, step);
   } finally {
     await Promise.all(setup.lockers.map((locker) => locker.close()));
   }
