@@ -299,7 +299,7 @@ export class ChangeReader {
     return () => {
       for (const { key, change } of this.#postponed?.takeDue(clock.monoMs(), Infinity) ?? []) {
         if (key === undefined) continue;
-        view.interrupt({ key, wasOpen: change === undefined, ...facts });
+        view.interrupt({ key, wasOpen: change.lastMs === undefined, ...facts });
         view.unfollow(key);
       }
     };
@@ -502,7 +502,8 @@ export class ChangeReader {
     const unconfirmed = this.#unconfirmed.get(name);
     this.#unconfirmed.delete(name);
     this.#expiries.delete(name);
-    const change = unconfirmed?.lastMs === undefined ? latest : joinChanges(unconfirmed, latest);
+    const hasEarlier = unconfirmed && (unconfirmed.lastMs !== undefined || unconfirmed.postponed);
+    const change = hasEarlier ? joinChanges(unconfirmed, latest) : latest;
     const known = view.get(name);
     // A lock that was forgotten while it was due has not been granted anew.
     if (known === undefined && change.lastMs === undefined) return;

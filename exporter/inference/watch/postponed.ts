@@ -27,8 +27,8 @@ export interface Rest {
   readonly name: string;
   /** The open hold that another source has handed over. */
   readonly key: KnownKey | undefined;
-  /** The messages that no source has explained. */
-  readonly change: Change | undefined;
+  /** The messages that no source has explained. It has none if the key is read only to check the hand-over. */
+  readonly change: Change;
 }
 
 interface PostponedOptions {
@@ -106,10 +106,13 @@ export class PostponedChanges {
     const key = open && this.#follow(name, open);
     // Tracking reports writes in quick succession as one, so fewer messages than writes explain nothing either.
     const writes = all.writes - shownWrites - Number(key !== undefined);
-    if (writes === 0 && (last.writes > 0 || (shownWrites > 0 && !key)))
-      return key && { name, key, change: undefined };
+    const isExplained = writes === 0 && (last.writes > 0 || (shownWrites > 0 && !key));
+    if (isExplained && !key) return undefined;
     const unexplained = writes > 1 || shownWrites + Number(key !== undefined) === 0 ? all : last;
     const postponed = { untilMs: nowMs, ...this.#offsetsAround(unexplained.afterMs, last.firstMs) };
+    // The grant's message may stand for the release too, so the key is known to be held only at that time.
+    if (isExplained)
+      return { name, key, change: { ...last, lastMs: undefined, writes: 0, hasEnd: false, postponed } };
     return { name, key, change: { ...unexplained, writes: Math.max(writes, last.writes), postponed } };
   }
 

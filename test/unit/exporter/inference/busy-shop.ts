@@ -1,4 +1,4 @@
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { LockClient } from '../../../../client/index.js';
 import { connectionOf, emitterOf, ourClient } from '../../../simulation/apps/our-client.js';
 import { AppProcess } from '../../../simulation/apps/process.js';
@@ -42,11 +42,11 @@ export async function busyShop(...flags: string[]) {
   const pass = (ms: number) => clock.runUntil(clock.monoMs() + ms);
 
   /** Takes a lock as redis-py does. */
-  const hold = (key: string, holdMs: number, { isRenewed = false } = {}) => {
+  const hold = (key: string, holdMs: number, { isRenewed = false, leaseMs = LEASE_MS } = {}) => {
     const token = chance.uuid();
     const run = ({ source }: typeof RELEASE, ...more: string[]) =>
       Number(server.execute(connection, ['EVAL', source, '1', key, token, ...more]));
-    if (server.execute(connection, ['SET', key, token, 'NX', 'PX', `${LEASE_MS}`]) === null) return;
+    if (server.execute(connection, ['SET', key, token, 'NX', 'PX', `${leaseMs}`]) === null) return;
     truth.granted += 1;
     if (isRenewed) clock.setTimer(() => (truth.renewed += run(RENEW, `${LEASE_MS}`)), holdMs / 2);
     clock.setTimer(() => (truth.released += run(RELEASE)), holdMs);
@@ -101,6 +101,17 @@ export async function busyShop(...flags: string[]) {
     /** A hundred holds a second of 60 to 200 ms on distinct keys, of which one in ten is renewed. */
     orders: () =>
       every(10, (n) => hold(`lock:order:${n}`, chance.between(60, 200), { isRenewed: n % 10 === 0 })),
+    /** From now on, only the answers to the exporter's scripts take this time. */
+    delayReadings: (ms: number) => {
+      const [execute, deliver] = [vi.spyOn(network, 'execute'), network.deliver.bind(network)];
+      network.deliver = (arrive) => {
+        const isReading = /^eval/i.test(execute.mock.lastCall?.[1][0] ?? '');
+        const hasRun = execute.mock.results.at(-1)?.type === 'return';
+        if (hasRun) execute.mockClear();
+        if (isReading && hasRun) clock.setTimer(arrive, ms);
+        else deliver(arrive);
+      };
+    },
     restartRedis: () => {
       server.restart('empty');
       server.keys.flush();

@@ -58,6 +58,21 @@ describe('beside an open trace', () => {
     ]);
   });
 
+  it('takes a hold for no expiry if one message stood for its grant and its end, and it is read late', async () => {
+    const { orders, hold, server, delayReadings, pass, total } = await traced();
+    const stop = orders();
+    await pass(15 * SECOND);
+    stop();
+    await pass(300);
+    hold('lock:order:1000000', 60_000, { leaseMs: 2100 });
+    await pass(400);
+    server.trackers.clear();
+    server.keys.remove('lock:order:1000000', 'deleted');
+    delayReadings(1500);
+    await pass(4 * SECOND);
+    expect(await total('observed_expired_total')).toBe(0);
+  });
+
   it('loses and repeats no hold when the trace stops and opens again', async () => {
     const { orders, server, pass, total, truth } = await traced();
     const stop = orders();
