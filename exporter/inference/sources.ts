@@ -7,7 +7,6 @@ import { ConnectionWatch } from './connections/connection-watch.js';
 import type { TimingNeed } from './connections/node-connections.js';
 import { DeposedMaster } from './failover/deposed-master.js';
 import type { ShownHolds } from './holds/shown-holds.js';
-import type { Relief } from './overload/relief.js';
 import type { StartDrain } from './trace/drain-worker.js';
 import type { KeyUses, TracePort, Tracing } from './trace/events.js';
 import { makeTracing } from './trace/tracing.js';
@@ -24,7 +23,7 @@ export interface InferencePorts {
   readonly uses?: KeyUses;
   /** Default: the watch reads every change. */
   readonly shown?: ShownHolds;
-  readonly relief: WatchRelief & Pick<Relief, 'givesUp'>;
+  readonly relief: WatchRelief;
   readonly timingNeed: () => TimingNeed;
   /** Counts an expiry whose holder's connections were not checked, because too many were waiting. */
   readonly countUnchecked: () => void;

@@ -33,7 +33,7 @@ const ORDER = Object.keys(GIVEN_UP) as readonly GivenUp[];
  * The exporter is overloaded if it lags while it is this busy. A slow Redis causes lag too, but leaves it idle. While it
  * catches up, as after a pause, it may lag for longer.
  */
-const OVERLOADED = { busyShare: 0.85, lagMs: 750, catchingUpMs: 3000 };
+const OVERLOADED = { busyShare: 0.85, lagMs: 750, catchingUpMs: 3000, gainMs: 250 };
 /** For each piece of work: the checks in a row that must find an overload. One stall, however long, is one check. */
 const PATIENCE: Readonly<Record<GivenUp, number>> = { search: 2, stream: 1, counts: 3, following: 16 };
 /** Work comes back after this time with spare CPU, if the changes have fallen to this share of the rate that was too much. */
@@ -52,7 +52,9 @@ export class Overload {
   readonly #cuts: Cut[] = [];
   #last: Omit<Load, 'lagMs'> & { readonly atMs: number; readonly busyMs: number };
   #rate = 0;
+  /** The checks in a row that found an overload, and the lag at the first. They start anew when the lag has fallen. */
   #overloadedChecks = 0;
+  #firstLagMs = 0;
   /** When it last had no spare CPU, or took a step. */
   #tightMs: number;
   #retryMs = RETRY_MS.first;
@@ -88,15 +90,21 @@ export class Overload {
   #check(): void {
     this.#checkLater();
     const nowMs = this.#options.clock.monoMs();
-    const { isOverloaded, isCalm } = this.#measure(nowMs);
-    this.#overloadedChecks = isOverloaded ? this.#overloadedChecks + 1 : 0;
+    const { isOverloaded, isCalm, lagMs } = this.#measure(nowMs);
+    const isGaining = lagMs < this.#firstLagMs - OVERLOADED.gainMs;
+    this.#overloadedChecks = isOverloaded ? (isGaining ? 0 : this.#overloadedChecks) + 1 : 0;
+    if (this.#overloadedChecks === 1) this.#firstLagMs = lagMs;
     if (!isCalm) this.#tightMs = nowMs;
     const [next, last] = [ORDER[this.#cuts.length], this.#cuts.at(-1)];
     if (next && this.#overloadedChecks >= PATIENCE[next]) this.#giveUp(nowMs);
     else if (last && nowMs - this.#tightMs >= CALM.ms) this.#takeBack(last, nowMs);
   }
 
-  #measure(atMs: number): { readonly isOverloaded: boolean; readonly isCalm: boolean } {
+  #measure(atMs: number): {
+    readonly isOverloaded: boolean;
+    readonly isCalm: boolean;
+    readonly lagMs: number;
+  } {
     const loads = this.#options.loads();
     const before = this.#last;
     const now = {
@@ -109,10 +117,12 @@ export class Overload {
     const busyShare = (now.busyMs - before.busyMs) / elapsedMs;
     const mostLagMs = now.backlogBytes < before.backlogBytes ? OVERLOADED.catchingUpMs : OVERLOADED.lagMs;
     const rate = (Math.max(0, now.changes - before.changes) * MS_PER_SECOND) / elapsedMs;
+    const lagMs = Math.max(0, ...loads.map((load) => load.lagMs));
     this.#last = now;
     this.#rate += (rate - this.#rate) / RATE_CHECKS;
     return {
-      isOverloaded: busyShare >= OVERLOADED.busyShare && loads.some(({ lagMs }) => lagMs >= mostLagMs),
+      isOverloaded: busyShare >= OVERLOADED.busyShare && lagMs >= mostLagMs,
+      lagMs,
       isCalm: busyShare < CALM.busyShare,
     };
   }

@@ -23,6 +23,7 @@ export class ChunkQueue {
   #workedMs = 0;
   #bytes = 0;
   #isWaiting = false;
+  #isDropped = false;
   #onEmpty = () => {};
 
   constructor(clock: Pick<Clock, 'monoMs'>, onPiece: (piece: Buffer) => void) {
@@ -36,9 +37,16 @@ export class ChunkQueue {
   }
 
   push(chunk: Buffer): void {
+    if (this.#isDropped) return;
     this.#chunks.push({ rest: chunk, arrivedMs: this.#clock.monoMs() });
     this.#bytes += chunk.length;
     if (!this.#isWaiting) this.#work();
+  }
+
+  /** Passes on nothing more. */
+  drop(): void {
+    this.#isDropped = true;
+    this.#chunks.length = 0;
   }
 
   /** Call it once, after the last chunk. */

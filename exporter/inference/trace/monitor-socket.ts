@@ -92,6 +92,12 @@ export class MonitorSocket {
     this.#port.postMessage('finish' satisfies ToWorker);
   }
 
+  /** Like {@link close}, but delivers no backlog. */
+  abandon(): void {
+    if (this.backlog.bytes > 0) this.#queue?.drop();
+    this.close();
+  }
+
   /** Safe to repeat. @param stop the result of `ended`, unless an earlier call gave one */
   close(stop?: Stopped): void {
     this.#stop ??= stop;

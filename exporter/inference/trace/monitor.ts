@@ -205,7 +205,7 @@ class OpenMonitor implements Monitor {
 
   async close({ finishes = false } = {}): Promise<void> {
     if (finishes) this.#socket.finish();
-    else this.#socket.close();
+    else this.#socket.abandon();
     await this.ended;
   }
 

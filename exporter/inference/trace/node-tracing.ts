@@ -73,8 +73,8 @@ interface Stream {
   countedBytes: number;
   /** Set for a window that was opened while the exporter is short of CPU. */
   readonly narrow: NarrowWindow | undefined;
-  /** Its socket is closed, and its last commands are still being applied. */
-  isFinishing?: boolean;
+  /** Since when its socket is closed, and its last commands are still being applied. */
+  finishingMs?: number;
   /** Why a window was kept open at the last tick. */
   need?: WindowNeed | undefined;
   /** Since when a window delays the stream that stays open. */
@@ -97,6 +97,8 @@ const WAIT_FOR_TOKEN_MS = 3_600_000;
 /** Readings appear in the stream, so they may take only a quarter of its budget, at about 300 bytes for a key. */
 const BUDGET_BYTES_PER_SEED = 1200;
 const SEED_EVERY_MS = 1000;
+/** An exporter that is short of CPU drops the backlog of a closed stream after this time, or it would never catch up. */
+const FINISH_MS = 400;
 /** A large value can end a stream for any of these reasons. */
 const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'overloaded', 'connection'];
 /** A master gets this command for each key that a cluster moves to it. */
@@ -251,7 +253,7 @@ export class NodeTracing {
     const hold = holdOfKey(key, this.node.db);
     if (hold === undefined) return;
     this.#checkConnection();
-    if (this.tracedSinceUs === undefined || this.#stream?.isFinishing) {
+    if (this.tracedSinceUs === undefined || this.#stream?.finishingMs !== undefined) {
       const claim = this.#whyNoStream() ? 'none' : this.#options.port.claimWindow(key.resource);
       if (claim === 'none') return;
       this.#awaited.expect(hold, claim);
@@ -324,7 +326,7 @@ export class NodeTracing {
     this.#hasWindows ||= this.#limits.isMeasured && !this.#isAlwaysDue();
     this.#endLastWindowIfDue();
     if (this.#stream) this.#endIfDue(this.#stream);
-    if (this.#stream && !this.#stream.isFinishing) this.#seedMore(this.#stream);
+    if (this.#stream && this.#stream.finishingMs === undefined) this.#seedMore(this.#stream);
     this.#startIfDue();
   }
 
@@ -388,7 +390,7 @@ export class NodeTracing {
 
   #seedOrOpen(key: string): void {
     if (this.#stream === undefined) this.#startIfDue();
-    else if (!this.#stream.isFinishing) this.#stream.seeded.seed([key]);
+    else if (this.#stream.finishingMs === undefined) this.#stream.seeded.seed([key]);
   }
 
   async #examineEnd(): Promise<void> {
@@ -410,17 +412,19 @@ export class NodeTracing {
   }
 
   #endIfDue(stream: Stream): void {
-    if (stream.isFinishing) return;
-    if (this.#limits.overload) this.#end('over_budget');
+    const { clock, givesUp } = this.#options;
+    if (stream.finishingMs !== undefined) {
+      if (givesUp?.('stream') && clock.monoMs() - stream.finishingMs >= FINISH_MS) this.#end('overloaded');
+    } else if (this.#limits.overload) this.#end('over_budget');
     else if (stream.mode === 'after-expiry') this.#endWindowIfDue(stream);
-    else if (this.#options.givesUp?.('stream')) this.#finish(stream, 'overloaded');
+    else if (givesUp?.('stream')) this.#finish(stream, 'overloaded');
     else if (!this.#isAlwaysDue() && !this.#limits.mayLinger(this.#awaited.need))
       this.#finish(stream, 'over_budget');
   }
 
   /** Ends a stream without dropping a command that Redis has sent, because one may be a late holder's. */
   #finish(stream: Stream, reason: UnfollowedReason): void {
-    stream.isFinishing = true;
+    stream.finishingMs = this.#options.clock.monoMs();
     void stream.monitor
       .close({ finishes: true })
       .then(() => this.#stream === stream && this.#end(reason))

@@ -17,6 +17,7 @@ interface Load {
   readonly heardMs: number;
   /** There are too many unread changes. */
   readonly isFull: boolean;
+  /** They lag although the exporter has CPU to spare, as with a distant server. */
   readonly isLagging: boolean;
 }
 

@@ -287,7 +287,7 @@ export class ChangeStream {
       nowMs,
       heardMs: Math.min(...followers.map(({ reader }) => reader.heardMs)),
       isFull: this.#countUnread() > this.#unread.limit(),
-      isLagging: followers.some(({ reader }) => reader.isLagging),
+      isLagging: followers.some(({ reader, isShortOfCpu }) => reader.isLagging && !isShortOfCpu),
     });
     if (decision === 'stop') this.#end('too_many_changes');
     if (typeof decision !== 'object') return;

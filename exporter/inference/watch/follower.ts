@@ -1,5 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
+import type { GivenUp } from '../../model/source-states.js';
 import { type DataSet, readOffset } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { channelsOf, evictionChannelOf, type WatchMethod } from '../../redis/subscription.js';
@@ -44,6 +45,7 @@ export interface FollowerOptions {
 /** The work of the watch that is given up while the exporter is short of CPU. */
 export interface WatchRelief {
   changed(resource: string): void;
+  readonly givesUp: (work: GivenUp) => boolean;
   /** Resources whose healthy holds are not counted, and those among them that are not followed at all. */
   readonly uncounted: ReadonlySet<string>;
   readonly unfollowed: ReadonlySet<string>;
@@ -120,6 +122,10 @@ export class Follower {
       onRead: (costUs) => this.account.read(costUs),
       onBroken: () => stop('starting'),
     });
+  }
+
+  get isShortOfCpu(): boolean {
+    return this.#options.relief?.givesUp('search') ?? false;
   }
 
   /** Call it when Redis reports these prefixes. */

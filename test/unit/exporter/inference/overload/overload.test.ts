@@ -7,7 +7,7 @@ const STEP_MS = 500;
 const MINUTE = 60_000;
 
 /** A process whose CPU suffices for `capacities[n]` changes a second when it has given up `n` pieces of work. */
-function processOf(capacities: readonly number[]) {
+function processOf(capacities: readonly number[], mostLagMs = 2000) {
   const clock = new FakeClock();
   const load = { lagMs: 0, backlogBytes: 0, changes: 0, busyMs: 0 };
   const steps: [atS: number, givenUp: number][] = [];
@@ -24,7 +24,7 @@ function processOf(capacities: readonly number[]) {
     for (let ms = 0; ms < forMs; ms += STEP_MS) {
       const workMs = load.lagMs + (STEP_MS * rate) / (capacities[givenUp()] ?? Infinity);
       load.busyMs += Math.min(STEP_MS, workMs);
-      load.lagMs = load.backlogBytes = Math.min(2000, Math.max(0, workMs - STEP_MS));
+      load.lagMs = load.backlogBytes = Math.min(mostLagMs, Math.max(0, workMs - STEP_MS));
       load.changes += (rate * STEP_MS) / 1000;
       await clock.advance(STEP_MS);
     }
@@ -51,6 +51,14 @@ it('catches up after a pause without giving up anything', async () => {
   load.lagMs = 2000;
   await run(1000, MINUTE);
   expect(steps).toEqual([]);
+});
+
+it('keeps following while it works off a long backlog', async () => {
+  const { run, load, givenUp } = processOf(CAPACITIES, MINUTE);
+  await run(18_000, 10_000);
+  expect(load.lagMs).toBeGreaterThan(5000);
+  await run(18_000, MINUTE);
+  expect(givenUp()).toBe(3);
 });
 
 it('takes everything back soon after a peak', async () => {

@@ -16,3 +16,14 @@ it('passes on a backlog whole and in order, and leaves turns to other work', asy
   expect(pieces.join('')).toBe(text);
   expect(queue.backlog).toEqual({ lagMs: 0, bytes: 0 });
 });
+
+it('passes on nothing after its backlog was dropped, because the next chunk may begin within a line', async () => {
+  const pieces: Buffer[] = [];
+  const queue = new ChunkQueue({ monoMs: () => 10 * pieces.length }, (piece) => pieces.push(piece));
+  queue.push(Buffer.from('line\n'.repeat(5000)));
+  const empty = queue.whenEmpty();
+  queue.drop();
+  queue.push(Buffer.from('ne\n'));
+  await empty;
+  expect(pieces).toHaveLength(1);
+});
