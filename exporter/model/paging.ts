@@ -19,7 +19,7 @@ const ADD_TRACE = 'use --trace auto';
 /** Why a loss would not page although the settings ask for it, each with its fix. */
 export const OBSTACLES = {
   not_selected: 'select these locks with --key-pattern, and leave other keys out with --ignore',
-  not_watched: 'the log says why Redis does not report changes of their keys',
+  not_watched: 'the log says why changes of their keys are not followed',
   no_evidence: 'the library shows no late holder, so count losses in the application',
   needs_trace: ADD_TRACE,
   unfollowed: 'see the log for why the trace had gaps',

@@ -387,7 +387,7 @@ function sourceReason(
       ...unknown(
         'only_scanned',
         'locks are only sampled, so most expiries would be missed',
-        'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why Redis does not report changes of these keys.',
+        'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why changes of these keys are not followed.',
       ),
     };
   return undefined;

@@ -109,7 +109,7 @@ function judgeOverruns(record: ResourceRecord, facts: PagingFacts): Evidence {
   const muted = whyMuted('RedisLockOverrun', facts);
   if (facts.lateHolders === undefined || !record.sources?.includes('watch')) {
     const reason = muted || !facts.isWatchAsked ? 'settings' : 'not_watched';
-    return no(reason, 'Redis does not report changes of its keys; the log says why');
+    return no(reason, 'changes of its keys are not followed; the log says why');
   }
   if (muted === undefined) {
     const liveness = facts.lateHolders.bySignOfLife();
