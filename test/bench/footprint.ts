@@ -36,7 +36,7 @@ export const IN_USE: Case = {
   name: 'ten locks a second',
   resources: ['order', 'stock', 'report', 'cart', 'seat'],
   requests: 2,
-  bar: 170,
+  bar: 80,
 };
 
 interface Side {

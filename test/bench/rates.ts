@@ -12,24 +12,24 @@ import type { BenchResult } from './result.js';
 /** Levels that were reached, with a margin for noise, by locks a second. They catch regressions, and are not goals. */
 const GUARDS = {
   'other libraries, --trace auto': {
-    10: { againstReader: 45, commands: 16, peakMb: 200 },
-    100: { againstReader: 70, commands: 9, peakMb: 250 },
-    1000: { againstReader: 60, commands: 5, peakMb: 400 },
+    10: { againstReader: 22, commands: 4.5, peakMb: 190 },
+    100: { againstReader: 42, commands: 1, peakMb: 210 },
+    1000: { againstReader: 31, commands: 0.3, peakMb: 420 },
   },
   'our client, --trace auto': {
-    10: { againstReader: 45, againstOff: 15, commands: 16, peakMb: 200 },
-    100: { againstReader: 70, againstOff: 15, commands: 9, peakMb: 250 },
-    1000: { againstReader: 60, againstOff: 15, commands: 5, peakMb: 400 },
+    10: { againstReader: 27, againstOff: 7.5, commands: 5.5, peakMb: 190 },
+    100: { againstReader: 32, againstOff: 10, commands: 1, peakMb: 210 },
+    1000: { againstReader: 23, againstOff: 12, commands: 0.3, peakMb: 450 },
   },
   'our client, --sample-mode held': {
-    10: { againstReader: 15, commands: 1, peakMb: 200 },
-    100: { againstReader: 15, commands: 1, peakMb: 200 },
-    1000: { againstReader: 15, commands: 1, peakMb: 250 },
+    10: { againstReader: 7, commands: 0.3, peakMb: 145 },
+    100: { againstReader: 8, commands: 0.1, peakMb: 145 },
+    1000: { againstReader: 4, commands: 0.1, peakMb: 220 },
   },
   'our client, --sample-mode off': {
-    10: { againstReader: 15, commands: 0, peakMb: 200 },
-    100: { againstReader: 15, commands: 0, peakMb: 200 },
-    1000: { againstReader: 15, commands: 0, peakMb: 250 },
+    10: { againstReader: 6, commands: 0, peakMb: 145 },
+    100: { againstReader: 5, commands: 0, peakMb: 145 },
+    1000: { againstReader: 3, commands: 0, peakMb: 220 },
   },
 } as const satisfies Record<string, Record<Rate, Guard>>;
 

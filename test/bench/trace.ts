@@ -29,7 +29,7 @@ export async function runTraceBench(): Promise<(BenchResult | ValueResult)[]> {
   const target = { bench: 'trace', direction: 'at_most' } as const;
   const ratios = rounds.map(({ off, always }) => always.redisUs / off.redisUs);
   return [
-    judge('trace', 'always: server time, against no trace', ratios, 1.6, {}, 'at_most'),
+    judge('trace', 'always: server time, against no trace', ratios, 1.5, {}, 'at_most'),
     judgeValue(
       { ...target, case: 'always: exporter time for a line, beyond watching', unit: 'µs', bar: 5 },
       rounds.map(({ off, always }) => always.exporterUs - off.exporterUs),
