@@ -125,7 +125,7 @@ detectOtherReleases: true
 shutdownGraceSeconds: 5
 finalScrapeWaitSeconds: 20
 
-# The memory request fits 20,000 held locks with the trace, and the limit fits 100,000 (docs/kubernetes.md).
+# The requests fit 100 locks a second with the trace, and the limit 1,000 a second or 100,000 held locks (docs/capacity.md).
 # Node.js uses at most half of the limit for its heap.
 resources:
   requests:
