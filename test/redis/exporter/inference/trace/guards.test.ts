@@ -163,7 +163,7 @@ it('keeps reading while the event loop is blocked, until the backlog is full', a
       redis.disconnect();
     })();`;
   expect(spawnSync(process.execPath, ['-e', script], { timeout: PATIENCE_MS }).status).toBe(0);
-  expect(await monitor.ended).toEqual({ reason: 'over_budget', message: expect.stringContaining('behind') });
+  expect(await monitor.ended).toEqual({ reason: 'overloaded', message: expect.stringContaining('CPU') });
   expect(monitor.counts.bytes).toBeGreaterThan(MAX_BACKLOG_BYTES);
 });
 
