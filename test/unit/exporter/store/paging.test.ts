@@ -63,12 +63,7 @@ it.each<[string, Case, string, RegExp]>([
   ['a marker', { connections: undefined, isMarker: true }, 'no settings', /queued job/],
   ['too few releases', { isNormallyReleased: false }, 'no few_releases', /three releases/],
   ['a resource that is not listed', { isListed: false }, 'no settings', /name it/],
-  [
-    'keys that are only swept',
-    { record: { sources: ['sweep'] } },
-    'no not_watched',
-    /are not followed/,
-  ],
+  ['keys that are only swept', { record: { sources: ['sweep'] } }, 'no not_watched', /are not followed/],
   [
     '--sample-mode sweep',
     { record: { sources: ['sweep'] }, isWatchAsked: false },
