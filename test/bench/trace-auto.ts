@@ -50,7 +50,7 @@ export async function runAutoBench(): Promise<BenchResult[]> {
       'trace',
       'auto, busy server: server time while closed, against no trace',
       ratios,
-      1.1,
+      1.02,
       {},
       'at_most',
     ),

@@ -22,7 +22,7 @@ export interface ShownKey {
   readonly open: (Omit<LockReading, 'time'> & { serverUs: number; serverId: string | undefined }) | undefined;
 }
 
-/** What is left for the reader when a key's wait is over. */
+/** A key whose wait is over, and which the reader must still read. */
 export interface Rest {
   readonly name: string;
   /** The open hold that another source has handed over. */
