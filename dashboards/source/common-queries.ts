@@ -1,3 +1,4 @@
+import { AT_EXPORTER } from '../../exporter/model/across-exporters.js';
 import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
 import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
 import { family, lookup, target } from './metrics.js';
@@ -41,9 +42,13 @@ export function failureRate(over: (selector: string) => string, part = FAILED): 
   return share(sumBy(ONE_RESOURCE, over(family('acquire_failures_total', part))), calls);
 }
 
-/** A resource's first renewal creates its counter. Until then it has 0, if a source would see one. */
+/** A resource's first renewal creates its counter. Until then it has 0, if a source would see and count one. */
 export function renewalsPerMinute(): string {
-  const sources = family('resource_source_info', 'source=~"client|trace_always|watch"');
+  const overloaded = lookup('watching', 'reason="overloaded"');
+  const sources = anyOf(
+    family('resource_source_info', 'source="client"'),
+    `${family('resource_source_info', 'source=~"trace_always|watch"')} unless on (${AT_EXPORTER}) ${overloaded}`,
+  );
   const renewals = `60 * ${sumBy(ONE_RESOURCE, rate(family('renewals_total')))} > 0`;
   return `(${anyOf(renewals, `0 * ${maxBy(ONE_RESOURCE, sources)}`)})`;
 }

@@ -9,6 +9,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   store: STORE,
   resource: ['text', 'Its name, as in the metrics.'],
   sources: ['list', 'Its present sources, as in `redis_lock_resource_source_info`.'],
+  isUncounted: [
+    'true',
+    'Only while its healthy holds are not counted, because the exporter is short of CPU.',
+  ],
   reportsElsewhere: ['true or false', 'Its locks have the token of a lock client that does not report here.'],
   library: ['text or null', 'The library of its last lock, if that is known.'],
   uses: [

@@ -25,6 +25,8 @@ type SpecOf<T extends FamilySpec['type']> = FamilySpec & { readonly type: T };
 
 export class Family<S extends Series = Series, Spec extends FamilySpec = FamilySpec> {
   readonly spec: Spec;
+  /** Resources whose series keep their values, but are not on the page. */
+  withheld: ReadonlySet<string> = new Set();
   /** By their label values, as JSON. */
   readonly #byLabels = new Map<string, S>();
   readonly #valuesOf = new WeakMap<S, readonly string[]>();
@@ -38,7 +40,9 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
   }
 
   all(): S[] {
-    return [...this.#byLabels.values()];
+    const all = [...this.#byLabels.values()];
+    if (this.withheld.size === 0) return all;
+    return all.filter((series) => !this.withheld.has(this.#valuesOf.get(series)?.[0] ?? ''));
   }
 
   /**

@@ -140,6 +140,11 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     /** Removes the series of holds that only a trace which runs all the time can count. */
     withdrawTracedHolds: (resource: string) =>
       bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
+    /** Keeps the traffic of exactly these resources off the page. A counter that stands still would read as a rate of 0. */
+    withholdTraffic: (resources: readonly string[]) => {
+      const withheld = new Set(resources.map((resource) => names.shownAs(resource)));
+      for (const family of Object.values(events)) if (isTraffic(family.spec)) family.withheld = withheld;
+    },
     tracedLosses,
     tracedCalls,
     /** Removes the series of a resource, and frees its name. */

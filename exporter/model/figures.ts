@@ -47,6 +47,8 @@ export interface CountedFigures {
   readonly resource: string;
   readonly sources: readonly Source[];
   readonly reportsElsewhere: boolean;
+  /** Its healthy holds are not counted now, because the exporter is short of CPU. */
+  readonly isUncounted?: true;
   readonly periodMs: number;
   readonly followedMs: number;
   readonly calls: number | null;

@@ -41,6 +41,7 @@ interface Unmeasured {
 
 const WATCH: Unmeasured = { needs: '--sample-mode watch', ifWatched: 'change notifications for these keys' };
 const CLIENT: Unmeasured = { needs: 'the lock client' };
+const CPU: Unmeasured = { needs: 'more CPU for the exporter' };
 const REPORTS: Unmeasured = { needs: 'the reports of the lock client' };
 const FULL_TRACE: Unmeasured = {
   needs: '--trace auto',
@@ -199,7 +200,8 @@ function expiredCell({ expired, sources }: ResourceFigures): Html | Unmeasured {
   return expired === null ? WATCH : figure(expired.toLocaleString('en'), undefined, expired > 0 && 'warn');
 }
 
-function longestCell({ longestHold, holds }: ResourceFigures): Html | Unmeasured {
+function longestCell({ longestHold, holds, isUncounted }: ResourceFigures): Html | Unmeasured {
+  if (longestHold === null && isUncounted) return CPU;
   if (longestHold === null) return holds === null ? WATCH : dash('none measured');
   const { holdMs, leaseMs, hasExpired, isRunning } = longestHold;
   if (isRunning) return figure(measuredTime(holdMs), 'still held');
@@ -207,8 +209,8 @@ function longestCell({ longestHold, holds }: ResourceFigures): Html | Unmeasured
   return hasExpired ? figure(`> ${leaseTime(holdMs)}`, lease, 'bad') : figure(measuredTime(holdMs), lease);
 }
 
-function leaseCell({ leaseUseP99, holds, expired }: ResourceFigures): Html | Unmeasured {
-  if (holds === null) return WATCH;
+function leaseCell({ leaseUseP99, holds, expired, isUncounted }: ResourceFigures): Html | Unmeasured {
+  if (holds === null) return isUncounted ? CPU : WATCH;
   if (leaseUseP99 === null) return dash(holds === 0 ? 'none measured' : 'lease not known');
   const { above, atMost } = leaseUseP99;
   const percent = (ratio: number) => `${Math.round(ratio * 100)}%`;
@@ -219,7 +221,13 @@ function leaseCell({ leaseUseP99, holds, expired }: ResourceFigures): Html | Unm
   return figure(`≤ ${percent(atMost)}`, basis, above >= TROUBLE_LIMITS.nearLease && 'warn');
 }
 
-function renewalsCell({ renewals, periodMs, reportsElsewhere }: ResourceFigures): Html | Unmeasured {
+function renewalsCell({
+  renewals,
+  periodMs,
+  reportsElsewhere,
+  isUncounted,
+}: ResourceFigures): Html | Unmeasured {
+  if (isUncounted) return CPU;
   if (renewals === null) return reportsElsewhere ? REPORTS : WATCH;
   const perMinute = (renewals * 60_000) / Math.max(1000, periodMs);
   return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'), renewals > 0 && 'per minute');
@@ -231,7 +239,9 @@ function failedCell({
   gaveUpCalls,
   sources,
   reportsElsewhere,
+  traceProblem,
 }: ResourceFigures): Html | Unmeasured {
+  if (calls === null && traceProblem === 'overloaded') return CPU;
   if (calls === null && reportsElsewhere) return REPORTS;
   if (calls === null) return sources.includes('trace_always') ? CLIENT : FULL_TRACE;
   if (calls === 0) return dash('no calls');

@@ -55,7 +55,7 @@ export class Relief implements WatchRelief {
 
   /** Call it when the overload has changed. */
   update(): void {
-    const { settings, coverage, clock } = this.#state;
+    const { settings, coverage, metrics, clock } = this.#state;
     const before = this.uncounted;
     this.uncounted = this.givesUp('counts') ? withAll(before, this.#busiest) : NONE;
     this.unfollowed = this.givesUp('following') ? this.uncounted : NONE;
@@ -63,6 +63,8 @@ export class Relief implements WatchRelief {
       const record = coverage.all.get(resource);
       if (record) record.isUncounted = this.uncounted.has(resource);
     }
+    if (before.size + this.uncounted.size > 0)
+      metrics.withholdTraffic([...this.uncounted].filter((resource) => !coverage.hasClient(resource)));
     const applies: Record<GivenUp, boolean> = {
       search: discovers(settings),
       stream: settings.trace === 'auto' || settings.trace === 'always',

@@ -132,6 +132,8 @@ export class CountHistory {
         ...knownCounts(steps, sources),
         // Renewals are left to the exporter that the lock client reports to.
         ...(reportsElsewhere && !hearing.standsIn && { renewals: sumOf(steps, 'renewals') || null }),
+        ...(record.isUncounted &&
+          !record.hasClient && { isUncounted: true, holds: sumOf(steps, 'holds') || null, renewals: null }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(
           ({ holds = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [

@@ -28,14 +28,31 @@ it('gives up work in order, and says that the cause is its own CPU', async () =>
   );
 });
 
-it('counts no hold of the busiest resource meanwhile, not even a long one, and all of the others', async () => {
-  const { hold, pass, total } = await overloaded(4 * SECOND);
-  const counts = () =>
-    Promise.all(['order', 'report'].map((resource) => total('hold_seconds_count', { resource })));
-  const [orders = 0, reports = 0] = await counts();
-  hold('lock:order:1000000', 4000);
+it('shows no traffic of the busiest resource meanwhile, and all of the others', async () => {
+  const { pass, total, exporter } = await overloaded(4 * SECOND);
+  const reports = (await total('hold_seconds_count', { resource: 'report' })) ?? 0;
   await pass(20 * SECOND);
-  expect(await counts()).toEqual([orders, reports + 5]);
+  expect(await total('hold_seconds_count', { resource: 'report' })).toBe(reports + 5);
+  for (const name of ['hold_seconds_count', 'renewals_total', 'last_acquired_timestamp_seconds'])
+    expect(await total(name, { resource: 'order' }), name).toBeUndefined();
+  expect(await total('lost_total', { resource: 'order' })).toBe(0);
+  expect(exporter.answers().resources().resources).toMatchObject([
+    { resource: 'order', isUncounted: true, renewals: null },
+    { resource: 'report', renewals: 0 },
+  ]);
+});
+
+it('goes on from the earlier counts afterwards, without even a long hold of that time', async () => {
+  const { hold, pass, total, stop, cpu, exporter } = await overloaded(4 * SECOND);
+  const holds = exporter.answers().resources().resources[0]?.holds;
+  hold('lock:order:1000000', 4000);
+  await pass(10 * SECOND);
+  stop();
+  await pass(5 * SECOND);
+  cpu.isFull = false;
+  await pass(MINUTE);
+  expect(holds).toBeGreaterThan(1000);
+  expect(await total('hold_seconds_count', { resource: 'order' })).toBe(holds);
 });
 
 it('still pages for a late holder of the busiest resource', async () => {
