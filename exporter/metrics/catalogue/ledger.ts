@@ -116,6 +116,12 @@ export const LEDGER_FAMILIES = {
     help: 'Share of the last full minute in which a hot lock was held, running holds counted up to its end. The ten hot locks are chosen in turn by this share, by attempts or grants, and by refused attempts.',
     value: { hotLock: ({ busyRatio }) => busyRatio },
   },
+  hot_key_info: {
+    ...HOT_OR_WATCHED,
+    unit: 'info',
+    labels: [...RESOURCE, 'lock', 'key'],
+    help: 'The key of a lock that has been among the ten hottest for three minutes in a row. Only for the resources of --publish-hot-keys. Session ids are masked, and a long key is cut.',
+  },
   hot_hold_seconds: {
     ...HOT_OR_WATCHED,
     unit: 'seconds',
