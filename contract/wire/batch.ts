@@ -173,11 +173,13 @@ export const answerSchema = z.object({
   pairs: z
     .boolean()
     .optional()
-    .describe('This exporter reads pairs. Absent: it does not, and would reject them'),
+    .describe(
+      'This exporter reads pairs. false: it needs the key of a hot lock, so send whole events for now. Absent: it would reject pairs',
+    ),
 });
 export type Answer = z.infer<typeof answerSchema>;
 /** Requests to the producer in an exporter's answer. */
-export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat'>;
+export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat' | 'pairs'>;
 
 /** The answer to a batch that was refused as a whole; `REFUSALS` has the status of each id. */
 export const refusalSchema = z.object({

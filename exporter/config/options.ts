@@ -100,6 +100,16 @@ const SERVER_NAME: ValueType<string> = {
   isSecret: true,
 };
 
+const RESOURCES: ValueType<string> = {
+  form: 'text',
+  range: 'all, or the name of a resource, in which * stands for any text',
+  read: (name) => {
+    if (/^(true|false|yes|no|on|off|)$/i.test(name)) throw new InvalidValue(`must be ${RESOURCES.range}`);
+    return name.toLowerCase() === 'all' ? '*' : name;
+  },
+  write: (name) => (name === '*' ? 'all' : name),
+};
+
 const STORE = text(64, '1 to 64 of A-Z a-z 0-9 _ . -');
 
 export const REDIS_OPTIONS = {
@@ -251,7 +261,12 @@ export const LISTENER_OPTIONS = {
   revealKeys: option('--reveal-keys', SWITCH, {
     default: 'false',
     description:
-      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Session ids in keys stay masked if only an address turns this on. Metrics and logs show only resources.',
+      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Session ids in keys stay masked if only an address turns this on. It puts no key into metrics or logs.',
+  }),
+  publishHotKeys: option('--publish-hot-keys', RESOURCES, {
+    count: 'many',
+    description:
+      'Put the keys of these resources’ hot locks on /metrics, so that the dashboards and report --prometheus show them. Everybody who can read the metrics can then read these keys. A key appears after three minutes in a row among the ten hottest. Session ids stay masked.',
   }),
 };
 
@@ -530,6 +545,7 @@ export const OPTION_ROWS = Object.entries(OPTIONS) as [OptionName, OptionSpec][]
 export const STORE_OPTIONS: ReadonlySet<OptionName> = new Set([
   ...(Object.keys({ ...REDIS_OPTIONS, ...SAMPLING_OPTIONS, ...TRACE_OPTIONS }) as OptionName[]),
   'revealKeys',
+  'publishHotKeys',
 ]);
 /** Rows of both the options and the actions. */
 export const ALL_ROWS = Object.entries({ ...OPTIONS, ...ACTIONS }) as [OptionName | ActionName, OptionSpec][];

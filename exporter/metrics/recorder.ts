@@ -197,6 +197,11 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       });
       policy.resource_library_info.publish(libraries);
     },
+    /** Replaces the keys of the hot locks. */
+    publishHotKeys: (all: readonly Readonly<Record<'resource' | 'lock' | 'key', string>>[]) =>
+      ledger.hot_key_info.publish(
+        all.map(({ resource, lock, key }) => ({ values: [names.shownAs(resource), lock, key], value: 1 })),
+      ),
     /** Replaces the reasons of the verdict, for all resources. */
     publishVerdict: (all: readonly (readonly [resource: string, reason: ReasonCode])[]) =>
       own.verdict.publish(all.map((values) => ({ values, value: REASONS[values[1]].rank }))),

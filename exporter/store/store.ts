@@ -73,12 +73,12 @@ export class Store {
 
   /**
    * Applies new settings, and keeps counts, holds and findings. Reconnects to Redis unless the change is limited to
-   * `revealKeys`, `team` and policies that move no known key to another resource.
+   * `revealKeys`, `publishHotKeys`, `team` and policies that move no known key to another resource.
    */
   async reconfigure(settings: Settings): Promise<void> {
     const { state } = this;
     const changed = changedOptions(state.settings, settings).filter(
-      (option) => option !== 'revealKeys' && option !== 'team',
+      (option) => !['revealKeys', 'publishHotKeys', 'team'].includes(option),
     );
     state.settings = settings;
     state.inference?.settingsChanged();

@@ -62,7 +62,10 @@ export class ClientEvents implements ReportPort {
   }
 
   wishes(batch: BatchFacts): Wishes {
-    return this.#state.ledger.wishes(batch);
+    const { ledger, hotKeys } = this.#state;
+    const wishes = ledger.wishes(batch);
+    // A pair has no key.
+    return hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
   }
 
   /** Counts, lists and logs findings of the ledger. A loss was already counted and noted with its event. */

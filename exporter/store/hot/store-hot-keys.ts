@@ -3,6 +3,7 @@ import type { HotLock } from '../../model/figures.js';
 import { isHeldByDesign, longestHeld } from '../troubles/running-holds.js';
 import { type SampledState, sampledStore } from '../troubles/sampled-store.js';
 import { DEFAULT_HOT_KEYS, HotKeys, type HotReport } from './hot-locks.js';
+import { PublishedKeys } from './published-keys.js';
 
 interface HotState extends SampledState {
   readonly metrics: StoreMetrics;
@@ -12,6 +13,7 @@ interface HotState extends SampledState {
 /** The hot locks of one store, and their metrics. */
 export class StoreHotKeys extends HotKeys {
   readonly #state: HotState;
+  readonly keys: PublishedKeys;
   #published = this.report();
 
   constructor(state: HotState) {
@@ -25,6 +27,10 @@ export class StoreHotKeys extends HotKeys {
       isHeldByDesign: (resource, lock) => isMeantToStay(state, resource, lock),
     });
     this.#state = state;
+    this.keys = new PublishedKeys({
+      patterns: () => state.settings.publishHotKeys,
+      keyOf: (lock) => state.keyOf(lock),
+    });
   }
 
   /** The last complete window. Also updates the metrics, so that they and the API show the same one. */
@@ -34,7 +40,12 @@ export class StoreHotKeys extends HotKeys {
     const report = this.report();
     // A query can tell a leader from a busy lock only by the kind of its resource.
     const fitsKind = (hot: HotLock) => !hot.isHeldByDesign || isHeldByDesign(policies.of(hot.resource));
-    if (report !== this.#published) metrics.publishHotLocks(this.hottest(fitsKind));
+    if (report !== this.#published) {
+      const hottest = this.hottest(fitsKind);
+      metrics.publishHotLocks(hottest);
+      this.keys.minuteEnded(hottest, { isCrowded: report.locks.length > DEFAULT_HOT_KEYS.shown });
+    }
+    metrics.publishHotKeys(this.keys.read());
     this.#published = report;
     return { ...report, nextMonoMs: this.endsMonoMs };
   }
