@@ -114,7 +114,7 @@ export const REASON_FIELDS: Fields<Reason> = {
 export const TROUBLE_FIELDS: Fields<Trouble> = {
   kind: [
     'word',
-    '`refusing`, `deadlock`, `stuck`, `left_over`, `overdue`, `dead_waiters`, `wrong_token`, `failing_calls`, `blocking`, `no_expiry` or `near_lease`.',
+    '`refusing`, `deadlock`, `stuck`, `left_over`, `overdue`, `dead_waiters`, `wrong_token`, `saturated`, `failing_calls`, `blocking`, `no_expiry` or `near_lease`.',
   ],
   store: STORE,
   resource: ['text', 'Its resource; empty for `refusing`, which concerns the whole store.'],
@@ -133,6 +133,10 @@ export const TROUBLE_FIELDS: Fields<Trouble> = {
   free: [
     'object',
     'Only of `dead_waiters`: `lock`, its `waiters`, `freeMs`, and with `--reveal-keys` also `key`.',
+  ],
+  hot: [
+    'object',
+    'Only of `saturated`: the busiest such `lock` of the last full minute with its `busyRatio` and `contendedRatio`, the number of such `locks`, and with `--reveal-keys` also `key`.',
   ],
   cause: ['word', 'Only of `refusing`: a `reason` of `redis_lock_refusing_seconds`.'],
 };

@@ -71,7 +71,7 @@ function hotText(
   const head = `${attempts === null ? 'The hot locks' : `${attempts.toLocaleString('en')} attempts`} in the last ${shortTime(windowMs)}`;
   const hints = [
     locks.some((one) => one.contendedRatio === null) &&
-      'Refusals are known from the lock client, and from --trace auto while it traces all the time.',
+      'Refusals are known from the lock client, and from --trace auto while it traces all the time and can read the library’s commands.',
     isPartial === true && PARTIAL_HINT,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);

@@ -4,7 +4,14 @@ import type { Warning } from '../store/answers/verdict.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { partyText, revealedKeyText } from '../text/names.js';
 import { capital, countText, plainText } from '../text/plain.js';
-import { blockingText, mayBeLeftOver, usualText, WAITS_FOR_ITSELF, waitersText } from '../text/troubles.js';
+import {
+  blockingText,
+  mayBeLeftOver,
+  saturationText,
+  usualText,
+  WAITS_FOR_ITSELF,
+  waitersText,
+} from '../text/troubles.js';
 import type { NextCommands } from './next-commands.js';
 
 const MAX_TROUBLES = 10;
@@ -47,7 +54,8 @@ export function cycleLines(cycle: readonly TroubledLock[]): string[] {
   );
 }
 
-function lockLines({ held, cycle, free, kind, others = [] }: Trouble): string[] {
+function lockLines({ held, cycle, free, hot, kind, others = [] }: Trouble): string[] {
+  if (hot) return [`${nameOf(hot)} ${saturationText(hot)}`];
   if (cycle) return cycleLines(cycle);
   if (free)
     return [

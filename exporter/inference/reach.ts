@@ -37,6 +37,7 @@ export function reachOf(
     watchedSinceMs: (key) => sources()?.watchedSinceMs(key),
     partiesOf: (key) => sources()?.tracing.partiesOf(key),
     knowsCalls: (resource) => trace.knowsCalls(resource),
+    knowsAttempts: (resource) => trace.knowsAttempts(resource),
     hasUnfollowed: (resource) => trace.hasUnfollowed(resource),
     lateHolders: (resource) => {
       const record = coverage.of(resource);

@@ -50,7 +50,7 @@ export const REASONS = {
   saturated: {
     rank: 425,
     text: 'Saturated: a lock is nearly always held',
-    advice: 'Split the lock into several keys, or shorten the work under it. The web UI names its key.',
+    advice: `${TROUBLES.saturated.advice} The web UI names its key.`,
   },
   failing_calls: trouble(420, 'failing_calls'),
   blocking: trouble(410, 'blocking'),

@@ -32,6 +32,9 @@ export type CallEvent = OfLock & {
     | { readonly outcome: 'timeout'; readonly reason: 'wait_limit' }
   );
 
+/** One attempt that met a holder. It is known also where the attempts cannot be joined to calls. */
+export type RefusedAttempt = OfLock & { readonly kind: 'refused' };
+
 /** A hold that has ended without a release, measured up to the time of the event. */
 export interface AfterEnd extends ObservedEnd {
   /** `removed`: the key was deleted or overwritten within its lease. */
@@ -98,6 +101,7 @@ export type TracedEvent = {
       readonly isKnownByConnection?: boolean | undefined;
     })
   | CallEvent
+  | RefusedAttempt
   | UnreleasedEvent
   | BlindSpot
   | UnmatchedRelease

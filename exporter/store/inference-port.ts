@@ -64,6 +64,8 @@ export interface InferenceReach {
   partiesOf(key: string): TracedParties | undefined;
   /** Whether refused calls are seen. */
   knowsCalls(resource: string): boolean;
+  /** Whether refused attempts are seen, even if they cannot be joined to calls. */
+  knowsAttempts(resource: string): boolean;
   /** Whether the holder of a recent expiry could not be waited for. */
   hasUnfollowed(resource: string): boolean;
   lateHolders(resource: string): LateHolderEvidence;

@@ -1,7 +1,8 @@
 import type { Party } from '../findings/finding.js';
 import { measuredTime, shortTime } from '../model/durations.js';
+import type { Trouble } from '../store/troubles/troubles.js';
 import { shortPartyText } from './names.js';
-import { countText, keyText, plainText, shellWord } from './plain.js';
+import { countText, keyText, percentText, plainText, shellWord } from './plain.js';
 
 /** Waiters that one line names. */
 const NAMED = 3;
@@ -63,4 +64,13 @@ export function keyArguments(key: Buffer): string[] {
 /** The command that frees a lock, for a POSIX shell. */
 export function releaseCommand(key: Buffer, options: readonly string[]): string {
   return `redis-lock-exporter release ${[...keyArguments(key), ...options].map(shellWord).join(' ')}`;
+}
+
+/** The rest of a sentence that begins with a saturated lock's name. */
+export function saturationText({ busyRatio, contendedRatio, locks }: NonNullable<Trouble['hot']>): string {
+  const callers = contendedRatio
+    ? `${percentText(contendedRatio)} of its attempts were refused`
+    : 'callers waited for it';
+  const more = locks > 1 ? ` The resource has ${countText(locks - 1, 'more such lock')}.` : '';
+  return `was held ${percentText(busyRatio)} of the last minute, and ${callers}.${more}`;
 }

@@ -86,7 +86,6 @@ td small{display:block;font-size:.75rem;line-height:1.2}
 td.wide{min-width:13rem}td.wide:has(.named){min-width:18.5rem}td:not(.wide,.long){overflow-wrap:normal}td.long{font-size:.9rem}
 th a{color:inherit;text-decoration:underline dotted;text-underline-offset:3px}th[aria-sort] a{color:var(--text)}
 .why summary{margin:0;font-size:1em;font-weight:400;white-space:nowrap}.why summary.warn{font-weight:700}.why small{min-width:11rem;max-width:18rem}
-.notice{margin:1rem 0;padding:.6rem 1.25rem;border-radius:8px;background:var(--tint)}.notice b{color:var(--tone)}
 .past h2{font-size:.95rem;color:var(--dim)}.past .card{background:none;border-width:1px 0 0;border-radius:0;padding-inline:0;font-size:.92rem}
 .named{display:flex;gap:.6rem;align-items:center}
 .facts{columns:2 24rem;column-gap:2.5rem;padding:.6rem 1rem}

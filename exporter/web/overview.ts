@@ -8,7 +8,7 @@ import { leaseChart } from './chart.js';
 import { findingsSection } from './findings.js';
 import { fixedNamesSection } from './fixed-names.js';
 import { foundLink } from './found.js';
-import { hotSection, SEARCHED_HOT, saturatedNote } from './hot.js';
+import { hotSection, SEARCHED_HOT } from './hot.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { heldSection } from './locks.js';
 import { ANSWER_TEXTS, header, overviewUrl, type Scene, storesOf, type View, withCode } from './parts.js';
@@ -70,7 +70,6 @@ export function overviewPage(
 <main>
 ${verdictSection(scene)}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
-${saturatedNote(hot, locks)}
 ${worstId !== undefined && worstSection(answers.finding(worstId))}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}

@@ -6,13 +6,14 @@ import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict
 import { concerns } from '../store/answers/verdict.js';
 import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
-import { capital, percentText } from '../text/plain.js';
+import { capital, percentText, plainText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, badge, overviewUrl, placeLink, type Scene, storesOf, type View, withCode } from './parts.js';
 import { table } from './table.js';
 import { traceNotes } from './trace.js';
 
 const SHOWN_RESOURCES = 10;
+const NAMED_RESOURCES = 3;
 
 /** From the best source to the weakest. */
 const SOURCE_NAMES: Readonly<Record<Source, string>> = {
@@ -40,7 +41,9 @@ interface Unmeasured {
 }
 
 const WATCH: Unmeasured = { needs: '--sample-mode watch', ifWatched: 'change notifications for these keys' };
-const CLIENT: Unmeasured = { needs: 'the lock client' };
+const JOINED_CALLS: Unmeasured = {
+  needs: 'calls that the trace can tell from their retries (“Hot locks” has the refused attempts)',
+};
 const CPU: Unmeasured = { needs: 'more CPU for the exporter' };
 const REPORTS: Unmeasured = { needs: 'the reports of the lock client' };
 const FULL_TRACE: Unmeasured = {
@@ -80,12 +83,13 @@ export function resourcesSection(scene: Scene, view?: View): Html {
   const isTraced = scene.stores.every(({ trace }) => trace.setting !== 'off');
   const isWatched = isTraced || rows.some(({ sources }) => sources.includes('watch'));
   const numbers = NUMBERS.map((column) => {
-    const needs = rows
-      .map(column.cell)
-      .flatMap((one) =>
-        'needs' in one ? [(isTraced && one.ifTraced) || (isWatched && one.ifWatched) || one.needs] : [],
-      );
-    return { ...column, needs: needs.find(Boolean), isEmpty: needs.length === rows.length };
+    const gaps = rows.flatMap((row) => {
+      const cell = column.cell(row);
+      if (!('needs' in cell)) return [];
+      const needs = (isTraced && cell.ifTraced) || (isWatched && cell.ifWatched) || cell.needs;
+      return { resource: row.resource, needs };
+    });
+    return { ...column, gaps, isEmpty: gaps.length === rows.length };
   });
   const list = table(
     rows,
@@ -113,19 +117,40 @@ export function resourcesSection(scene: Scene, view?: View): Html {
     ],
     { limit, sorting: view && rows.length > 1 ? { name: 'resources', view } : undefined },
   );
-  const missing = [...groupBy(numbers, ({ needs }) => needs)].flatMap(([needs, some]) =>
-    needs
-      ? `${some.map(({ title }) => `“${title}”`).join(', ')} ${some.length > 1 ? 'need' : 'needs'} ${needs}`
-      : [],
-  );
+  const missing = missingTexts(numbers);
   return html`<section>
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
 ${rows.some(({ uses }) => uses?.length) && OVERRULE}
 ${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
-${missing.length > 0 && html`<p class="note">Not measured: ${withCode(missing.join('; '))}.</p>`}
+${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, at) => [at > 0 && '; ', text])}.</p>`}
 </section>`;
+}
+
+interface ColumnGaps {
+  readonly title: string;
+  readonly gaps: readonly { readonly resource: string; readonly needs: string | undefined }[];
+}
+
+/** One clause for each reason. Where the rows of a column have different reasons, it names their resources. */
+function missingTexts(columns: readonly ColumnGaps[]): Html[] {
+  const all = columns.flatMap(({ title, gaps }) => {
+    const reasons = [...groupBy(gaps, ({ needs }) => needs)].filter(([needs]) => needs);
+    return reasons.map(([needs = '', some]) => ({
+      needs,
+      subject: `“${title}”${reasons.length > 1 ? ` of ${namesText(some)}` : ''}`,
+    }));
+  });
+  return [...groupBy(all, ({ needs }) => needs)].map(
+    ([needs, some]) =>
+      html`${some.map(({ subject }) => subject).join(', ')} ${some.length > 1 ? 'need' : 'needs'} ${withCode(needs)}`,
+  );
+}
+
+function namesText(rows: readonly { readonly resource: string }[]): string {
+  const names = rows.slice(0, NAMED_RESOURCES).map(({ resource }) => plainText(resource));
+  return `${names.join(', ')}${rows.length > names.length ? ` and ${rows.length - names.length} more` : ''}`;
 }
 
 const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
@@ -243,7 +268,7 @@ function failedCell({
 }: ResourceFigures): Html | Unmeasured {
   if (calls === null && traceProblem === 'overloaded') return CPU;
   if (calls === null && reportsElsewhere) return REPORTS;
-  if (calls === null) return sources.includes('trace_always') ? CLIENT : FULL_TRACE;
+  if (calls === null) return sources.includes('trace_always') ? JOINED_CALLS : FULL_TRACE;
   if (calls === 0) return dash('no calls');
   const [refused, gaveUp] = [(refusedCalls ?? 0) / calls, (gaveUpCalls ?? 0) / calls];
   const parts =

@@ -6,6 +6,7 @@ import {
   blockingText,
   mayBeLeftOver,
   releaseCommand,
+  saturationText,
   usualText,
   WAITS_FOR_ITSELF,
   waitersText,
@@ -18,15 +19,17 @@ export function locksOf({
   cycle,
   held,
   free,
+  hot,
   others = [],
 }: Partial<Trouble>): readonly (ShownKey & { readonly lock: string })[] {
-  const one = held ?? free;
+  const one = held ?? free ?? hot;
   return cycle ?? (one ? [one, ...others] : []);
 }
 
 /** The locks of a trouble: who holds each, and who waits. Undefined if it is about no lock. */
 export function troubleDetails(trouble: Partial<Trouble>): Part {
-  const { held, cycle, free, kind, others = [] } = trouble;
+  const { held, cycle, free, hot, kind, others = [] } = trouble;
+  if (hot) return html`<p><b>Saturated:</b> ${lockLink(hot)} ${saturationText(hot)}</p>`;
   if (free)
     return html`<p>${lockLink(free)} has been free for at least ${shortTime(free.freeMs)}, with ${amount(free.waiters, 'waiter')} in its queue.</p>`;
   if (cycle?.length === 1) return html`<p class="cycle">${cycle.map(heldText)}. ${WAITS_FOR_ITSELF}</p>`;

@@ -1,3 +1,4 @@
+import { libraryById } from '../../libraries/all.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
@@ -172,6 +173,11 @@ export class TraceReach {
   knowsCalls(resource: string): boolean {
     const trace = this.#of(resource);
     return !this.#isPartial && this.#context.monoMs() >= trace.callsUnknownUntilMs && !this.#isMissed(trace);
+  }
+
+  knowsAttempts(resource: string): boolean {
+    const isHidden = libraryById(this.#context.coverage.of(resource).library)?.trace?.hidesCalls;
+    return !this.#isPartial && !isHidden && !this.#isMissed(this.#of(resource));
   }
 
   /** Ignores the resource's calls on all masters for a while. The trace repeats its report while the cause lasts. */

@@ -1,5 +1,11 @@
 import { countingSource, type ExpiredEvent, type ReleaseEvent } from '../../model/events.js';
-import type { CallEvent, TracedEvent, UnmatchedRelease, UnreleasedEvent } from '../../model/traced-events.js';
+import type {
+  CallEvent,
+  RefusedAttempt,
+  TracedEvent,
+  UnmatchedRelease,
+  UnreleasedEvent,
+} from '../../model/traced-events.js';
 import type { HoldsContext } from './context.js';
 import { TracedEnds } from './traced-ends.js';
 
@@ -20,6 +26,10 @@ export class TracedHolds {
 
   apply(traced: TracedEvent): void {
     const { state, events } = this.#context;
+    if (traced.kind === 'refused') {
+      events.observed.refused(traced);
+      return;
+    }
     const event = events.admit(traced);
     if (event.reports !== 'yes') {
       if (countingSource(event, state.coverage) === 'trace') this.#count(event);
@@ -27,7 +37,7 @@ export class TracedHolds {
     else if (!state.coverage.hasClient(event.resource)) this.#count(event);
   }
 
-  #count(event: TracedEvent): void {
+  #count(event: Exclude<TracedEvent, RefusedAttempt>): void {
     const { state, events, reach, unknownEnds, wrongTokens } = this.#context;
     const { resource } = event;
     const isWindow = event.streamMode !== 'always';
@@ -86,21 +96,14 @@ export class TracedHolds {
 
   #countCall(call: CallEvent): void {
     const { state, reach } = this.#context;
-    const { metrics, hotKeys, clock, uses, refused, coverage, sampling } = state;
-    const { key, resource, attempts, outcome } = call;
+    const { metrics, clock, uses, refused, coverage, sampling } = state;
+    const { key, resource, outcome } = call;
     if (!reach.knowsCalls(resource) || !coverage.isMeasuredHere(call)) return;
     metrics.tracedCalls.record(call);
     if (outcome !== 'acquired') {
       const held = sampling?.view.find(key);
       refused.refused(call, held ? uses.ofKey(held) : uses.ofEvent(call), clock.monoMs());
     }
-    const granted = Number(outcome === 'acquired');
-    hotKeys.applyTraced(
-      state.lockOf(key),
-      resource,
-      { granted, refused: attempts - granted },
-      clock.monoMs(),
-    );
   }
 
   #countUnmatched(release: UnmatchedRelease): void {

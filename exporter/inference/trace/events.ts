@@ -239,6 +239,8 @@ export interface TracerOptions {
   readonly includesOwnClient?: boolean;
   /** Called for each key, hold or call that is dropped because a table is full. */
   readonly onEvicted?: () => void;
+  /** Called for each refused attempt, whether or not it can be joined to a call. */
+  readonly onRefused?: (lock: TracedKey & Marked, atUs: number) => void;
 }
 
 /** The rules, for the stream of one server. */

@@ -7,6 +7,7 @@ import { AwaitedHolds } from './awaited-holds.js';
 import type { WindowNeed } from './budget.js';
 import { type Backlog, NO_BACKLOG } from './chunk-queue.js';
 import type {
+  TracedKey,
   TraceEvent,
   TracePort,
   Tracer,
@@ -19,7 +20,7 @@ import { LeaseProbe } from './lease-probe.js';
 import { TraceLimits, type TraceLimitsOptions } from './limits.js';
 import type { checkServer, Monitor, MonitorOptions, openMonitor, ServerOptions } from './monitor.js';
 import { NarrowWindow } from './narrow-window.js';
-import { emitTraced } from './observations.js';
+import { emitTraced, refusalOf } from './observations.js';
 import { createTracer } from './rules/tracer.js';
 import {
   type HoldSources,
@@ -186,7 +187,17 @@ export class NodeTracing {
       },
     });
     const emit = (event: TraceEvent) => this.#doubted.take(event);
-    this.#tracer = createTracer({ selection, waitForHolderMs: windowMs, waitForTokenMs, onEvicted, emit });
+    const onRefused = (lock: TracedKey, atUs: number) => {
+      if (this.#stream?.mode === 'always') options.emit(refusalOf(lock, atUs, this.#serverId));
+    };
+    this.#tracer = createTracer({
+      selection,
+      waitForHolderMs: windowMs,
+      waitForTokenMs,
+      onEvicted,
+      onRefused,
+      emit,
+    });
   }
 
   get state(): NodeState {

@@ -101,6 +101,11 @@ export function emitTraced(
   }
 }
 
+/** One refused attempt that the open stream has shown. */
+export function refusalOf(lock: TracedKey & Marked, atUs: number, serverId: string | undefined): TracedEvent {
+  return Object.assign(lockOf(lock, atUs, { streamMode: 'always', serverId }), { kind: 'refused' } as const);
+}
+
 /** The token of this lock does not identify its holder. */
 export function blindSpotOf(lock: TracedKey, atUs: number): TracedEvent {
   const origin = { streamMode: 'after-expiry', serverId: undefined } as const;

@@ -124,7 +124,8 @@ export function createAnswers(
       const recent = state.history.recent(monoMs);
       const policyOf = (name: string) => state.policies.of(name);
       const sampled = sampledStore(state);
-      const troubles = findTroubles({ store, recent, policyOf, sampled });
+      const hot = { locks: state.hotKeys.publish().locks, keyOf: (lock: string) => state.keyOf(lock) };
+      const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
       const resources = state.history.followed(monoMs);
       const kindOf = (name: string) => policyOf(name).kind;
       const relief = state.inference?.relief;

@@ -3,7 +3,6 @@ import { WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy } from '../../model/basics.js';
 import { RECENT_MS, STEP_MS } from '../../model/figures.js';
 import type { ReasonCode } from '../../model/reasons.js';
-import { blocksWork } from '../../model/verdict.js';
 import type { Store } from '../store.js';
 import type { Stores } from '../stores.js';
 import { createAnswers } from './answers.js';
@@ -35,12 +34,10 @@ export function publishVerdicts(
 /** A reason of the whole store stands with each of its resources, and alone only if it concerns none. */
 function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [string, ReasonCode][] {
   const { reasons, resources } = verdict;
-  const saturated = saturatedResources(verdict, store);
   const ofResources = resources.flatMap(({ resource, answer }) => {
     const codes = reasons.filter((one) => concerns(one, one.store, resource)).map(({ code }) => code);
     if (answer === 'safe') codes.push(isNew(store, resource, monoMs) ? 'safe_since_start' : 'safe');
     if (answer === 'unjudged') codes.push('unjudged');
-    if (saturated.has(resource)) codes.push('saturated');
     return codes.map((code): [string, ReasonCode] => [resource, code]);
   });
   const others = reasons
@@ -57,15 +54,4 @@ function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [str
 function isNew({ state: { history, coverage } }: Store, resource: string, monoMs: number): boolean {
   const followedMs = monoMs - (coverage.of(resource).watchedSinceMs ?? monoMs);
   return Math.min(history.periodMs(monoMs), followedMs) < RECENT_MS - STEP_MS;
-}
-
-/** A lock that one holder keeps is not saturated: its work is long, or hangs. */
-function saturatedResources({ troubles }: Verdict, store: Store): Set<string> {
-  const hanging = new Set(troubles.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
-  return new Set(
-    store.state.hotKeys
-      .publish()
-      .locks.filter(({ isSaturated, holds, lock }) => isSaturated && holds > 1 && !hanging.has(lock))
-      .map(({ resource }) => resource),
-  );
 }

@@ -1,6 +1,7 @@
 import { entryOfObserved } from '../../findings/timeline.js';
 import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '../../model/events.js';
 import { PUNCTUAL_USE } from '../../model/late-renewals.js';
+import type { RefusedAttempt } from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
@@ -40,6 +41,13 @@ export class ObservedHolds {
   /** Call it after the expiry was judged, so that it does not excuse itself. */
   learnExpiry({ resource, mayBeRelease, disturbedBy }: ExpiredEvent): void {
     if (!mayBeRelease && !disturbedBy) this.#state.coverage.of(resource).ended('expired');
+  }
+
+  /** Counts an attempt that met a holder. */
+  refused(attempt: RefusedAttempt): void {
+    const state = this.#state;
+    if (state.coverage.isMeasuredHere(attempt))
+      state.hotKeys.applyRefused(state.lockOf(attempt.key), attempt.resource, state.clock.monoMs());
   }
 
   /** Ends the busy time of a hot lock that was not released. */

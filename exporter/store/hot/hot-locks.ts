@@ -46,10 +46,14 @@ export interface HotContext {
   readonly longestHeld: () => readonly HeldLock[];
   readonly isHeldByDesign: (resource: string, lock: string) => boolean;
   /** Whether MONITOR shows the failed attempts to acquire this resource's locks. */
-  readonly knowsCalls: (resource: string) => boolean;
+  readonly knowsAttempts: (resource: string) => boolean;
 }
 
-const NO_CONTEXT: HotContext = { longestHeld: () => [], isHeldByDesign: () => false, knowsCalls: () => true };
+const NO_CONTEXT: HotContext = {
+  longestHeld: () => [],
+  isHeldByDesign: () => false,
+  knowsAttempts: () => true,
+};
 
 export const DEFAULT_HOT_KEYS: HotKeysOptions = {
   windowMs: 60_000,
@@ -95,13 +99,10 @@ export class HotKeys {
     this.#window.applyWatched(event, lock, nowMonoMs);
   }
 
-  /**
-   * Counts acquire attempts seen in MONITOR. The hold that a successful one begins arrives through
-   * {@link applyWatched}.
-   */
-  applyTraced(lock: string, resource: string, attempts: TracedAttempts, nowMonoMs: number): void {
+  /** Counts a refused attempt that the trace has shown. Its grants arrive through {@link applyWatched}. */
+  applyRefused(lock: string, resource: string, nowMonoMs: number): void {
     this.tick(nowMonoMs);
-    this.#window.applyTraced(lock, resource, attempts, nowMonoMs);
+    this.#window.applyRefused(lock, resource, nowMonoMs);
   }
 
   /** Records that callers were seen waiting for this lock in the current window. */
@@ -175,7 +176,7 @@ function describeLock(
   context: HotContext,
 ): HotLock {
   const { resource, isReported, attempts, contended, holds, workMs, hadWaiters } = facts;
-  const knowsAttempts = isReported || (attempts > 0 && context.knowsCalls(resource));
+  const knowsAttempts = isReported || (attempts > 0 && context.knowsAttempts(resource));
   const isHeldByDesign = context.isHeldByDesign(resource, lock);
   const busyRatio = Math.min(1, heldMs / windowMs);
   return {
@@ -198,11 +199,6 @@ function describeLock(
 interface CountedLock extends KeyCount<Readonly<LockCounts>> {
   /** Time for which the lock was held within the window. */
   readonly heldMs: number;
-}
-
-interface TracedAttempts {
-  readonly granted: number;
-  readonly refused: number;
 }
 
 /** When a hold of at least this length ends, its lock is added to the window's counters if it is not in them. */
@@ -296,6 +292,7 @@ class HotWindow {
     if (kind === 'acquire' || kind === 'renew') {
       const counts = this.#heaviest.add(lock, kind === 'acquire' ? 1 : NO_ATTEMPT).facts;
       counts.resource = resource;
+      if (kind === 'acquire' && event.source === 'trace') counts.attempts += 1;
       this.#stop(counts, nowMs);
       counts.running = { owner, isShared: false, sinceMs: nowMs, untilMs: nowMs + leaseMs };
       return;
@@ -314,12 +311,12 @@ class HotWindow {
     if (counts.running?.owner === owner) this.#stop(counts, nowMs);
   }
 
-  applyTraced(lock: string, resource: string, { granted, refused }: TracedAttempts, nowMs: number): void {
+  applyRefused(lock: string, resource: string, nowMs: number): void {
     this.#nowMs = nowMs;
-    const counts = this.#heaviest.add(lock, refused || NO_ATTEMPT).facts;
+    const counts = this.#heaviest.add(lock, 1).facts;
     counts.resource = resource;
-    counts.attempts += granted + refused;
-    counts.contended += refused;
+    counts.attempts += 1;
+    counts.contended += 1;
   }
 
   /** Counts a lock that is still held as busy since its hold began, if the window's events account for less time. */

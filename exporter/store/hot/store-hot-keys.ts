@@ -23,7 +23,7 @@ export class StoreHotKeys extends HotKeys {
     const isWatched = (resource: string) => coverage.all.get(resource)?.sources?.includes('watch') ?? false;
     super(clock.monoMs() - intoWindowMs, DEFAULT_HOT_KEYS, {
       longestHeld: () => longestHeld(sampledStore(state), isWatched),
-      knowsCalls: (resource) => state.inference?.reach.knowsCalls(resource) ?? false,
+      knowsAttempts: (resource) => state.inference?.reach.knowsAttempts(resource) ?? false,
       isHeldByDesign: (resource, lock) => isMeantToStay(state, resource, lock),
     });
     this.#state = state;

@@ -5,10 +5,10 @@ import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy, sum } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
-import { RECENT_MS, STEP_MS } from '../../model/figures.js';
+import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
 import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
-import { TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
+import { blocksWork, TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Inference } from '../inference-port.js';
@@ -43,6 +43,9 @@ export interface Trouble {
    * longest.
    */
   readonly free?: ShownKey & { readonly lock: string; readonly waiters: number; readonly freeMs: number };
+  /** For `saturated`: the resource's busiest such lock in the last full minute, and the number of such locks. */
+  readonly hot?: ShownKey &
+    Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & { readonly locks: number };
   readonly cause?: RefusalCause;
 }
 
@@ -72,6 +75,8 @@ export interface TroubleInput {
   readonly recent: RecentCounts;
   readonly policyOf: (resource: string) => ResourcePolicy;
   readonly sampled: SampledStore | undefined;
+  /** Those of the last full minute, and the key of each as a latin1 string. Default none. */
+  readonly hot?: { readonly locks: readonly HotLock[]; readonly keyOf: (lock: string) => string | undefined };
 }
 
 const MAX_OTHERS = 3;
@@ -87,7 +92,9 @@ export function findTroubles(input: TroubleInput): Trouble[] {
     ),
     ...countedTroubles(input),
   ];
-  const each = groupBy(all, ({ kind, resource, cause }) => JSON.stringify([kind, resource, cause]));
+  const each = groupBy([...all, ...saturated(input, all)], ({ kind, resource, cause }) =>
+    JSON.stringify([kind, resource, cause]),
+  );
   return [...each.values()].map(([first]) => first).sort(byUrgency);
 }
 
@@ -177,6 +184,21 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
     critical: risingMs >= TROUBLE_LIMITS.refusingMs,
     cause,
   }));
+}
+
+/** A lock that one holder keeps is not saturated: its work is long, or hangs. */
+function saturated({ store, hot }: TroubleInput, others: readonly Trouble[]): Trouble[] {
+  const hanging = new Set(others.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
+  const full = (hot?.locks ?? [])
+    .filter(({ isSaturated, holds, lock }) => isSaturated && holds > 1 && !hanging.has(lock))
+    .sort((a, b) => b.busyRatio - a.busyRatio);
+  return [...groupBy(full, ({ resource }) => resource)].map(([resource, locks]) => {
+    const [{ lock, busyRatio, contendedRatio }] = locks;
+    return {
+      ...troubleOf('saturated', store, resource),
+      hot: { lock, ...keepKey(hot?.keyOf(lock)), busyRatio, contendedRatio, locks: locks.length },
+    };
+  });
 }
 
 function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Trouble[] {

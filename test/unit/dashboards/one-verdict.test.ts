@@ -87,7 +87,8 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
         );
       bench.clock.setTimer(() => reports({ ...IN_TIME, ...hold, holdMs: 27_000 })(bench), 27_000);
     },
-    answer: 'safe',
+    answer: 'trouble',
+    tickets: [],
     tile: 'Saturated: a lock is nearly always held',
     panels: { 'Resources / Busy': { stock: 0.9 } },
     webUi: 'was held 90% of the last minute',

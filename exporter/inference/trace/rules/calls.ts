@@ -87,6 +87,8 @@ export class Calls {
     lock.refusal = { client: call.client, atUs, call };
     for (const hold of lock.live) hold.wasContended = true;
     this.reopen(lock, call);
+    const isMarked = this.isMarked(call.token) || undefined;
+    this.#options.onRefused?.({ ...keyOf(lock, call.library), isMarked }, atUs);
   }
 
   /** Puts a call among the open ones, also one whose grant turned out to be wrong. */

@@ -41,7 +41,7 @@ it('keeps a lock with few long holds among far more short ones than it can count
 it('calls a busy lock saturated once the trace shows refused attempts, or a sample shows waiters', () => {
   const hot = new HotKeys(0);
   for (const n of [1, 2, 3]) hot.applyEvent(acquired({ ...hold(n), leaseMs: 60_000 }), 0);
-  hot.applyTraced(hold(1).lock, 'stock', { granted: 0, refused: 3 }, 100);
+  for (const atMs of [100, 200, 300]) hot.applyRefused(hold(1).lock, 'stock', atMs);
   hot.waitedFor(hold(2).lock);
   hot.tick(60_000);
   expect(hot.report().locks).toMatchObject([
