@@ -76,6 +76,11 @@ export function httpPage(): string {
           'the patterns and rules that `--discover` has added to each store, for `locks`, `who` and `release`. Its fields may change',
         ],
         [
+          '`/api/v1/unpublished`',
+          '–',
+          'for `report`: the hold times and renewals of lock clients that report to another exporter, which are not on `/metrics`. Its fields may change',
+        ],
+        [
           '`/api/v1/releases`',
           '–',
           'takes by POST that a person freed a lock: `{"owner": "…"}`, the digest of its owner. Its client’s report of the loss then counts as no loss',

@@ -9,6 +9,10 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   store: STORE,
   resource: ['text', 'Its name, as in the metrics.'],
   sources: ['list', 'Its present sources, as in `redis_lock_resource_source_info`.'],
+  isUnheard: [
+    'true, optional',
+    'The reports of a lock client that uses it do not arrive here. With `reportsElsewhere`, its holds and renewals are read from Redis.',
+  ],
   isUncounted: [
     'true',
     'Only while its healthy holds are not counted, because the exporter is short of CPU.',
@@ -52,6 +56,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
     'All other calls that got no lock: `failedCalls`, and those ended by a signal or by closing the client.',
   ],
   holds: [COUNT, 'Holds that ended, and whose length is known.'],
+  releases: ['number', 'Holds that were seen to finish, also those too short to measure.'],
   leaseUseP99: [
     'object or null',
     'The bucket of `redis_lock_lease_peak_use_ratio` with the 99th percentile: `above` and `atMost`, which is null in the last bucket.',

@@ -3,6 +3,7 @@ import { writeRedisTarget } from '../config/redis-url.js';
 import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
+import type { UnpublishedSample } from '../metrics/unpublished.js';
 import type { ResourceFigures } from '../model/figures.js';
 import {
   createAnswers,
@@ -39,6 +40,7 @@ export interface Answers {
   /** Whether all locks are safe, or those of one resource. */
   verdict(resource?: string): Verdict;
   hot(limit: number): HotAnswer;
+  unpublished(): { readonly samples: readonly UnpublishedSample[] };
   timeline(lock: string): ShownTimeline;
   /** The timeline by the key as Redis stores it. @throws RequestRefused if several stores have the key */
   timelineOfKey(key: Buffer): ShownTimeline;
@@ -127,6 +129,7 @@ export function answersFrom(
           (one) => one.hot(limit),
           (all) => mergeHot(all, limit),
         ),
+      unpublished: () => ({ samples: each.flatMap((one) => one.unpublished()) }),
       // A lock id includes the name of its store, so at most one store has it.
       timeline: (lock) =>
         ask(

@@ -32,6 +32,7 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
     '/api/v1/finds': (answers) => answers.finds(),
     '/api/v1/verdict': (answers, query) => answers.verdict(readResource(query)),
     '/api/v1/hot': (answers, query) => answers.hot(readHotLimit(query)),
+    '/api/v1/unpublished': (answers) => answers.unpublished(),
     '/api/v1/timeline': (answers, query) => answers.timeline(readLockId(query)),
   };
   const posts: Readonly<Record<string, (answers: Answers, body: Query) => unknown>> = {

@@ -29,6 +29,7 @@ import { createPublishers } from './publishers.js';
 import { ResourceMetrics, type SourceTraits } from './resource-metrics.js';
 import type { EarlyEnd } from './series.js';
 import { readTotals } from './totals.js';
+import { UnpublishedMetrics } from './unpublished.js';
 
 /** Policies by resource, and the one for all others. */
 export interface Policies extends Teams {
@@ -90,6 +91,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       earlyEndOf: earlyEndOfTraced,
     });
   const [tracedLosses, tracedCalls] = [tracedRecorderOf('trace'), tracedRecorderOf('trace_always')];
+  const unpublished = new UnpublishedMetrics(options, names);
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 
   const admitListed = ({ byResource, found }: Policies) => {
@@ -102,6 +104,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     info.forget(resource);
     for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls]) one.forget(resource);
     for (const family of families) family.removeAll(resource);
+    unpublished.remove(resource);
   };
 
   const showStore = () =>
@@ -116,7 +119,9 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     count,
     families,
     names,
-    readTotals: () => readTotals({ ...options.ofProcess, ...events, ...samples, ...ledger }),
+    readTotals: () =>
+      readTotals({ ...options.ofProcess, ...events, ...samples, ...ledger }, unpublished.totals()),
+    unpublished,
     setPolicies: (next: Policies) => {
       for (const listed of next.byResource.keys()) names.successors.delete(listed);
       info.replace(next);

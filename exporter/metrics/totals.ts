@@ -11,22 +11,35 @@ import type { EVENT_FAMILIES } from './catalogue/events.js';
 import type { CounterFamily, FamiliesOf } from './families.js';
 
 type CountedMetric = (typeof COUNTS)[keyof typeof COUNTS]['metrics'][number];
-type Families = FamiliesOf<typeof EVENT_FAMILIES> & Readonly<Record<CountedMetric, CounterFamily>>;
+type Families = FamiliesOf<typeof EVENT_FAMILIES> &
+  Readonly<Record<CountedMetric | 'observed_released_total', CounterFamily>>;
 
 /** Stands for the resource in counts of a whole store or process. */
 export const WHOLE_STORE = '';
 
-/** The counters of one resource. */
-export interface ResourceTotals extends Counts {
+/** The counters of one resource's holds. */
+export interface HoldTotals extends Pick<Counts, 'renewals'> {
+  /** Those whose length is known. */
   holds?: number;
   /** Holds in each bucket of `lease_peak_use_ratio`, not cumulated. */
   leaseUse?: readonly number[];
+}
+
+/** The counters of one resource. */
+export interface ResourceTotals extends Counts, HoldTotals {
+  /** Releases that Redis has shown, also of holds that were too short to measure. */
+  released?: number;
+  /** Of lock clients that report to another exporter. */
+  unpublished?: HoldTotals | undefined;
   /** `calls` and `failedCalls` of each mode. */
   byMode?: Record<string, Counts>;
 }
 
 /** Reads the true values of each resource's counters, also of those that `/metrics` still holds back. */
-export function readTotals(families: Families): Map<string, ResourceTotals> {
+export function readTotals(
+  families: Families,
+  unpublished: ReadonlyMap<string, HoldTotals>,
+): Map<string, ResourceTotals> {
   const all = new Map<string, ResourceTotals>();
   const totalsOf = (resource = WHOLE_STORE) => {
     const totals = all.get(resource) ?? {};
@@ -39,6 +52,9 @@ export function readTotals(families: Families): Map<string, ResourceTotals> {
     totalsOf(resource).holds = holds.countAt(Number.POSITIVE_INFINITY);
   for (const [[resource], { buckets }] of families[LEASE_USE.metric].entries())
     totalsOf(resource).leaseUse = [...buckets];
+  for (const [[resource], { value }] of families.observed_released_total.entries())
+    totalsOf(resource).released = value;
+  for (const [resource, totals] of unpublished) totalsOf(resource).unpublished = totals;
   return all;
 }
 

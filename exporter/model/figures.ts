@@ -47,6 +47,8 @@ export interface CountedFigures {
   readonly resource: string;
   readonly sources: readonly Source[];
   readonly reportsElsewhere: boolean;
+  /** The reports of a lock client that uses it have not arrived. */
+  readonly isUnheard?: true;
   /** Its healthy holds are not counted now, because the exporter is short of CPU. */
   readonly isUncounted?: true;
   readonly periodMs: number;
@@ -56,6 +58,8 @@ export interface CountedFigures {
   readonly refusedCalls: number | null;
   readonly gaveUpCalls: number | null;
   readonly holds: number | null;
+  /** Holds that were seen to finish, also those too short to measure. */
+  readonly releases: number;
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
   readonly renewals: number | null;
   readonly notOwned: number | null;

@@ -4,6 +4,7 @@ import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
 import { concerns } from '../store/answers/verdict.js';
+import { UNHEARD } from '../store/troubles/lock-warnings.js';
 import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
 import { capital, percentText, plainText } from '../text/plain.js';
@@ -123,7 +124,7 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
 ${rows.some(({ uses }) => uses?.length) && OVERRULE}
-${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
+${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 ${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, at) => [at > 0 && '; ', text])}.</p>`}
 </section>`;
 }
@@ -156,6 +157,14 @@ function namesText(rows: readonly { readonly resource: string }[]): string {
 const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
 
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
+
+/** Where no other exporter is seen, the verdict has a warning instead. */
+function sidecarNote({ resources, verdict }: Scene): Part {
+  const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
+  const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
+  if (rows.length === 0) return undefined;
+  return html`<p class="note">Lock clients of ${namesText(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This page has their holds from Redis; their calls and overlaps are in the dashboards.</p>`;
+}
 
 function needsReports({ paging, sources }: ResourceFigures): boolean {
   return paging.pages !== 'yes' && sources.every((source) => source === 'watch' || source === 'sweep');

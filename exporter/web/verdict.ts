@@ -133,12 +133,11 @@ function basisText({ resources: all, stores, verdict }: Scene): Html {
     traced > 0 && `${amount(traced, 'resource')} traced`,
     watched > 0 && `${amount(watched, 'resource')} monitored without the trace`,
     elsewhere > 0 &&
-      `${amount(elsewhere, 'resource')} of a lock client, whose holds are checked but not counted here`,
+      `${amount(elsewhere, 'resource')} of a lock client, as Redis shows ${elsewhere > 1 ? 'them' : 'it'}`,
   ].filter(Boolean);
-  return html`This rests on ${amount(
-    sumBy(resources, (one) => one.holds ?? 0),
-    'finished hold',
-  )} in ${periodText(periodMs)}: ${basis.join(', ')}.
+  const finished = sumBy(resources, ({ releases }) => releases);
+  const holds = finished > 0 ? `This rests on ${amount(finished, 'finished hold')}` : 'No hold has ended';
+  return html`${holds} in ${periodText(periodMs)}: ${basis.join(', ')}.
 ${all.length > resources.length && `It leaves out ${amount(all.length - resources.length, 'resource')} of the kind cron.`}
 ${watched > 0 && 'Without the trace, expiries are seen, but a release cannot be told from a deletion by somebody else.'}
 ${stores.some(({ watchesAll }) => !watchesAll) && 'Some keys are only scanned now and then, so short holds may be missing.'}`;

@@ -1,8 +1,9 @@
+import { METRIC_PREFIX } from '../../metrics/catalogue/spec.js';
 import type { ResourceFigures } from '../../model/figures.js';
 import { type FixedNames, listFixedNames } from '../../text/fixed-names.js';
 import { originOf } from '../ask.js';
 import { CommandError } from '../command.js';
-import type { ExporterClient } from '../exporter-client.js';
+import { type ExporterClient, NOT_FOUND } from '../exporter-client.js';
 import { type CountedSample, REPORT_FAMILIES, type ReportedHotLock, type ReportNumbers } from './series.js';
 
 interface Status {
@@ -26,7 +27,7 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
-    samples: parseMetrics(page),
+    samples: [...parseMetrics(page), ...(await readUnpublished(exporter))],
     hotLocks: locks,
     isPartial,
   };
@@ -42,6 +43,17 @@ export async function readFixedNames(
     (one) => one.store === (store ?? one.store) && one.resource === (resource ?? one.resource),
   );
   return listFixedNames(chosen, resources);
+}
+
+/** The holds of lock clients that report to sidecars or shards. An older exporter has none. */
+async function readUnpublished(exporter: ExporterClient): Promise<CountedSample[]> {
+  const { samples } = (await exporter.ask('/api/v1/unpublished').catch((error: unknown) => {
+    if (error instanceof CommandError && error.cause === NOT_FOUND) return { samples: [] };
+    throw error;
+  })) as { samples: readonly CountedSample[] };
+  return samples
+    .map((sample) => ({ ...sample, name: sample.name.slice(METRIC_PREFIX.length) }))
+    .filter(({ name }) => Object.hasOwn(REPORT_FAMILIES, name));
 }
 
 /** A wildcard or loopback listener of a remote exporter is on that exporter's host, not on this one. */

@@ -160,6 +160,10 @@ export function createAnswers(
         locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),
       });
     },
+    unpublished: () =>
+      state.metrics.unpublished
+        .samples()
+        .filter(({ labels }) => state.coverage.all.get(labels.resource ?? '')?.showsUnpublished),
     locks,
     heldLocksMatching: (matches: Matcher, limit: number) => {
       const { keys, matching } = heldKeysMatching(state, matches, limit);

@@ -35,7 +35,11 @@ export function publishVerdicts(
 function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [string, ReasonCode][] {
   const { reasons, resources } = verdict;
   const ofResources = resources.flatMap(({ resource, answer }) => {
-    const codes = reasons.filter((one) => concerns(one, one.store, resource)).map(({ code }) => code);
+    // The sidecars' own hold times decide this, because Redis shows no length of short holds.
+    const skipped = store.state.coverage.of(resource).showsUnpublished && 'near_lease';
+    const codes = reasons
+      .filter((one) => concerns(one, one.store, resource) && one.code !== skipped)
+      .map(({ code }) => code);
     if (answer === 'safe') codes.push(isNew(store, resource, monoMs) ? 'safe_since_start' : 'safe');
     if (answer === 'unjudged') codes.push('unjudged');
     return codes.map((code): [string, ReasonCode] => [resource, code]);

@@ -55,7 +55,11 @@ export interface VerdictInput {
   readonly status: StoreStatus;
   readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
-  readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
+  readonly records: ReadonlyMap<
+    string,
+    Pick<ResourceRecord, 'earlierCounts' | 'unselected'> &
+      Partial<Pick<ResourceRecord, 'reportsElsewhere' | 'ends'>>
+  >;
   /** Sorted with the latest first. */
   readonly findings: readonly ShownFinding[];
   readonly troubles: readonly Trouble[];
@@ -337,10 +341,28 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
   }));
 }
 
-function emptyReasons({ status: { store }, resources, resource, discovery }: VerdictInput): Reason[] {
+/** Whether lock clients that report elsewhere have all the locks, and Redis has shown nothing but their grants so far. */
+function hasOnlyGrants({ resources, records, recent }: VerdictInput): boolean {
+  return resources.every(({ resource }) => {
+    const { reportsElsewhere, ends } = records.get(resource) ?? {};
+    const renewals = sumOf(recent.steps.get(resource) ?? [], 'renewals');
+    return reportsElsewhere && ends?.released === 0 && ends.expired + renewals === 0;
+  });
+}
+
+function emptyReasons(input: VerdictInput): Reason[] {
+  const {
+    status: { store },
+    resources,
+    resource,
+    discovery,
+  } = input;
   if (discovery?.hasScanned === false)
     return [{ store, ...unknown('starting', 'the search for locks has just begun', 'Wait a few seconds.') }];
-  if (resources.length > 0) return [];
+  if (resources.length > 0)
+    return hasOnlyGrants(input)
+      ? [{ store, ...unknown('starting', 'no hold has finished yet', 'Wait for the first release.') }]
+      : [];
   const text =
     resource === undefined
       ? unknown(

@@ -3,6 +3,7 @@ import type { DroppedEvent, ExpiredEvent, ObservedEvent, ReleaseEvent } from '..
 import { PUNCTUAL_USE } from '../../model/late-renewals.js';
 import type { RefusedAttempt } from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
+import type { HotKeys } from '../hot/hot-locks.js';
 import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 
@@ -46,15 +47,13 @@ export class ObservedHolds {
   /** Counts an attempt that met a holder. */
   refused(attempt: RefusedAttempt): void {
     const state = this.#state;
-    if (state.coverage.isMeasuredHere(attempt))
-      state.hotKeys.applyRefused(state.lockOf(attempt.key), attempt.resource, state.clock.monoMs());
+    this.#hotKeysOf(attempt)?.applyRefused(state.lockOf(attempt.key), attempt.resource, state.clock.monoMs());
   }
 
   /** Ends the busy time of a hot lock that was not released. */
   endBusyTime(end: ExpiredEvent | DroppedEvent): void {
     const state = this.#state;
-    if (state.coverage.isMeasuredHere(end))
-      state.hotKeys.applyWatched(end, state.lockOf(end.key), state.clock.monoMs());
+    this.#hotKeysOf(end)?.applyWatched(end, state.lockOf(end.key), state.clock.monoMs());
   }
 
   /** @param isPartial its source covers only some masters, so it counts only in the series that the watch has too */
@@ -62,7 +61,7 @@ export class ObservedHolds {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage, refused } = state;
     if (!coverage.isMeasuredHere(event)) {
-      if (coverage.of(event.resource).hearing.isUnheard && event.source !== 'sweep') this.#note(event);
+      if (event.source !== 'sweep') this.#countUnpublished(event);
       return;
     }
     if (isPartial) metrics.recordAsWatched(event);
@@ -78,6 +77,23 @@ export class ObservedHolds {
     if (event.source === 'sweep' && event.leaseMs === undefined) return;
     hotKeys.applyWatched(event, state.lockOf(event.key), clock.monoMs());
     this.#note(event);
+  }
+
+  #countUnpublished(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
+    const state = this.#state;
+    const { clock, metrics, hotKeys, leaseUse, coverage } = state;
+    const { hearing, showsUnpublished } = coverage.of(event.resource);
+    if (hearing.isUnheard) this.#note(event);
+    if (!coverage.isUnpublished(event)) return;
+    metrics.unpublished.record(event);
+    hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());
+    if (event.kind === 'release' && showsUnpublished) leaseUse.add(event, clock.wallMs());
+  }
+
+  #hotKeysOf(event: Pick<ObservedEvent, 'reports' | 'resource'>): HotKeys | undefined {
+    const { coverage, hotKeys } = this.#state;
+    if (coverage.isMeasuredHere(event)) return hotKeys;
+    return coverage.isUnpublished(event) ? hotKeys.unpublished : undefined;
   }
 
   #note(event: Exclude<ObservedEvent, DroppedEvent>): void {

@@ -1,8 +1,9 @@
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { HotLock } from '../../model/figures.js';
+import type { KnownKey } from '../../sources/keys/known-key.js';
 import { isHeldByDesign, longestHeld } from '../troubles/running-holds.js';
 import { type SampledState, sampledStore } from '../troubles/sampled-store.js';
-import { DEFAULT_HOT_KEYS, HotKeys, type HotReport } from './hot-locks.js';
+import { DEFAULT_HOT_KEYS, type HotContext, HotKeys, type HotReport } from './hot-locks.js';
 import { PublishedKeys } from './published-keys.js';
 
 interface HotState extends SampledState {
@@ -14,18 +15,25 @@ interface HotState extends SampledState {
 export class StoreHotKeys extends HotKeys {
   readonly #state: HotState;
   readonly keys: PublishedKeys;
+  /** The locks of clients that report to another exporter, as Redis shows them. They have no series here. */
+  readonly unpublished: HotKeys;
   #published = this.report();
 
   constructor(state: HotState) {
     const { settings, clock, coverage } = state;
     // Sidecars' shares of a lock add up only if they are about the same minute.
     const intoWindowMs = settings.sampleMode === 'held' ? clock.wallMs() % DEFAULT_HOT_KEYS.windowMs : 0;
-    const isWatched = (resource: string) => coverage.all.get(resource)?.sources?.includes('watch') ?? false;
-    super(clock.monoMs() - intoWindowMs, DEFAULT_HOT_KEYS, {
-      longestHeld: () => longestHeld(sampledStore(state), isWatched),
-      knowsAttempts: (resource) => state.inference?.reach.knowsAttempts(resource) ?? false,
-      isHeldByDesign: (resource, lock) => isMeantToStay(state, resource, lock),
-    });
+    const startMs = clock.monoMs() - intoWindowMs;
+    super(
+      startMs,
+      DEFAULT_HOT_KEYS,
+      contextOf(state, ({ facts }) => facts.reports !== 'yes'),
+    );
+    const isUnpublished = ({ resource, facts }: KnownKey) =>
+      facts.reports === 'yes' &&
+      coverage.of(resource).showsUnpublished &&
+      !coverage.of(resource).hearing.standsIn;
+    this.unpublished = new HotKeys(startMs, DEFAULT_HOT_KEYS, contextOf(state, isUnpublished));
     this.#state = state;
     this.keys = new PublishedKeys({
       patterns: () => state.settings.publishHotKeys,
@@ -47,8 +55,41 @@ export class StoreHotKeys extends HotKeys {
     }
     metrics.publishHotKeys(this.keys.read());
     this.#published = report;
-    return { ...report, nextMonoMs: this.endsMonoMs };
+    return { ...this.#withUnpublished(report), nextMonoMs: this.endsMonoMs };
   }
+
+  override waitedFor(lock: string): void {
+    super.waitedFor(lock);
+    this.unpublished.waitedFor(lock);
+  }
+
+  override keyOf(lock: string): string | undefined {
+    return super.keyOf(lock) ?? this.unpublished.keyOf(lock);
+  }
+
+  /** A lock that is in both lists keeps its larger part. */
+  #withUnpublished(report: HotReport): HotReport {
+    const { clock, coverage } = this.#state;
+    this.unpublished.tick(clock.monoMs());
+    const more = this.unpublished
+      .report()
+      .locks.filter(({ resource }) => coverage.all.get(resource)?.showsUnpublished);
+    if (more.length === 0) return report;
+    const all = [...report.locks, ...more].sort((a, b) => a.busyRatio - b.busyRatio);
+    const locks = [...new Map(all.map((one) => [one.lock, one])).values()];
+    return { ...report, attempts: report.attempts || null, locks };
+  }
+}
+
+/** @param isChosen whether a lock that is still held belongs to this list */
+function contextOf(state: HotState, isChosen: (key: KnownKey) => boolean): HotContext {
+  const isWatched = (resource: string) =>
+    state.coverage.all.get(resource)?.sources?.includes('watch') ?? false;
+  return {
+    longestHeld: () => longestHeld(sampledStore(state), (key) => isWatched(key.resource) && isChosen(key)),
+    knowsAttempts: (resource) => state.inference?.reach.knowsAttempts(resource) ?? false,
+    isHeldByDesign: (resource, lock) => isMeantToStay(state, resource, lock),
+  };
 }
 
 /** Asks about the key too, because a leader may share its resource with mutexes. */

@@ -70,11 +70,10 @@ export class CountHistory {
   recent(nowMs: number): RecentCounts {
     const all = this.#steps();
     const stepsOf = (resource: string) => all.map(({ totals }) => totals.get(resource) ?? {});
-    const resources = this.#context.coverage.shown().map(([resource]) => resource);
-    return {
-      periodMs: this.periodMs(nowMs),
-      steps: new Map([WHOLE_STORE, ...resources].map((resource) => [resource, stepsOf(resource)])),
-    };
+    const steps = new Map([[WHOLE_STORE, stepsOf(WHOLE_STORE)]]);
+    for (const [resource, { showsUnpublished }] of this.#context.coverage.shown())
+      steps.set(resource, showsUnpublished ? stepsOf(resource).map(withUnpublished) : stepsOf(resource));
+    return { periodMs: this.periodMs(nowMs), steps };
   }
 
   /**
@@ -120,7 +119,7 @@ export class CountHistory {
   figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
     const { store, coverage } = this.#context;
     return coverage.shown().map(([resource, record]) => {
-      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing } = record;
+      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing, isMarked } = record;
       const steps = allSteps.get(resource) ?? [];
       return {
         store,
@@ -130,8 +129,9 @@ export class CountHistory {
         periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
-        // Renewals are left to the exporter that the lock client reports to.
-        ...(reportsElsewhere && !hearing.standsIn && { renewals: sumOf(steps, 'renewals') || null }),
+        ...(isMarked && hearing.isUnheard && { isUnheard: true }),
+        ...(reportsElsewhere && !hearing.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
+        releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')),
         ...(record.isUncounted &&
           !record.hasClient && { isUncounted: true, holds: sumOf(steps, 'holds') || null, renewals: null }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
@@ -147,7 +147,7 @@ export class CountHistory {
   }
 }
 
-export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds'): number {
+export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds' | 'released'): number {
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
@@ -156,6 +156,16 @@ export function leaseUseOf(steps: readonly ResourceTotals[]): number[] {
   return [...PEAK_USE_RATIO, Infinity].map((_, at) =>
     steps.reduce((sum, step) => sum + (step.leaseUse?.[at] ?? 0), 0),
   );
+}
+
+function withUnpublished(step: ResourceTotals): ResourceTotals {
+  const both = [step, step.unpublished ?? {}];
+  return {
+    ...step,
+    holds: sumOf(both, 'holds'),
+    renewals: sumOf(both, 'renewals'),
+    leaseUse: leaseUseOf(both),
+  };
 }
 
 /** Increase of a counter. A lower value means that the series was removed and started again from 0. */
@@ -174,6 +184,8 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
   return Object.assign(increaseOfCounts(start, end), {
     holds: grown(end.holds ?? 0, start.holds),
     leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
+    released: grown(end.released ?? 0, start.released),
+    unpublished: end.unpublished && increase(start.unpublished ?? {}, end.unpublished),
     byMode: Object.fromEntries(
       modes.map(([mode, counts]) => [mode, increaseOfCounts(start.byMode?.[mode] ?? {}, counts)]),
     ),

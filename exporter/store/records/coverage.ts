@@ -99,6 +99,12 @@ export class Coverage implements Reports {
     return !record?.isUncounted && (reports !== 'yes' || record?.hearing.standsIn === true);
   }
 
+  /** Whether a hold that is not measured here counts for the web UI and the commands, because no client reports here. */
+  isUnpublished({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
+    const record = this.#records.get(resource);
+    return reports === 'yes' && record !== undefined && !record.hasClient && !record.isUncounted;
+  }
+
   remove(resource: string): void {
     this.#records.delete(resource);
   }

@@ -105,6 +105,11 @@ export class ResourceRecord {
     return this.isMarked && !this.hasClient;
   }
 
+  /** Its lock clients certainly do not report here, so the web UI and the commands show what Redis shows of its holds. */
+  get showsUnpublished(): boolean {
+    return this.hearing.isUnheard && !this.hasClient;
+  }
+
   observed(
     seen: Pick<Observation, 'key' | 'reports'> & Partial<Observation> & { kind?: string },
     nowMs: number,

@@ -21,7 +21,7 @@ const UNMATCHED = {
   advice:
     'That is a bug of the application. Without a token, such an unlock can also free another’s lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
 };
-const UNHEARD = {
+export const UNHEARD = {
   statement: 'the reports of a lock client do not arrive at this exporter',
   advice:
     'That is as intended if it reports to a sidecar or a shard. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its locks are judged like those of any library, without overlaps and causes.',
@@ -38,14 +38,16 @@ export function lockWarnings(sampled: SampledStore): Warning[] {
   ];
 }
 
-function unheard({ store, records }: SampledStore): Warning[] {
+/** Beside other exporters this is the usual layout, and the web UI has only a note. */
+function unheard({ store, records, otherExporters = 'none' }: SampledStore): Warning[] {
+  if (otherExporters !== 'none') return [];
   return [...records]
     .filter(([, { hearing, isMarked }]) => isMarked && hearing.isUnheard)
     .map(([resource]) => ({ store, resource, ...UNHEARD }));
 }
 
-function twins({ store, hasTwin }: SampledStore): Warning[] {
-  return hasTwin ? [{ store, ...TWIN }] : [];
+function twins({ store, otherExporters }: SampledStore): Warning[] {
+  return otherExporters === 'twin' ? [{ store, ...TWIN }] : [];
 }
 
 function oldMarkers(sampled: SampledStore): Warning[] {

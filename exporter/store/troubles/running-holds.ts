@@ -1,7 +1,7 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { LongestHold, ResourceFigures } from '../../model/figures.js';
-import { expiryMonoMs } from '../../sources/keys/known-key.js';
+import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { HeldLock } from '../hot/hot-locks.js';
 import { countWaiters } from './lock-parties.js';
 import { type LockJudge, runningMs } from './troubled-locks.js';
@@ -15,18 +15,15 @@ export function isHeldByDesign({ kind }: ResourcePolicy): boolean {
   return kind !== 'mutex' && kind !== 'try';
 }
 
-/** The locks that have been held the longest and are still held, except those that our lock client reports. */
+/** The chosen locks that have been held the longest and are still held. */
 export function longestHeld(
   sampled: SampledStore | undefined,
-  isWatched: (resource: string) => boolean,
+  isChosen: (key: KnownKey) => boolean,
 ): HeldLock[] {
   if (sampled === undefined) return [];
   const { store, sources, policyOf, monoMs } = sampled;
   return [...sources.view.values()]
-    .filter(
-      ({ resource, facts }) =>
-        facts.reports !== 'yes' && isWatched(resource) && !isHeldByDesign(policyOf(resource)),
-    )
+    .filter((key) => isChosen(key) && !isHeldByDesign(policyOf(key.resource)))
     .filter((key) => sampled.uses.ofKey(key).use === 'mutex')
     .sort((a, b) => a.heldSince.monoMs - b.heldSince.monoMs)
     .slice(0, MAX_LONGEST)

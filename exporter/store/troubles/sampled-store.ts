@@ -39,7 +39,7 @@ export function locksOfSources(state: SampledState, { view, names, blocks }: Red
     wrongTokens: inference?.wrongTokens ?? { recent: () => [] },
     knowsCalls: (resource) =>
       status?.trace.mode === 'always' && inference?.reach.knowsCalls(resource) === true,
-    hasTwin: status?.otherExporters === 'twin',
+    otherExporters: status?.otherExporters,
     hasReturned: (owner) => ledger.hasReturned(owner),
     monoMs: state.clock.monoMs(),
   };

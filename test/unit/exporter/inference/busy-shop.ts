@@ -26,17 +26,21 @@ export async function busyShop(...flags: string[]) {
     cpu.untilMs = clock.monoMs();
     return cpu.busyMs;
   };
-  const exporter = new SimulatedExporter({
-    clock,
-    network,
-    chance,
-    busyMs,
-    flags: ['--first-increment-hold', '0s', ...flags],
-    onLog: (line) => log.push(JSON.parse(line).msg),
-    onInternalError: (error) => errors.push(error),
-  });
+  const start = async (own: Chance, more: readonly string[]) => {
+    const started = new SimulatedExporter({
+      clock,
+      network,
+      chance: own,
+      busyMs,
+      flags: ['--first-increment-hold', '0s', ...more],
+      onLog: (line) => log.push(JSON.parse(line).msg),
+      onInternalError: (error) => errors.push(error),
+    });
+    await started.start();
+    return started;
+  };
   onTestFinished(() => expect(errors).toEqual([]));
-  await exporter.start();
+  const exporter = await start(chance, flags);
   let connection = server.connect('10.1.0.1');
   const truth = { granted: 0, released: 0, renewed: 0 };
   const pass = (ms: number) => clock.runUntil(clock.monoMs() + ms);
@@ -53,21 +57,21 @@ export async function busyShop(...flags: string[]) {
   };
 
   /** A process with our lock client. */
-  const pod = (name: string, state: EmitterState) => {
+  const pod = (name: string, state: EmitterState, to = exporter) => {
     const process = new AppProcess(server, `10.2.0.${name.charCodeAt(0)}`, chance.uuid());
     const own = process.connect();
     const client = new LockClient({
       redis: connectionOf({ send: (...words) => process.sleep(1).then(() => server.execute(own, words)) }),
-      emitter: emitterOf({ process, report: exporter.receive, chance: chance.of(name) }, state),
+      emitter: emitterOf({ process, report: to.receive, chance: chance.of(name) }, state),
       clock: process,
       random: chance.of(`${name} client`).random,
       fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
       jointCommands: false,
       onWarning() {},
     });
-    return (key: string, holdMs: number) =>
+    return (key: string, holdMs: number, options = {}) =>
       void client
-        .withLock(key, { leaseMs: LEASE_MS, watchdog: false }, () => process.sleep(holdMs))
+        .withLock(key, { leaseMs: LEASE_MS, watchdog: false, ...options }, () => process.sleep(holdMs))
         .then(
           () => (truth.released += 1),
           () => {},
@@ -97,6 +101,8 @@ export async function busyShop(...flags: string[]) {
     pass,
     hold,
     pod,
+    sidecar: (name: string, ...more: string[]) => start(chance.of(name), ['--sample-mode', 'held', ...more]),
+    clock,
     every,
     /** A hundred holds a second of 60 to 200 ms on distinct keys, of which one in ten is renewed. */
     orders: () =>

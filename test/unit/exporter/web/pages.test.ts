@@ -33,6 +33,7 @@ const WATCHED: ResourceFigures = {
   periodMs: 600_000,
   followedMs: 300_000,
   holds: 1200,
+  releases: 1200,
   renewals: 0,
   expired: 0,
   unknownEnds: 0,

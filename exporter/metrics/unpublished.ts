@@ -1,0 +1,72 @@
+import { MS_PER_SECOND } from '../model/basics.js';
+import { LEASE_USE } from '../model/counts.js';
+import type { ObservedEvent } from '../model/events.js';
+import { EVENT_FAMILIES } from './catalogue/events.js';
+import { createFamilies, type FamiliesOf, type FamilySettings, type ResourceNames } from './families.js';
+import { ResourceMetrics } from './resource-metrics.js';
+import type { Labels } from './series.js';
+import type { HoldTotals } from './totals.js';
+
+/** One line of the text format. */
+export interface UnpublishedSample {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly value: number;
+}
+
+/**
+ * The holds of lock clients that report to another exporter, as Redis shows them. They are for the web UI and the
+ * commands. On `/metrics` they would count twice.
+ */
+export class UnpublishedMetrics {
+  readonly #families: FamiliesOf<typeof EVENT_FAMILIES>;
+  readonly #recorder: ResourceMetrics;
+
+  constructor(settings: FamilySettings, names: ResourceNames) {
+    this.#families = createFamilies(EVENT_FAMILIES, { ...settings, firstIncrementHoldMs: 0 });
+    this.#recorder = new ResourceMetrics(
+      Object.values(this.#families),
+      ({ onAny }) => onAny,
+      names,
+      () => settings.clock.wallMs() / MS_PER_SECOND,
+    );
+  }
+
+  record(event: ObservedEvent): void {
+    this.#recorder.record(event);
+  }
+
+  remove(resource: string): void {
+    this.#recorder.forget(resource);
+    for (const family of Object.values(this.#families)) family.removeAll(resource);
+  }
+
+  /** By resource. */
+  totals(): Map<string, HoldTotals> {
+    const { hold_seconds: holds, renewals_total: renewals, [LEASE_USE.metric]: leaseUse } = this.#families;
+    const renewed = new Map([...renewals.entries()].map(([[resource], { value }]) => [resource, value]));
+    return new Map(
+      [...holds.entries()].map(([[resource = ''], series]) => [
+        resource,
+        {
+          holds: series.countAt(Infinity),
+          leaseUse: [...leaseUse.series(resource).buckets],
+          renewals: renewed.get(resource) ?? 0,
+        },
+      ]),
+    );
+  }
+
+  samples(): UnpublishedSample[] {
+    return Object.values(this.#families).flatMap((family) =>
+      family
+        .all()
+        .flatMap((series) => series.collect(Infinity))
+        .map(({ metricName = family.spec.name, sharedLabels, labels, value }) => ({
+          name: metricName,
+          labels: { ...sharedLabels, ...labels },
+          value,
+        })),
+    );
+  }
+}
