@@ -17,7 +17,7 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
   watch:
     'lets Redis name the locks that change, with the channel `&__redis__:invalidate`. Without it the exporter only sweeps, and says so in `redis_lock_watching`',
   connections:
-    'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values. With `--trace` and `--reveal-keys` it also names late holders',
+    'lists the connections for `--watch-connections`: their addresses, names and last commands, but no values. With `--trace` and `--reveal-keys` it also names late holders. While the reports of a lock client do not arrive, it shows once a minute whether sidecars use this Redis; if it is refused, the exporter does not ask again',
   trace:
     'reads all commands for a trace, and measures the trace’s own output buffer. Without the two `client` permissions, the trace stops when the buffer of any client is large',
   traceLease:

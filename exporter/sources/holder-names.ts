@@ -8,12 +8,15 @@ import type { BatchCommand } from '../redis/connection.js';
 import type { Deployment } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
 import { Info } from '../redis/info.js';
+import { findOtherExporters, type OtherExporters } from './other-exporters.js';
 
 export interface HolderNamesOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
   readonly clock: Pick<Clock, 'monoMs'>;
   /** Whether MONITOR is used (`--trace`). Only MONITOR shows a holder's address, which is looked up in CLIENT LIST. */
   readonly isTraced: boolean;
+  /** Of this exporter's connections. */
+  readonly connectionName?: string | undefined;
   readonly onInternalError: (error: unknown) => void;
 }
 
@@ -25,8 +28,8 @@ interface Seen extends Partial<Observation> {
   readonly next?: Partial<Observation> | undefined;
 }
 
-/** Minimum interval between two CLIENT LISTs of a server, and between two lookups of one process name. */
-const MIN_INTERVAL_MS = { list: 5000, process: 1000 };
+/** Minimum interval between two CLIENT LISTs of a server, two lookups of one process name, and two searches for exporters. */
+const MIN_INTERVAL_MS = { list: 5000, process: 1000, exporters: 60_000 };
 const MAX_PROCESSES = 2000;
 const MAX_CLOSED = 5000;
 const MAX_SERVERS = 100;
@@ -38,6 +41,9 @@ const MAX_NAME = 140;
  * its lock. An unknown holder is looked up in the background, so only its later events have the name.
  */
 export class HolderNames {
+  /** As of the last CLIENT LIST. */
+  otherExporters: OtherExporters | undefined;
+  #searchedMs = Number.NEGATIVE_INFINITY;
   readonly #options: HolderNamesOptions;
   /** The last CLIENT LIST of each server: names by address, empty for an unnamed connection. */
   readonly #lists = new BoundedMap<
@@ -72,6 +78,14 @@ export class HolderNames {
     return this.#processes.get(owner?.process ?? '')?.name || undefined;
   }
 
+  /** Updates `otherExporters` in the background, from the master of this key. */
+  searchExporters(key: string): void {
+    const { clock, onInternalError } = this.#options;
+    if (clock.monoMs() - this.#searchedMs < MIN_INTERVAL_MS.exporters) return;
+    this.#searchedMs = clock.monoMs();
+    this.#list({ key }).catch(onInternalError);
+  }
+
   #withName<Event extends Partial<Observation>>(event: Event, closed?: ReadonlyMap<string, string>): Event {
     const { ownerInfo, address = '', serverId } = event;
     const name =
@@ -90,7 +104,7 @@ export class HolderNames {
     if (where) this.#readProcess(event, where).catch(onInternalError);
   }
 
-  async #list({ key, serverId }: Seen): Promise<void> {
+  async #list({ key, serverId }: Pick<Seen, 'key' | 'serverId'>): Promise<void> {
     const askedMs = this.#options.clock.monoMs();
     const last = this.#lists.get(serverId);
     if (last && askedMs - last.askedMs < MIN_INTERVAL_MS.list) return;
@@ -101,6 +115,7 @@ export class HolderNames {
     const [reply] = await this.#ask(key, [['CLIENT', 'LIST']]);
     const listed = Buffer.isBuffer(reply) ? parseClientList(reply.toString('latin1')) : undefined;
     if (listed === undefined) return;
+    this.otherExporters = findOtherExporters(listed, this.#options.connectionName);
     const names = new Map(listed.map(({ address, name }) => [address, name.slice(0, MAX_NAME)]));
     for (const address of names.keys()) this.#closed.delete(address);
     for (const [address, name] of list.names)

@@ -150,7 +150,11 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   return {
     sampler: sweep.sampler,
     blocks,
-    names: new HolderNames({ ...asPart('connections', shared), isTraced: settings.trace !== 'off' }),
+    names: new HolderNames({
+      ...asPart('connections', shared),
+      connectionName,
+      isTraced: settings.trace !== 'off',
+    }),
     view,
     holdsReported: sweep.holdsReported,
     selects: (name) => lockKeys.matches(name),

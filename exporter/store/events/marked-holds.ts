@@ -71,9 +71,11 @@ export class MarkedHolds {
 
   /** Call it every second. */
   tick(nowMs: number): void {
-    const { clock, coverage, reports, inference } = this.#state;
-    const isAlone = inference?.reach.status().otherExporters === 'none';
-    for (const { hearing, hasClient } of coverage.all.values()) {
+    const { clock, coverage, reports, inference, sampling } = this.#state;
+    const others = inference?.reach.status().otherExporters;
+    const isAlone = others === 'none';
+    for (const { hearing, hasClient, isMarked, key } of coverage.all.values()) {
+      if (others === undefined && isMarked && hearing.isUnheard && key) sampling?.names.searchExporters(key);
       const owner = hearing.awaited?.owner;
       if (owner === undefined) continue;
       if (reports.of(owner) !== 'nothing') reports.heard(owner, clock.wallMs());

@@ -24,7 +24,7 @@ const UNMATCHED = {
 export const UNHEARD = {
   statement: 'the reports of a lock client do not arrive at this exporter',
   advice:
-    'That is as intended if it reports to a sidecar or a shard. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its locks are judged like those of any library, without overlaps and causes.',
+    'That is as intended if it reports to a sidecar or a shard, but none was seen on this Redis. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its locks are judged like those of any library, without overlaps and causes.',
 };
 
 /** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */
@@ -39,15 +39,15 @@ export function lockWarnings(sampled: SampledStore): Warning[] {
 }
 
 /** Beside other exporters this is the usual layout, and the web UI has only a note. */
-function unheard({ store, records, otherExporters = 'none' }: SampledStore): Warning[] {
-  if (otherExporters !== 'none') return [];
+function unheard({ store, records, mayHaveSidecars }: SampledStore): Warning[] {
+  if (mayHaveSidecars) return [];
   return [...records]
     .filter(([, { hearing, isMarked }]) => isMarked && hearing.isUnheard)
     .map(([resource]) => ({ store, resource, ...UNHEARD }));
 }
 
-function twins({ store, otherExporters }: SampledStore): Warning[] {
-  return otherExporters === 'twin' ? [{ store, ...TWIN }] : [];
+function twins({ store, hasTwin }: SampledStore): Warning[] {
+  return hasTwin ? [{ store, ...TWIN }] : [];
 }
 
 function oldMarkers(sampled: SampledStore): Warning[] {

@@ -39,7 +39,8 @@ export function locksOfSources(state: SampledState, { view, names, blocks }: Red
     wrongTokens: inference?.wrongTokens ?? { recent: () => [] },
     knowsCalls: (resource) =>
       status?.trace.mode === 'always' && inference?.reach.knowsCalls(resource) === true,
-    otherExporters: status?.otherExporters,
+    hasTwin: status?.otherExporters === 'twin',
+    mayHaveSidecars: (status?.otherExporters ?? names.otherExporters ?? 'none') !== 'none',
     hasReturned: (owner) => ledger.hasReturned(owner),
     monoMs: state.clock.monoMs(),
   };

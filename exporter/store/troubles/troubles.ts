@@ -10,7 +10,6 @@ import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
-import type { OtherExporters } from '../../sources/other-exporters.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Inference } from '../inference-port.js';
 import { leaseUseOf, type RecentCounts, sumOf } from '../records/count-history.js';
@@ -64,8 +63,10 @@ export interface TroubledLock extends ShownKey, LockParties {
 export interface SampledStore extends LockJudge {
   readonly store: string;
   readonly sources: LockJudge['sources'] & Pick<RedisSources, 'blocks'>;
-  /** Undefined if that is not known. */
-  readonly otherExporters: OtherExporters | undefined;
+  /** Another exporter reads the same locks. */
+  readonly hasTwin: boolean;
+  /** Other exporters were seen on this Redis. */
+  readonly mayHaveSidecars: boolean;
   readonly wrongTokens: Pick<Inference['wrongTokens'], 'recent'>;
   /** Whether the trace shows the refused calls of a resource now. */
   readonly knowsCalls: (resource: string) => boolean;

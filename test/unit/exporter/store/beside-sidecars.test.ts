@@ -58,19 +58,22 @@ describe.each([[[]], [['--trace', 'auto']]])('the exporter beside Redis with %j'
   });
 });
 
-it('has a note about the reports beside other exporters, and a warning without any', async () => {
-  const beside = await fleet();
-  const alone = await busyShop();
-  const take = alone.pod('a', 'unheard');
-  beside.every(1000, () => beside.pods[0]?.('lock:stock:1', 100));
-  alone.every(1000, () => take('lock:stock:1', 100));
-  for (const { pass } of [beside, alone]) await pass(MINUTE);
-  expect(beside.answers().verdict().warnings).toEqual([]);
-  expect(beside.page()).toContain('probably report to sidecars');
-  const page = overviewPage(alone.exporter.answers(), {}, alone.clock.wallMs());
-  expect(page).toContain('do not arrive at this exporter');
-  expect(page).not.toContain('probably report to sidecars');
-});
+it.each(['--watch-connections', '--watch-connections=false'])(
+  'with %s has a note about the reports beside other exporters, and a warning without any',
+  async (flag) => {
+    const beside = await fleet(flag);
+    const alone = await busyShop(flag);
+    const take = alone.pod('a', 'unheard');
+    beside.every(1000, () => beside.pods[0]?.('lock:stock:1', 100));
+    alone.every(1000, () => take('lock:stock:1', 100));
+    for (const { pass } of [beside, alone]) await pass(MINUTE);
+    expect(beside.answers().verdict().warnings).toEqual([]);
+    expect(beside.page()).toContain('probably report to sidecars');
+    const page = overviewPage(alone.exporter.answers(), {}, alone.clock.wallMs());
+    expect(page).toContain('do not arrive at this exporter');
+    expect(page).not.toContain('probably report to sidecars');
+  },
+);
 
 it('counts no hold twice whose client reports here under another name', async () => {
   const { pod, every, pass, exporter } = await busyShop();
