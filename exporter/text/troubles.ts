@@ -1,6 +1,6 @@
 import type { Party } from '../findings/finding.js';
 import { measuredTime, shortTime } from '../model/durations.js';
-import type { Trouble } from '../store/troubles/troubles.js';
+import type { HotLock } from '../model/figures.js';
 import { shortPartyText } from './names.js';
 import { countText, keyText, percentText, plainText, shellWord } from './plain.js';
 
@@ -67,7 +67,7 @@ export function releaseCommand(key: Buffer, options: readonly string[]): string 
 }
 
 /** The rest of a sentence that begins with a saturated lock's name. */
-export function saturationText({ busyRatio, contendedRatio, locks }: NonNullable<Trouble['hot']>): string {
+export function saturationText({ busyRatio, contendedRatio, locks }: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & { readonly locks: number }): string {
   const callers = contendedRatio
     ? `${percentText(contendedRatio)} of its attempts were refused`
     : 'callers waited for it';

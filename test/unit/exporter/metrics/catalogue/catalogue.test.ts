@@ -139,6 +139,7 @@ describe('the page and the catalogue agree', () => {
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishSaving('ok');
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);
+    metrics.publishHotKeys([{ resource: 'stock', lock: '0123456789abcdef', key: 'lock:stock:1' }]);
     metrics.recordEvent({ ...exampleReleaseOfRenewed(), holdMs: Number.NaN });
     expect(familiesOn(await readPage(metrics))).toEqual(
       OWN.map(({ name, type, help, labels }) => ({
