@@ -5,7 +5,7 @@ import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import { ExpiryQueue } from '../../sources/expiry-queue.js';
-import { type Disturbances, STALL_MS } from '../../sources/keys/disturbances.js';
+import type { Disturbances } from '../../sources/keys/disturbances.js';
 import { type ChangeTime, isLate } from '../../sources/keys/expired-or-released.js';
 import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../../sources/keys/interruption.js';
 import type { KeyspaceView } from '../../sources/keys/keyspace.js';
@@ -17,9 +17,9 @@ import {
   type KnownKey,
   type ReadingTime,
 } from '../../sources/keys/known-key.js';
-import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import { addChange, type Change, joinChanges } from './change.js';
 import { judgeFlush } from './flush.js';
+import { PingPace } from './ping-pace.js';
 import { PostponedChanges, type Rest, type Sparing } from './postponed.js';
 import { ServerClock } from './server-clock.js';
 import { ShortHolds } from './short-holds.js';
@@ -70,10 +70,6 @@ export interface UnreadGrant {
 const BATCH_MS = 8;
 /** Queries in flight at a time, so that a distant server is read fast enough. */
 const QUERIES = 4;
-/** Time between pings. It bounds how well the time of a change is known, which matters most around an expiry. */
-const PING_MS = { idle: SLOW_TICK_MS, coarse: 300, calm: 100, nearExpiry: 20 };
-/** The reader is idle after this time without a message. */
-const IDLE_AFTER_MS = 10_000;
 /** For this time after a failover nothing is postponed, because grants are compared with those of the old master. */
 const AFTER_FAILOVER_MS = 60_000;
 /** The reader lags while its newest ping or its oldest unread change is older than this. */
@@ -122,37 +118,34 @@ export class ChangeReader {
   /** Changes before this time may have been missed: of all resources, and of those that were set aside. */
   readonly #sinceMs: number;
   readonly #resumedMs = new Map<string, number>();
-  #heardMs: number;
-  /** Time since the last answer to a ping, without the time in which this process stood still. */
-  #silentMs = 0;
-  /** The part of `#silentMs` for which pings were left out. */
-  #unaskedMs = 0;
+  readonly #pings: PingPace;
   #lateMs = Number.NEGATIVE_INFINITY;
-  #messageMs = Number.NEGATIVE_INFINITY;
   #hasReplicas = false;
   #hasHeard = false;
   #hasMissed = false;
   #isReading = false;
   #isClosed = false;
   #batchTimer: Timer | undefined;
-  #pingTimer: Timer | undefined;
-  /** Times at which that timer was set, and is due. */
-  #slept = { fromMs: 0, untilMs: 0 };
 
   constructor(options: ChangeReaderOptions) {
     this.#options = options;
     this.part.beginRound();
-    this.#sinceMs = this.#heardMs = options.clock.monoMs();
+    this.#sinceMs = options.clock.monoMs();
     this.#expiries = new ExpiryQueue(this.#sinceMs);
     const { sparing, view } = options;
     const [part, serverClock, hasReplicas] = [this.part, this.#serverClock, () => this.#hasReplicas];
     this.#postponed = sparing && new PostponedChanges({ sparing, view, part, serverClock, hasReplicas });
-    this.#pingLater();
+    this.#pings = new PingPace({
+      ...options,
+      expiresBy: (monoMs) => this.#expiries.hasAnyBy(monoMs),
+      ping: () => void this.#ping().catch(options.onInternalError),
+      onTick: (nowMs) => this.#readPostponedIfDue(nowMs),
+    });
   }
 
   /** Monotonic time up to which every message has arrived. */
   get heardMs(): number {
-    return this.#heardMs;
+    return this.#pings.heardMs;
   }
 
   get unread(): number {
@@ -162,8 +155,8 @@ export class ChangeReader {
   /** Age of the newest ping, or of the oldest change that is due for its reading. */
   get lagMs(): number {
     const [oldest] = this.#unread.values();
-    const sinceMs = oldest?.postponed?.untilMs ?? oldest?.afterMs ?? this.#heardMs;
-    return this.#options.clock.monoMs() - Math.min(sinceMs, this.#heardMs);
+    const sinceMs = oldest?.postponed?.untilMs ?? oldest?.afterMs ?? this.heardMs;
+    return this.#options.clock.monoMs() - Math.min(sinceMs, this.heardMs);
   }
 
   get isLagging(): boolean {
@@ -187,7 +180,8 @@ export class ChangeReader {
   changed(name: string, message: Message, resource?: string): void {
     const nowMs = this.#options.clock.monoMs();
     const change = this.#changeAt(nowMs);
-    change.lastMs = this.#messageMs = nowMs;
+    this.#pings.messageArrived(nowMs);
+    change.lastMs = nowMs;
     change.writes = Number(message !== 'ttl');
     change.hasEnd = message === 'end';
     this.#hasHeard = true;
@@ -196,7 +190,7 @@ export class ChangeReader {
       if (this.#unconfirmed.size > 0) this.#settleUnconfirmed(name);
       this.#enqueue(name, change);
     }
-    this.#wakeIfNeeded();
+    this.#pings.wakeIfNeeded();
   }
 
   /** Ends every wait, because the source that has shown the holds has stopped. */
@@ -233,9 +227,9 @@ export class ChangeReader {
   /** Follows a lock that a sweep has found to its expiry. */
   adopt(key: KnownKey): void {
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
-    if (expiresMs === null || expiresMs - this.#heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
+    if (expiresMs === null || expiresMs - this.heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
     this.#expiries.set(key.name, expiresMs - AHEAD_MS);
-    this.#wakeIfNeeded();
+    this.#pings.wakeIfNeeded();
   }
 
   /** Stops following a resource, whose messages are no longer passed on. */
@@ -310,7 +304,7 @@ export class ChangeReader {
     this.#isClosed = true;
     this.part.end = { kind: 'left' };
     this.#batchTimer?.cancel();
-    this.#pingTimer?.cancel();
+    this.#pings.close();
     this.#unread.clear();
   }
 
@@ -318,7 +312,7 @@ export class ChangeReader {
     data: Interruption['data'],
     { isLost }: { readonly isLost: boolean },
   ): Omit<InterruptedHold, 'key' | 'wasOpen'> {
-    const heardMs = this.#heardMs;
+    const heardMs = this.heardMs;
     const isSudden = isLost && this.#options.clock.monoMs() - heardMs <= LAG_MS;
     return {
       interruption: { data, heardMs, isSudden },
@@ -327,44 +321,9 @@ export class ChangeReader {
     };
   }
 
-  /** The time until the next ping is due. The pings of all stores fall on its multiples, so that one serves a server. */
-  #pingPace(): keyof typeof PING_MS {
-    const { clock, needsCloseTiming } = this.#options;
-    if (this.#expiresWithin(PING_MS.calm * 2)) return 'nearExpiry';
-    if (this.#expiresWithin(LAG_MS) || needsCloseTiming?.() !== false) return 'calm';
-    return clock.monoMs() - this.#messageMs < IDLE_AFTER_MS ? 'coarse' : 'idle';
-  }
-
-  #pingLater(): void {
-    const { clock } = this.#options;
-    const [fromMs, pace] = [clock.monoMs(), this.#pingPace()];
-    const waitMs = msToMultiple(fromMs, PING_MS[pace === 'coarse' ? 'calm' : pace]);
-    this.#slept = { fromMs, untilMs: fromMs + waitMs };
-    this.#pingTimer = clock.setTimer(() => this.#tick(waitMs), waitMs);
-  }
-
-  /** Ends the sleep of an idle reader. */
-  #wakeIfNeeded(): void {
-    const nowMs = this.#options.clock.monoMs();
-    if (this.#isClosed || this.#slept.untilMs - nowMs <= PING_MS.calm || this.#pingPace() === 'idle') return;
-    this.#pingTimer?.cancel();
-    this.#silentMs += nowMs - this.#slept.fromMs;
-    this.#unaskedMs += nowMs - this.#slept.fromMs;
-    this.#pingLater();
-  }
-
-  #tick(waitedMs: number): void {
-    const { clock, disturbances = {}, onInternalError } = this.#options;
-    const nowMs = clock.monoMs();
-    const pace = this.#pingPace();
-    this.#pingLater();
-    this.#silentMs += waitedMs;
-    if (this.#silentMs >= STALL_MS + (pace === 'idle' ? PING_MS.idle : 0)) disturbances.stall = nowMs;
-    const isDue = Math.floor(nowMs / PING_MS.coarse) > Math.floor(this.#heardMs / PING_MS.coarse);
-    if (isDue || pace !== 'coarse') void this.#ping().catch(onInternalError);
-    else this.#unaskedMs += waitedMs;
+  #readPostponedIfDue(nowMs: number): void {
     if (!this.hasPostponed) return;
-    void this.#readOffset().catch(onInternalError);
+    void this.#readOffset().catch(this.#options.onInternalError);
     for (const rest of this.#postponed?.takeDue(nowMs) ?? []) this.#takeOver(rest);
   }
 
@@ -389,10 +348,6 @@ export class ChangeReader {
     if (rest) this.#enqueue(rest.name, rest.change);
   }
 
-  #expiresWithin(ms: number): boolean {
-    return this.#expiries.hasAnyBy(this.#options.clock.monoMs() + ms);
-  }
-
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */
   async #ping(): Promise<void> {
     const { clock, ping, view, sparing, onBroken } = this.#options;
@@ -400,8 +355,7 @@ export class ChangeReader {
     const isAlive = await ping();
     if (this.#isClosed) return;
     if (!isAlive) return onBroken();
-    this.#heardMs = sentMs;
-    this.#silentMs = this.#unaskedMs = 0;
+    this.#pings.answered(sentMs);
     for (const name of this.#expiries.take(sentMs)) {
       if (view.get(name) === undefined) this.#unconfirmed.delete(name);
       else this.#enqueue(name);
@@ -412,10 +366,7 @@ export class ChangeReader {
 
   /** A change without any message. */
   #changeAt(firstMs: number): Change {
-    const { fromMs, untilMs } = this.#slept;
-    // An idle reader leaves out all pings until it wakes.
-    const sleptMs = untilMs - fromMs > PING_MS.calm ? Math.min(firstMs, untilMs) - fromMs : 0;
-    const [afterMs, unaskedMs] = [this.#heardMs, this.#unaskedMs + sleptMs];
+    const [afterMs, unaskedMs] = [this.heardMs, this.#pings.unaskedMsAt(firstMs)];
     return { afterMs, unaskedMs, firstMs, lastMs: undefined, writes: 0, hasEnd: false, postponed: undefined };
   }
 
@@ -472,7 +423,7 @@ export class ChangeReader {
       if (this.#flushes > 0) this.#putBack(name, change);
       else if (reading) this.#apply(name, change, ...this.#asOfChange(change, reading, reply));
     }
-    this.#wakeIfNeeded();
+    this.#pings.wakeIfNeeded();
   }
 
   /** Dates the reading of a postponed change back to its last message, since which the key has only aged. */
@@ -537,7 +488,7 @@ export class ChangeReader {
     const { view } = this.#options;
     const { readMs = Number.POSITIVE_INFINITY } = this.#unconfirmed.get(name) ?? {};
     const key = view.get(name);
-    if (key === undefined || this.#heardMs <= readMs || !isRunning(key, readMs) || this.#unread.has(name))
+    if (key === undefined || this.heardMs <= readMs || !isRunning(key, readMs) || this.#unread.has(name))
       return;
     this.#unconfirmed.delete(name);
     view.vanish(name);
