@@ -1,9 +1,9 @@
-import { FINE_LEASE_RATIO } from '../../metrics/catalogue/spec.js';
+import { FINE_LEASE_RATIO, HOLD_SECONDS } from '../../metrics/catalogue/spec.js';
 import { groupBy, sumBy } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import { MEASURING } from './figures.js';
-import { describeHot, lockKey, readSharedLocks, withSums } from './hot-series.js';
+import { describeHot, lockKey, MINUTE_S, readSharedLocks, withSums } from './hot-series.js';
 import type { Prometheus, Series } from './prometheus.js';
 import {
   type CountedSample,
@@ -30,6 +30,9 @@ const HOT_LOCKS = 10;
 const PERIOD_STEPS = 2000;
 /** Longest usual scrape interval. */
 const SCRAPE_S = 120;
+const LONGEST_BOUND_S = Math.max(...HOLD_SECONDS);
+/** Series that show for how long an exporter had a resource in use. */
+const IN_USE = ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'];
 const BY_ROW = ROW.join(', ');
 
 /** Reads the counts of the chosen installations over the last `days`. @throws CommandError */
@@ -39,16 +42,20 @@ export async function readFromPrometheus(
   choice: Choice,
 ): Promise<ReportNumbers> {
   const queries = new ReportQueries(prometheus, choice);
-  const seconds = await queries.secondsWithData(Math.ceil(days * DAY_S));
+  const wanted = Math.ceil(days * DAY_S);
+  const seconds = await queries.secondsWithData(wanted);
+  // Data before the period matters only where a bucket is longer than the period.
+  const withEarlier = wanted < LONGEST_BOUND_S ? await queries.secondsWithData(LONGEST_BOUND_S) : seconds;
   const families: CountedSample[][] = [];
   for (const name of Object.keys(REPORT_FAMILIES)) families.push(await queries.counts(name, seconds));
-  if (families.flat().length === 0) throw prometheus.error(await queries.whyEmpty(Math.ceil(days * DAY_S)));
+  if (families.flat().length === 0) throw prometheus.error(await queries.whyEmpty(wanted));
   const later = await queries.counts('acquire_total', Math.ceil(seconds / 2));
   const counts = await queries.withCommonBounds(families.flat(), seconds);
   const spans = await queries.spans(seconds);
   return {
     source: `Prometheus at ${prometheus.address}`,
     periodMs: seconds * 1000,
+    earlierMs: Math.max(0, withEarlier - seconds) * 1000,
     samples: [...counts, ...later.map((sample) => ({ ...sample, name: LATER_CALLS }))],
     spans,
     measuredMs: await queries.measuredMs(seconds),
@@ -72,8 +79,11 @@ class ReportQueries {
   /** Shortens a period to the time since the first scrape. Averages and growth would count the time before as idle. */
   async secondsWithData(seconds: number): Promise<number> {
     const step = stepOf(seconds);
-    const scraped = `timestamp(max(${this.#present(['exporter_build_info', 'acquire_total'], step)}))`;
-    const [age] = await this.#prometheus.query(`time() - min_over_time(${scraped}[${seconds}s:${step}s])`);
+    const scraped = `max(${this.#present(['exporter_build_info', 'acquire_total'], step)})`;
+    // All data may be newer than the last step.
+    const [age] = await this.#prometheus.query(
+      `time() - min_over_time(timestamp(${scraped})[${seconds}s:${step}s]) or 0 * ${scraped}`,
+    );
     const found = Math.ceil(Number(age?.value)) + step;
     if (!(found < seconds)) return seconds;
     return found < seconds / 2 ? this.secondsWithData(found) : found;
@@ -109,10 +119,7 @@ class ReportQueries {
 
   async spans(seconds: number): Promise<Spans> {
     const step = stepOf(seconds);
-    const present = this.#present(
-      ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'],
-      step,
-    );
+    const present = this.#present(IN_USE, step);
     const times = `timestamp(max by (${BY_ROW}, instance) (${present}))[${seconds}s:${step}s]`;
     const keyOf = (labels: Labels) => `${rowKey(labels)}${labels.instance}`;
     const firsts = await this.#prometheus.query(`time() - min_over_time(${times})`);
@@ -142,11 +149,15 @@ class ReportQueries {
         `max by (${BY_ROW}, lock) (max_over_time(${this.#series(`hot_${family}`)}[${seconds}s]))`,
       );
     const attempts = await most('attempts');
-    const { meanBusy, shared } = await this.#meanBusy(seconds, spans, valuesBy(attempts, lockKey));
+    const busy = await most('busy_ratio');
+    const { meanBusy, shared } = await this.#meanBusy(seconds, spans, {
+      reported: valuesBy(attempts, lockKey),
+      peaks: valuesBy(busy, lockKey),
+    });
     const own = {
       attempts,
       meanBusy,
-      busy: await most('busy_ratio'),
+      busy,
       holds: await most('holds'),
       contended: await most('contended_ratio'),
     };
@@ -162,7 +173,7 @@ class ReportQueries {
       const whole = describeHot(withSums(own, sums, locks), heldByDesign);
       hottest.push(...whole.filter((one) => storeKey(one) === store));
     }
-    return chooseHot(hottest, Infinity);
+    return this.#withPublishedKeys(chooseHot(hottest, Infinity), seconds);
   }
 
   /** Names the installations that there are, if the choice matches none. */
@@ -178,6 +189,16 @@ class ReportQueries {
     return `${none} with ${this.#matchers.join(', ')}${all.length > 0 ? `; it has exporters for ${flags.join('; ')}` : ''}`;
   }
 
+  /** Any exporter may have published a key, at any time in the period. */
+  async #withPublishedKeys(locks: readonly ReportedHotLock[], seconds: number): Promise<ReportedHotLock[]> {
+    const published = await this.#prometheus.query(
+      `count by (store, lock, key) (count_over_time(${this.#series('hot_key_info')}[${seconds}s]))`,
+    );
+    const idOf = ({ store, lock }: { store?: string; lock?: string }) => JSON.stringify([store, lock]);
+    const keys = new Map(published.map(({ labels }) => [idOf(labels), labels.key]));
+    return locks.map((lock) => ({ ...lock, publishedKey: keys.get(idOf(lock)) }));
+  }
+
   /** Rows that were no mutex for most of the period, or are a leader or a cron now. A kind takes a while to be learned. */
   async #heldByDesign(seconds: number): Promise<Map<string, number>> {
     const scrapes = (window: number, ...matchers: string[]) =>
@@ -189,24 +210,42 @@ class ReportQueries {
 
   /**
    * Share of the period in which each lock was held. A scrape without the lock counts as idle, or a job that runs for
-   * one minute a day would be the busiest lock.
+   * one minute a day would be the busiest lock. The gauge is a minute late, so its value at the start is about the
+   * time before the period, and its latest value stands in for the last minute.
    * @param reported the locks of lock clients, of which each exporter knows different holds
+   * @param peaks the highest busy share of each lock at any exporter
    * @returns also the ids of the reported locks of which several exporters have a part
    */
   async #meanBusy(
     seconds: number,
     spans: Spans,
-    reported: ReadonlyMap<string, unknown>,
+    { reported, peaks }: Readonly<Record<'reported' | 'peaks', ReadonlyMap<string, number>>>,
   ): Promise<{ meanBusy: Series[]; shared: Set<string | undefined> }> {
     const at = `${BY_ROW}, instance`;
     const busy = `sum by (${at}, lock) (sum_over_time(${this.#series('hot_busy_ratio')}[${seconds}s]))`;
-    const scrapes = `sum by (${at}) (count_over_time(${this.#series('resource_info')}[${seconds}s]))`;
-    const means = await this.#prometheus.query(`${busy} / on (${at}) group_left () ${scrapes}`);
+    // Must be the scrapes of the spans, because a span divided by its intervals is the time of one sample.
+    const scrapes = `(max by (${at}) (${this.#present(IN_USE, seconds)}) or sum by (${at}) (${this.#present(['resource_info'], seconds)}))`;
+    const means = await this.#prometheus.query(
+      `${busy} / on (${at}) group_left () clamp_min(${scrapes} - 1, 1)`,
+    );
+    const partKey = (labels: Labels) => `${lockKey(labels)} ${labels.instance}`;
+    const shown = async (offset: string) =>
+      valuesBy(
+        await this.#prometheus.query(`sum by (${at}, lock) (${this.#series('hot_busy_ratio')}${offset})`),
+        partKey,
+      );
+    // Where the data begins with the period, its first scrape is within two steps.
+    const [first, latest] = [
+      await shown(` offset ${Math.max(1, seconds - 2 * stepOf(seconds))}s`),
+      await shown(''),
+    ];
     const locks = [...groupBy(means, ({ labels }) => lockKey(labels))];
     const meanBusy = locks.map(([key, instances]) => {
       const parts = instances.map(({ labels, value }) => {
         const span = spans.get(rowKey(labels))?.get(labels.instance ?? '');
-        return { span, count: value * (span ? span.firstAgeS - span.lastAgeS : seconds) };
+        const shownS = value * (span ? span.firstAgeS - span.lastAgeS : seconds);
+        const lateS = MINUTE_S * ((latest.get(partKey(labels)) ?? 0) - (first.get(partKey(labels)) ?? 0));
+        return { span, count: Math.min(Math.max(0, shownS + lateS), (peaks.get(key) ?? 1) * seconds) };
       });
       const heldS = reported.has(key) ? sumBy(parts, ({ count }) => count) : observedOnce(parts);
       return { labels: instances[0].labels, value: heldS / seconds };

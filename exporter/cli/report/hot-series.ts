@@ -11,7 +11,7 @@ import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import type { Prometheus, Series } from './prometheus.js';
 import { type Labels, type ReportedHotLock, ROW, rowKey, scopeOf } from './series.js';
 
-const MINUTE_S = 60;
+export const MINUTE_S = 60;
 /** Prometheus keeps each step of a subquery in memory, for each series. */
 const MAX_STEPS = 2000;
 const BY_LOCK = [...ROW, 'lock'].join(', ');

@@ -53,6 +53,8 @@ export interface ReportedHotLock extends Partial<Scope>, ShownKey {
   readonly isHeldByDesign?: boolean | undefined;
   /** Share of the whole period in which it was held, counted while it was among the hot locks. Only from Prometheus. */
   readonly meanBusyRatio?: number | undefined;
+  /** The key as `--publish-hot-keys` shows it. Only for people, because it may be masked, escaped or cut. */
+  readonly publishedKey?: string | undefined;
 }
 
 /** Input of a report. */
@@ -60,6 +62,8 @@ export interface ReportNumbers {
   /** Where the numbers come from, in words. */
   readonly source: string;
   readonly periodMs: number;
+  /** Time with data before the period, in which a hold or a wait may have begun. Default 0. */
+  readonly earlierMs?: number;
   readonly samples: readonly CountedSample[];
   /** By {@link rowKey}, then by instance. Without an entry, an exporter ran for the whole period. */
   readonly spans?: ReadonlyMap<string, ReadonlyMap<string, Span>>;
