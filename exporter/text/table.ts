@@ -57,7 +57,7 @@ function pad(text: string, width: number, align?: 'right'): string {
 }
 
 /** Truncates in the middle, because names differ at their ends. */
-function shorten(text: string, width: number): string {
+export function shorten(text: string, width: number): string {
   if (stringWidth(text) <= width) return text;
   const characters = [...text];
   const tail = fitting(characters.toReversed(), Math.floor((width - 1) / 2))

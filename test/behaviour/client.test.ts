@@ -136,6 +136,7 @@ it('batches of events give the recorded outputs, and their findings survive a re
       'timeline lock:order:split',
       'hot',
       'report',
+      'report --resource order',
       'report --json',
       'report --csv',
     ],

@@ -48,7 +48,7 @@ const FLAGS = {
       'without Prometheus, counts of this exporter since its start; with it, the keys of hot locks. By default the one with the same settings on this host',
   }),
   resource: valueFlag('--resource NAME', anyText('name of a resource'), {
-    description: 'only this resource',
+    description: 'only this resource, with all its figures and the questions of a review',
   }),
   json: switchFlag('--json', 'for programs'),
   csv: switchFlag('--csv', 'for spreadsheets'),
@@ -59,7 +59,7 @@ export const REPORT: Command = {
   name: 'report',
   usage: '[--prometheus URL [--days 7]] [--resource NAME] [--json | --csv] [options]',
   purpose: 'reviews how locks are used, and which lease would fit',
-  help: `Prints usage, hold times and a suggested lease for each resource.
+  help: `Prints the hottest locks, a table of the resources, and advice on their leases.
 
 ${flagsHelp(FLAGS)}
 ${helpEntry('--store NAME', 'only this store')}
@@ -91,14 +91,15 @@ ${helpEntry('--store NAME', 'only this store')}
     const reports = all.filter((one) => resource === undefined || one.resource === resource);
     const { source, periodMs, hotLocks, warnings = [], infos = [] } = numbers;
     if (json) {
-      const report = { source, periodMs, warnings, infos, resources: reports, hotLocks, fixedNames };
+      const resources = reports.map(({ summary: _, ...fields }) => fields);
+      const report = { source, periodMs, warnings, infos, resources, hotLocks, fixedNames };
       tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
     } else if (csv) {
       tools.writeError(remarksText(numbers));
       tools.writeOut(reportCsv(reports));
     } else if (resource !== undefined && reports.length === 0 && all.length > 0) {
       tools.writeOut(unknownResourceText(resource, all) + remarksText(numbers));
-    } else tools.writeOut(reportText(reports, numbers, tools.width));
+    } else tools.writeOut(reportText(reports, numbers, { width: tools.width, resource }));
   },
 };
 
@@ -108,7 +109,10 @@ function ignoreRefusal(error: unknown): undefined {
 }
 
 function reportCsv(reports: readonly ResourceReport[]): string {
-  const rows = reports.map(({ review: _, ...values }) => ({ ...values, sources: values.sources.join(' ') }));
+  const rows = reports.map(({ review: _, summary: _summary, ...values }) => ({
+    ...values,
+    sources: values.sources.join(' '),
+  }));
   return csvText(
     Object.keys(rows[0] ?? {}),
     rows.map((row) => Object.values(row)),

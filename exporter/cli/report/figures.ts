@@ -46,13 +46,13 @@ const [LATE] = COUNTS.notOwned.metrics;
 export function numbersOf(
   counted: CountedSeries,
   sources: readonly ReportSource[],
-  periodMs: number,
+  { periodMs, dataMs }: { readonly periodMs: number; readonly dataMs: number },
 ): ResourceNumbers {
   const from = (...wanted: ReportSource[]) => wanted.some((source) => sources.includes(source));
   const ofApplication = (name: string) => counted.has(name, { source: 'application' });
   const isMeasured = from(...MEASURING);
   const heldMs = counted.sum('hold_seconds_sum') * 1000;
-  const { waitP99Ms, ...quantiles } = quantilesOf(counted, periodMs);
+  const { waitP99Ms, ...quantiles } = quantilesOf(counted, dataMs);
   const expired = counted.unreportedExpiries();
   // An expiry, the loss and the late release may be three signs of one hold.
   const lost = counted.largest('lost', 'notOwned', 'expired');

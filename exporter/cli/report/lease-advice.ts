@@ -3,6 +3,7 @@ import { measuredTime, shortTime } from '../../model/durations.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { countText, percentText } from '../../text/plain.js';
 import type { ResourceNumbers } from './figures.js';
+import { longestText } from './quantiles.js';
 import type { Bucket, CountedSeries } from './series.js';
 
 /** Whether to change the lease of a resource. */
@@ -13,15 +14,26 @@ export interface LeaseAdvice {
   readonly leaseAdvice: string;
 }
 
+/** The advice without the numbers of one resource, so that several can share it. */
+export interface AdviceSummary {
+  readonly words: string;
+  /** It asks to change or to check something. */
+  readonly needsAction: boolean;
+}
+
 /** How well the holds of a resource were seen. */
 export interface HoldStatistics {
+  /** Length of the data, with that before the period. */
+  readonly dataMs: number;
   readonly measuredMs: number;
   /** False if Prometheus warned, or if the source of the holds is gone. */
   readonly isComplete: boolean;
 }
 
 interface Holds extends ResourceNumbers {
-  /** Upper bound of the longest hold; `Infinity` beyond the last bucket. */
+  /** Upper bound of the longest hold by its histogram; `Infinity` beyond the last bucket. */
+  readonly boundMs: number;
+  /** That bound, or a closer one where it exceeds the data. */
   readonly longestMs: number;
   /** Largest share of a lease that a hold is known to have used. */
   readonly usedAtLeast: number;
@@ -31,7 +43,14 @@ interface Holds extends ResourceNumbers {
 
 type LeaseUse = Pick<Holds, 'leaseMs' | 'longestMs' | 'usedAtLeast' | 'expired'> &
   Partial<Pick<Holds, 'lostWhileAlive'>>;
-type Advice = readonly [words: string, leaseMs?: number];
+
+interface Advice {
+  readonly words: string;
+  /** For {@link AdviceSummary}, if the words have numbers. SUGGESTED is the column with `leaseMs`. */
+  readonly general?: string;
+  readonly leaseMs?: number;
+  readonly needsAction?: boolean;
+}
 
 /** Allows for a GC pause, a slow disk or a noisy neighbour. */
 const MARGIN = 2;
@@ -55,40 +74,62 @@ export function leaseAdvice(
   counted: CountedSeries,
   numbers: ResourceNumbers,
   evidence: HoldStatistics,
-): LeaseAdvice {
+): LeaseAdvice & { readonly summary: AdviceSummary } {
   const longest = counted.highest('hold_seconds');
-  if (longest === null) {
-    const [words] = adviceOnExpiries(counted, numbers) ?? [
-      'not known: no hold was seen from its grant to its end',
-    ];
-    return { suggestedLeaseMs: null, leaseAdvice: words };
-  }
-  if (counted.hasRenamedBounds('hold_seconds')) return { suggestedLeaseMs: null, leaseAdvice: RENAMED };
+  if (longest === null)
+    return fieldsOf(
+      adviceOnExpiries(counted, numbers) ?? {
+        words: 'not known: no hold was seen from its grant to its end',
+      },
+    );
+  if (counted.hasRenamedBounds('hold_seconds')) return fieldsOf({ words: RENAMED });
   const abandoned = Math.round(counted.sum('abandoned_total'));
+  const bounds = {
+    above: longest.above * 1000,
+    upTo: upperBoundMs(longest, counted.sum('hold_seconds_sum')),
+  };
+  const mostUsed = counted.highest(USE);
+  const share = mostUsed?.upTo ?? Infinity;
+  const byLeaseMs =
+    numbers.leases === 'same' && numbers.leaseMs !== null ? share * numbers.leaseMs : Infinity;
   const holds = {
     ...numbers,
-    longestMs: upperBoundMs(longest, counted.sum('hold_seconds_sum')),
-    usedAtLeast: counted.highest(USE)?.above ?? 0,
+    boundMs: bounds.upTo,
+    longestMs: withinData(bounds, byLeaseMs, evidence.dataMs),
+    usedAtLeast: mostUsed?.above ?? 0,
     cutShort: (numbers.lost ?? 0) + abandoned,
   };
-  const [words, leaseMs = null] =
+  const advice =
     onHungHolds(counted, holds) ?? noSingleLease(counted, holds) ?? longer(holds) ?? shorter(holds, evidence);
-  const time = Number.isFinite(holds.longestMs)
-    ? `at most ${measuredTime(holds.longestMs)}`
-    : `over ${measuredTime(longest.above * 1000)}`;
+  // The bound in seconds may be most of the lease, although the finer buckets of lease use show a margin.
+  const margin = byLeaseMs < bounds.upTo ? `, and none used over ${percentText(share)} of its lease` : '';
   const unfinished = (numbers.expired ?? 0) + abandoned;
   const length =
     unfinished > 0
       ? `${unfinished} expired, so the work may take longer than any hold that was measured`
-      : `the longest${isRunningLonger(counted, holds) ? ' that ended' : ''} took ${time}${mostUsedText(counted, holds)}`;
+      : `the longest${isRunningLonger(counted, holds) ? ' that ended' : ''} took ${longestText(bounds, numbers.periodMs)}${margin}`;
   const basis = `${countText(numbers.holds ?? 0, 'hold')} in ${daysText(evidence.measuredMs)}`;
-  return { suggestedLeaseMs: leaseMs, leaseAdvice: `${words}. Based on ${basis}; ${length}` };
+  return { ...fieldsOf(advice), leaseAdvice: `${advice.words}. Based on ${basis}; ${length}` };
 }
 
 /** The same rule for a few holds that were seen one by one, which are never enough to shorten a lease. */
 export function adviceOnHolds(holds: LeaseUse & { readonly isRenewed: boolean }): LeaseAdvice {
-  const [words, leaseMs = null] = holds.isRenewed ? onRenewed(holds) : (longer(holds) ?? ['keep it']);
+  const { words, leaseMs = null } = holds.isRenewed
+    ? onRenewed(holds)
+    : (longer(holds) ?? { words: 'keep it' });
   return { suggestedLeaseMs: leaseMs, leaseAdvice: words };
+}
+
+function fieldsOf({ words, general = words, leaseMs, needsAction = false }: Advice) {
+  return { suggestedLeaseMs: leaseMs ?? null, leaseAdvice: words, summary: { words: general, needsAction } };
+}
+
+function action(words: string, general = words): Advice {
+  return { words, general, needsAction: true };
+}
+
+function suggestion(leaseMs: number, wordsFor: (lease: string) => string): Advice {
+  return { ...action(wordsFor(measuredTime(leaseMs)), wordsFor('SUGGESTED')), leaseMs };
 }
 
 /** No hold is longer than all holds together, which is the closer bound for a rare lock. */
@@ -96,18 +137,20 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
   return (Number.isFinite(upTo) && sumS > above ? Math.min(upTo, sumS) : upTo) * 1000;
 }
 
-/** The bound in seconds may be most of the lease, although the finer buckets of lease use show a margin. */
-function mostUsedText(counted: CountedSeries, { leases, leaseMs, longestMs }: Holds): string {
-  const share = counted.highest(USE)?.upTo ?? Infinity;
-  const isCloser = leases === 'same' && leaseMs !== null && share * leaseMs < longestMs;
-  return isCloser ? `, and none used over ${percentText(share)} of its lease` : '';
+/**
+ * Replaces an upper bound that exceeds the data by the length of the data, or by the used share of the lease. A limit
+ * below the bucket is wrong: a lock client also reports a hold that began before the data.
+ */
+function withinData({ above, upTo }: Bucket, byLeaseMs: number, dataMs: number): number {
+  if (upTo <= dataMs || !Number.isFinite(upTo)) return upTo;
+  return Math.min(upTo, ...[byLeaseMs, dataMs].filter((limit) => limit > above));
 }
 
 /** The histograms have only holds that have ended. */
-function isRunningLonger(counted: CountedSeries, { longestMs }: Holds): boolean {
+function isRunningLonger(counted: CountedSeries, { boundMs }: Holds): boolean {
   const isByDesign = ['cron', 'leader'].some((kind) => counted.has('resource_info', { kind }));
   const oldestMs = counted.most('oldest_hold_seconds') * MS_PER_SECOND;
-  return !isByDesign && oldestMs > Math.max(longestMs, TROUBLE_LIMITS.longHoldMs);
+  return !isByDesign && oldestMs > Math.max(boundMs, TROUBLE_LIMITS.longHoldMs);
 }
 
 /** A hold that hangs says nothing about how long the work takes, and the other holds leave it out. */
@@ -117,9 +160,9 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
     // A leader that shares its resource with mutexes has no kind of its own.
     const unless =
       holds.leases === 'renewed' ? ', unless it is a leader that needs a resource of its own' : '';
-    return [
-      `no suggestion: one hold lasted ${time} and was not seen released, so find out why it hung${unless}`,
-    ];
+    const words = (length: string) =>
+      `no suggestion: one hold lasted ${length} and was not seen released, so find out why it hung${unless}`;
+    return action(words(time), words('longer than all others'));
   }
   // A lost hold is in the histogram if its holder was seen alive.
   const long = Math.round(counted.above(FAR_BELOW, USE));
@@ -130,9 +173,9 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   if (counted.has('resource_info', { kind: 'cron' })) return undefined;
   const ifAlive = holds.lateReleases || counted.largest('lost') ? 'may have hung' : 'hung or never unlocked';
   const what = long === cut ? ifAlive : 'died or hung';
-  return [
-    `no suggestion: ${countText(cut, 'holder')} ${what}, while all others used at most a quarter of the lease`,
-  ];
+  const words = (who: string) =>
+    `no suggestion: ${who} ${what}, while all others used at most a quarter of the lease`;
+  return action(words(countText(cut, 'holder')), words('one or more holders'));
 }
 
 /** The cases in which one number would mislead. */
@@ -142,54 +185,57 @@ function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined
   const onExpiries = adviceOnExpiries(counted, holds);
   if (onExpiries) return onExpiries;
   if (!Number.isFinite(longestMs))
-    return ['no suggestion: a hold was too long to measure, so renew the lease'];
+    return action('no suggestion: a hold was too long to measure, so renew the lease');
   if (leases === 'mixed') {
-    const risk =
-      usedAtLeast >= 1 / MARGIN ? 'a hold used over half of its own, so lengthen that one' : 'keep them';
-    return [`the holds have different leases: ${risk}. Give each kind of work its own resource`];
+    const needsAction = usedAtLeast >= 1 / MARGIN;
+    const risk = needsAction ? 'a hold used over half of its own, so lengthen that one' : 'keep them';
+    return {
+      words: `the holds have different leases: ${risk}. Give each kind of work its own resource`,
+      needsAction,
+    };
   }
   return undefined;
 }
 
 function onRenewed({ usedAtLeast, expired, lostWhileAlive }: LeaseUse): Advice {
   if (lostWhileAlive)
-    return ['it is renewed, but a lease ran out under a live holder: find out why its renewals stopped'];
+    return action(
+      'it is renewed, but a lease ran out under a live holder: find out why its renewals stopped',
+    );
   if (usedAtLeast >= LATE_RENEWAL)
-    return [
+    return action(
       'it is renewed, but a lease nearly or wholly ran out: unless its holder died, renew earlier or lengthen it',
-    ];
+    );
   return expired
-    ? ['no suggestion: it is renewed, but some locks expired, so find out whether their holders died']
-    : ['keep it: it is renewed, so it need not cover the whole hold'];
+    ? action('no suggestion: it is renewed, but some locks expired, so find out whether their holders died')
+    : { words: 'keep it: it is renewed, so it need not cover the whole hold' };
 }
 
 /** Where many locks expire, the holds that were measured do not show how long the work takes. */
 function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNumbers): Advice | undefined {
   if (!expired) return undefined;
   if (counted.has('resource_info', { kind: 'cron' }))
-    return ['no suggestion: locks of this kind expire by design, and a longer lease may skip a run'];
+    return { words: 'no suggestion: locks of this kind expire by design, and a longer lease may skip a run' };
   if (expired < MANY_EXPIRIES * (holds ?? 0)) return undefined;
-  return [
+  return action(
     'many locks expired: unless that is by design, release them, or lengthen the lease and review again',
-  ];
+  );
 }
 
 /** One hold without the margin is evidence enough. */
 function longer({ leaseMs, longestMs, usedAtLeast, expired, lostWhileAlive }: LeaseUse): Advice | undefined {
   if (leaseMs === null || (usedAtLeast < 1 / MARGIN && !expired)) return undefined;
   const lease = commonLease(MARGIN * Math.max(longestMs, expired ? leaseMs : 0));
-  if (lease === undefined) return ['a hold used over half of the lease: lengthen it, or renew it'];
+  if (lease === undefined) return action('a hold used over half of the lease: lengthen it, or renew it');
   if (lease <= leaseMs)
-    return ['a hold used over half of a shorter lease than the others have: lengthen that one'];
-  const text = measuredTime(lease);
-  if (expired && lostWhileAlive)
-    return [`a live holder outlasted it: lengthen it to at least ${text}, and review again`, lease];
-  return expired
-    ? [
-        `unless the holders of the expired locks died, lengthen it to at least ${text}, and review again`,
-        lease,
-      ]
-    : [`lengthen it to at least ${text}, or renew it; callers with a longer lease keep theirs`, lease];
+    return action('a hold used over half of a shorter lease than the others have: lengthen that one');
+  return suggestion(lease, (text) => {
+    if (!expired)
+      return `lengthen it to at least ${text}, or renew it; callers with a longer lease keep theirs`;
+    return lostWhileAlive
+      ? `a live holder outlasted it: lengthen it to at least ${text}, and review again`
+      : `unless the holders of the expired locks died, lengthen it to at least ${text}, and review again`;
+  });
 }
 
 function shorter(
@@ -199,12 +245,16 @@ function shorter(
   // A first lease can lose locks as a shorter one can.
   const keep = leaseMs === null ? 'no hold had a known lease' : 'keep it';
   const lease = commonLease(Math.max(SHORTEN.floorMs, SHORTEN.margin * longestMs));
-  if (lease === undefined || (leaseMs !== null && lease > leaseMs / 2)) return [keep];
-  if (cutShort > 0) return [`${keep}: ${countText(cutShort, 'hold')} did not end with a release in time`];
-  if (!isComplete) return [`${keep}: some holds may be missing from the data`];
+  if (lease === undefined || (leaseMs !== null && lease > leaseMs / 2)) return { words: keep };
+  const because = (reason: string) => ({ words: `${keep}: ${reason}`, general: keep });
+  if (cutShort > 0) return because(`${countText(cutShort, 'hold')} did not end with a release in time`);
+  if (!isComplete) return because('some holds may be missing from the data');
   if ((holds ?? 0) < SHORTEN.holds || measuredMs < SHORTEN.days * MS_PER_DAY * WHOLE_PERIOD)
-    return [`${keep}: advice to shorten needs ${SHORTEN.holds} holds and ${SHORTEN.days} days`];
-  return [`${measuredTime(lease)} would do, unless rarer work, such as a monthly run, takes longer`, lease];
+    return because(`advice to shorten needs ${SHORTEN.holds} holds and ${SHORTEN.days} days`);
+  return suggestion(
+    lease,
+    (text) => `${text} would do, unless rarer work, such as a monthly run, takes longer`,
+  );
 }
 
 function commonLease(atLeastMs: number): number | undefined {

@@ -1,6 +1,7 @@
 import { MS_PER_SECOND } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
-import type { CountedSeries, Estimate } from './series.js';
+import { measuredTime } from '../../model/durations.js';
+import type { Bucket, CountedSeries, Estimate } from './series.js';
 
 /**
  * The P99s of one resource; `null` if none of its sources knows. An `AtMost` field has the upper bound of the bucket
@@ -24,13 +25,14 @@ const USE = LEASE_USE.metric;
 /** A quarter more, with a margin for rounding. */
 const NARROW = 1.251;
 
-export function quantilesOf(counted: CountedSeries, periodMs: number): Quantiles {
+/** @param dataMs the length of the data, which no hold or wait exceeds */
+export function quantilesOf(counted: CountedSeries, dataMs: number): Quantiles {
   const heldLeases = counted.sum('hold_lease_ratio_sum');
   const leaseMs =
     heldLeases > 0 ? Math.round((counted.sum('hold_seconds_sum') * MS_PER_SECOND) / heldLeases) : null;
   const leases = leasesOf(counted, leaseMs);
-  const wait = p99Ms(counted, 'acquire_wait_seconds', periodMs);
-  let hold = p99Ms(counted, 'hold_seconds', periodMs);
+  const wait = p99Ms(counted, 'acquire_wait_seconds', dataMs);
+  let hold = p99Ms(counted, 'hold_seconds', dataMs);
   // Without renewals both histograms count the same, and this one is finer.
   let use = leases === 'renewed' ? null : counted.quantile(LEASE_USE.quantile, 'hold_lease_ratio');
   use ??= counted.quantile(LEASE_USE.quantile, USE);
@@ -50,13 +52,23 @@ export function quantilesOf(counted: CountedSeries, periodMs: number): Quantiles
   };
 }
 
-/** The bound of a wide bucket can exceed the period, or the time of all observations together. */
-function p99Ms(counted: CountedSeries, name: string, periodMs: number): Estimate | null {
+/**
+ * The time of the longest hold or wait, in words. An upper bound beyond the period would say nothing, and the period
+ * itself is no bound for what began before it, so the lower bound is given instead.
+ * @param longest in ms
+ */
+export function longestText({ above, upTo }: Bucket, periodMs: number): string {
+  if (upTo <= periodMs) return `at most ${measuredTime(upTo)}`;
+  return above < periodMs ? `over ${measuredTime(above)}` : 'longer than this period';
+}
+
+/** The bound of a wide bucket can exceed the length of the data, or the time of all observations together. */
+function p99Ms(counted: CountedSeries, name: string, dataMs: number): Estimate | null {
   const seconds = counted.quantile(LEASE_USE.quantile, name);
   if (seconds === null) return null;
   const ms = scaled(seconds, MS_PER_SECOND);
-  if (!Number.isFinite(ms.value) && periodMs > ms.above) return ms;
-  const limits = [periodMs, counted.sum(`${name}_sum`) * MS_PER_SECOND].filter((limit) => limit > 0);
+  if (!Number.isFinite(ms.value) && dataMs > ms.above) return ms;
+  const limits = [dataMs, counted.sum(`${name}_sum`) * MS_PER_SECOND].filter((limit) => limit > 0);
   const upTo = Math.min(ms.upTo, ...limits);
   return { above: Math.min(ms.above, upTo), upTo, value: Math.min(ms.value, upTo) };
 }

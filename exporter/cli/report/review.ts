@@ -1,8 +1,9 @@
 import { groupBy } from '../../model/basics.js';
-import { leaseTime, measuredTime } from '../../model/durations.js';
+import { leaseTime } from '../../model/durations.js';
 import { countText } from '../../text/plain.js';
 import { MEASURING, numbersOf, REPORT_SOURCES, type ReportSource, type ResourceNumbers } from './figures.js';
-import { type LeaseAdvice, leaseAdvice } from './lease-advice.js';
+import { type AdviceSummary, type LeaseAdvice, leaseAdvice } from './lease-advice.js';
+import { longestText } from './quantiles.js';
 import {
   type CountedSample,
   CountedSeries,
@@ -19,6 +20,8 @@ export interface ResourceReport extends ResourceNumbers, LeaseAdvice, Scope {
   readonly store: string;
   readonly resource: string;
   readonly review: readonly ReviewAnswer[];
+  /** Only for the text. */
+  readonly summary: AdviceSummary;
 }
 
 /** One question of the review, answered from what was observed. */
@@ -52,9 +55,11 @@ function resourceReport(
     ? Math.max(...[...spans.values()].map(({ firstAgeS }) => firstAgeS * 1000))
     : input.periodMs;
   const periodMs = Math.min(input.periodMs, ageMs);
+  const dataMs = periodMs + (input.earlierMs ?? 0);
   const listed = REPORT_SOURCES.filter((source) => counted.has('resource_source_info', { source }));
-  const numbers = numbersOf(counted, sourcesOf(samples, listed), periodMs);
+  const numbers = numbersOf(counted, sourcesOf(samples, listed), { periodMs, dataMs });
   const advice = leaseAdvice(counted, numbers, {
+    dataMs,
     measuredMs: Math.min(periodMs, input.measuredMs?.get(key) ?? periodMs),
     isComplete:
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
@@ -125,9 +130,7 @@ function waitAnswer(counted: CountedSeries, { periodMs }: ResourceNumbers): stri
   const longest = counted.highest('acquire_wait_seconds');
   if (longest === null) return 'not known: no wait was measured';
   const limits = count(counted, 'acquire_failures_total', { reason: 'wait_limit' });
-  const time = Number.isFinite(longest.upTo)
-    ? `up to ${measuredTime(Math.min(longest.upTo * 1000, periodMs))}`
-    : `over ${measuredTime(longest.above * 1000)}`;
+  const time = longestText({ above: longest.above * 1000, upTo: longest.upTo * 1000 }, periodMs);
   return `${time}; ${countText(limits, 'call')} reached the limit`;
 }
 

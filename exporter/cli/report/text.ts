@@ -1,95 +1,26 @@
 import { suggest } from '../../config/values.js';
 import { isCatchAll } from '../../libraries/fixed-names.js';
-import { leaseTime, measuredTime, shortTime } from '../../model/durations.js';
-import { chooseHot } from '../../model/hot-choice.js';
-import type { ShownKey } from '../../model/revealed.js';
+import { groupBy } from '../../model/basics.js';
+import { measuredTime, shortTime } from '../../model/durations.js';
+import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { type FixedNames, namingAdvice, USE_WORDS } from '../../text/fixed-names.js';
-import { PARTIAL_HINT, revealedKeyText } from '../../text/names.js';
-import { percentText, plainText } from '../../text/plain.js';
+import { PARTIAL_HINT } from '../../text/names.js';
+import { countText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
+import { DEMAND, LEASES, legendText, overviewColumns, placeColumns, RESOURCE } from './columns.js';
+import { hotDetails, hotOverview, LOCK, type TextForm } from './hot-text.js';
+import { namesText, paragraph } from './paragraphs.js';
 import type { ResourceReport } from './review.js';
-import { type ReportedHotLock, type ReportNumbers, SCOPE } from './series.js';
+import type { ReportNumbers } from './series.js';
 
-const NAME: Column<ResourceReport> = {
-  title: 'RESOURCE',
-  text: ({ resource }) => plainText(resource),
-  minWidth: 12,
-};
-const PLACE = [...SCOPE, 'store'] as const;
-type Place = Pick<ReportedHotLock, (typeof PLACE)[number]>;
-/** Maximum number of resources whose review is printed. */
-const REVIEWED = 3;
-const HOT_LOCKS = 10;
-
-const DEMAND: readonly Column<ResourceReport>[] = [
-  NAME,
-  number('CALLS', ({ calls }) => calls),
-  percent('REFUSED', ({ refusedRatio }) => refusedRatio),
-  percent('FAILED', ({ gaveUpRatio }) => gaveUpRatio),
-  orBound(
-    time('WAIT P99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
-    'waitP99AtMostMs',
-    measuredTime,
-  ),
-  number('HOLDS', ({ holds }) => holds),
-  number('HELD AT ONCE', ({ heldAtOnce }) => heldAtOnce && Number(heldAtOnce.toPrecision(2))),
-  percent('GROWTH', ({ growth }) => growth),
-  { title: 'SOURCES', text: ({ sources }) => sources.join(','), minWidth: 12 },
-];
-
-const LEASES: readonly Column<ResourceReport>[] = [
-  NAME,
-  orBound(
-    time('HOLD P99', ({ holdP99Ms }) => holdP99Ms),
-    'holdP99AtMostMs',
-    leaseTime,
-  ),
-  { title: 'LEASE', text: ({ leaseMs }) => (leaseMs === null ? '' : leaseTime(leaseMs)), align: 'right' },
-  orBound(
-    percent('USED P99', ({ leaseUseP99 }) => leaseUseP99),
-    'leaseUseP99AtMost',
-    percentText,
-  ),
-  number('BEYOND', ({ holdsBeyondLease }) => holdsBeyondLease),
-  number('EXPIRED', ({ expired }) => expired),
-  number('LOST', ({ lostWhileAlive }) => lostWhileAlive),
-  number('OVERLAPS', ({ overlaps }) => overlaps),
-  time('SUGGESTED', ({ suggestedLeaseMs }) => suggestedLeaseMs),
-  { title: 'NOTE', text: ({ leases }) => (leases === 'same' ? '' : (leases ?? '')) },
-];
-
-const MEANINGS: Readonly<Record<string, string>> = {
-  REFUSED: 'REFUSED calls were turned away at once. FAILED calls gave up waiting, or had an error.',
-  'HOLD P99':
-    'A P99 with ≤ is only the bound of a histogram bucket. Any other is within a quarter of the truth.',
-  'USED P99': 'USED is the share of the lease.',
-  NOTE: 'Where leases are renewed, USED counts from the last renewal. Where they are mixed, LEASE is their mean.',
-  BEYOND: 'BEYOND counts the holds that outlasted their lease.',
-  EXPIRED: 'EXPIRED counts the locks that ended without a release, also those of killed processes.',
-  LOST: 'LOST counts the locks that ended while their holder was alive.',
-};
-
-const LOCK: readonly Column<ShownKey & Pick<ReportedHotLock, 'lock' | 'resource'>>[] = [
-  { title: 'LOCK', text: (hot) => revealedKeyText(hot) || hot.lock, minWidth: 16 },
-  { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 12 },
-];
-
-const HOT: readonly Column<ReportedHotLock>[] = [
-  ...LOCK,
-  { title: 'MEAN BUSY', text: ({ meanBusyRatio }) => percentText(meanBusyRatio ?? null), align: 'right' },
-  { title: 'ATTEMPTS A MINUTE', text: ({ attempts }) => String(attempts ?? ''), align: 'right' },
-  { title: 'HOLDS A MINUTE', text: ({ holds }) => String(holds ?? ''), align: 'right' },
-  { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio ?? null), align: 'right' },
-  { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },
-  { title: 'HEADROOM', text: ({ busyRatio }) => percentText(Math.max(0, 1 - busyRatio)), align: 'right' },
-  {
-    title: 'NOTE',
-    text: (hot) => (hot.isHeldByDesign ? 'held by design' : hot.isSaturated ? 'saturated' : ''),
-  },
-];
+/** Rows of the overview. Resources that need attention are shown beyond it. */
+const MAX_ROWS = 15;
+/** Resources that are named before advice that asks for nothing. */
+const MAX_NAMED = 8;
 
 const FIXED: readonly Column<FixedNames['locks'][number]>[] = [
-  ...LOCK,
+  LOCK,
+  RESOURCE,
   { title: 'TAKEN FOR', text: ({ use }) => (use ? USE_WORDS[use] : '') },
   {
     title: 'USUALLY HELD UP TO',
@@ -98,61 +29,93 @@ const FIXED: readonly Column<FixedNames['locks'][number]>[] = [
   },
 ];
 
-/** Formats the report as text. @param width columns of the terminal */
+/**
+ * Formats the report as text: an overview, or all details of the chosen `resource`.
+ * @param width columns of the terminal
+ */
 export function reportText(
   reports: readonly ResourceReport[],
   numbers: ReportNumbers,
-  width: number | undefined,
+  { width, resource }: { readonly width: number | undefined; readonly resource: string | undefined },
 ): string {
   const { source, periodMs, hotLocks } = numbers;
   const head = `Redis locks in the last ${shortTime(periodMs)}, from ${source}`;
   if (reports.length === 0) return `${head}: no lock was used.\n${remarksText(numbers)}`;
-  const places = placeColumns([...reports, ...hotLocks.filter(({ store }) => store !== undefined)]);
-  const nameOf = (report: ResourceReport) => {
-    const place = places.map(({ title, text }) => `${title.toLowerCase()} ${text(report) || '-'}`).join(', ');
-    return `${plainText(report.resource)}${place && ` (${place})`}`;
-  };
+  const locks = hotLocks.filter((hot) => hot.resource === (resource ?? hot.resource));
+  const places = placeColumns([...reports, ...locks.filter(({ store }) => store !== undefined)]);
+  const form = { places, width, isOfPeriod: numbers.spans !== undefined };
   const lines = [
     `${head}\n${remarksText(numbers)}`.trimEnd(),
-    ...(numbers.isPartial ? [PARTIAL_HINT] : []),
-    ...section('How much they are used', tableLines(reports, [...places, ...DEMAND], width)),
-    ...section('Whether the leases fit', tableLines(reports, [...places, ...LEASES], width)),
-    '',
-    ...[...DEMAND, ...LEASES]
-      .filter(({ text }) => reports.some(text))
-      .flatMap(({ title }) => MEANINGS[title] ?? []),
-    'A dash or a missing column means not known, or no suggestion.',
-    ...section(
-      'Lease advice',
-      reports.flatMap((report) => [`  ${nameOf(report)}`, `    ${report.leaseAdvice}`]),
-    ),
-    ...(hotLocks.length > 0
-      ? section(
-          'The hottest locks, in their busiest minute',
-          hotLines(chooseHot(hotLocks, HOT_LOCKS), places, width),
-        )
-      : []),
-    ...fixedNameLines(reports, numbers, width),
-    ...reports.slice(0, REVIEWED).flatMap((report) => reviewLines(nameOf(report), report)),
+    ...(numbers.isPartial ? paragraph(PARTIAL_HINT, width) : []),
+    ...(resource === undefined
+      ? [...hotOverview(locks, form), ...overviewLines(reports, form)]
+      : [
+          ...hotDetails(locks, form),
+          ...detailLines(reports, form),
+          ...fixedNameLines(reports, numbers, width),
+        ]),
   ];
-  if (reports.length > REVIEWED) lines.push('', 'The review of another resource: --resource NAME');
   return `${lines.join('\n')}\n`;
 }
 
-function hotLines(
-  locks: readonly ReportedHotLock[],
-  places: readonly Column<Place>[],
-  width?: number,
-): string[] {
-  const notes = [
-    locks.some(({ meanBusyRatio }) => meanBusyRatio !== undefined) &&
-      'MEAN BUSY is the share of the whole period in which the lock was held. It decides the order. Here REFUSED counts attempts, also those of calls that wait.\nThese figures are lower bounds, because each exporter publishes only its ten hottest locks of a minute, once that minute is over. Readers that share a lock count at each sidecar.',
-    locks.some(({ isSaturated }) => isSaturated) &&
-      'A saturated lock is nearly always held, while callers fail or wait. Unless its holder hung, split it or shorten its work.',
-    locks.some((hot) => revealedKeyText(hot) === '') &&
-      'A lock is shown by its id unless a running exporter with --reveal-keys remembers its key; --exporter names that exporter.',
-  ].filter((note) => note !== false);
-  return [...tableLines(locks, [...places, ...HOT], width), ...(notes.length > 0 ? ['', ...notes] : [])];
+function overviewLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+  const { places, width } = form;
+  const needsAttention = ({ summary, lostWhileAlive, overlaps, failedRatio }: ResourceReport) =>
+    summary.needsAction ||
+    Boolean(lostWhileAlive || overlaps) ||
+    (failedRatio ?? 0) >= TROUBLE_LIMITS.failingShare;
+  const shown = reports.filter((report, at) => at < MAX_ROWS || needsAttention(report));
+  const columns = overviewColumns(shown, places, width);
+  const omitted = reports.length - shown.length;
+  const catchAll = reports.find(({ resource }) => isCatchAll(resource))?.resource;
+  const footer = [
+    '--resource NAME shows all figures, the basis of the advice and the review.',
+    ...(catchAll
+      ? [`For "${plainText(catchAll)}" it also lists the keys without an id, which share it.`]
+      : []),
+  ];
+  return [
+    ...section('Resources', [
+      ...tableLines(shown, columns, width),
+      ...(omitted > 0 ? [`Not shown: ${countText(omitted, 'less used resource')}. --csv lists all.`] : []),
+      ...paragraph(legendText(shown, columns), width),
+    ]),
+    ...section('Lease advice', adviceLines(reports, form)),
+    '',
+    ...paragraph(footer.join(' '), width),
+  ];
+}
+
+/** Each advice once, after the names of its resources. Advice that asks for something comes first. */
+function adviceLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+  const ordered = reports.toSorted((a, b) => Number(b.summary.needsAction) - Number(a.summary.needsAction));
+  return [...groupBy(ordered, ({ summary }) => summary.words)].flatMap(([words, group]) => {
+    const names = group.map((report) => nameOf(report, form));
+    const limit = group[0].summary.needsAction ? Infinity : MAX_NAMED;
+    return paragraph(`${namesText(names, limit)}: ${words}`, form.width, '  ');
+  });
+}
+
+function detailLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+  const { places, width } = form;
+  return [
+    ...section('How much it is used', tableLines(reports, [...places, ...DEMAND], width)),
+    ...section('Whether the lease fits', tableLines(reports, [...places, ...LEASES], width)),
+    '',
+    ...paragraph(legendText(reports, [...DEMAND, ...LEASES]), width),
+    ...reports.flatMap((report) => section(`Review of ${nameOf(report, form)}`, reviewLines(report, width))),
+  ];
+}
+
+function reviewLines({ review }: ResourceReport, width: number | undefined): string[] {
+  // The first answer is the lease advice, which says why it is not known.
+  const unknown = review.slice(1).filter(({ answer }) => answer.startsWith('not known'));
+  const known = review.filter((one) => !unknown.includes(one));
+  const questions = unknown.map(({ question }) => question).join(' ');
+  return [
+    ...known.flatMap(({ question, answer }) => [`  ${question}`, ...paragraph(answer, width, '    ')]),
+    ...(unknown.length > 0 ? paragraph(`Not known: ${questions}`, width, '  ') : []),
+  ];
 }
 
 function fixedNameLines(
@@ -173,7 +136,7 @@ function fixedNameLines(
   return section(title, [
     ...list,
     '',
-    ...namingAdvice(fixedNames),
+    ...namingAdvice(fixedNames).flatMap((text) => paragraph(text, width)),
     ...(setting.length > 0 ? ['', ...setting] : []),
   ]);
 }
@@ -195,57 +158,11 @@ export function remarksText({
   ].join('');
 }
 
-/** Columns for the labels in which the rows differ. */
-function placeColumns(rows: readonly Place[]): Column<Place>[] {
-  return PLACE.filter((label) => new Set(rows.map((row) => row[label] ?? '')).size > 1).map((label) => ({
-    title: label.toUpperCase(),
-    text: (row) => plainText(row[label] ?? ''),
-    minWidth: 12,
-  }));
+function nameOf(report: ResourceReport, { places }: TextForm): string {
+  const place = places.map(({ title, text }) => `${title.toLowerCase()} ${text(report) || '-'}`).join(', ');
+  return `${plainText(report.resource)}${place && ` (${place})`}`;
 }
 
 function section(title: string, lines: readonly string[]): string[] {
-  return ['', title, '', ...lines];
-}
-
-function reviewLines(name: string, { review }: ResourceReport): string[] {
-  const unknown = review.filter(({ answer }) => answer.startsWith('not known'));
-  const known = review.filter((one) => !unknown.includes(one));
-  return section(`Review of ${name}`, [
-    ...known.flatMap(({ question, answer }) => [`  ${question}`, `    ${answer}`]),
-    ...(unknown.length > 0 ? [`  Not known: ${unknown.map(({ question }) => question).join(' ')}`] : []),
-  ]);
-}
-
-/** Shows the bound of a wide bucket in place of the estimate. */
-function orBound(
-  column: Column<ResourceReport>,
-  field: 'waitP99AtMostMs' | 'holdP99AtMostMs' | 'leaseUseP99AtMost',
-  write: (bound: number) => string,
-): Column<ResourceReport> {
-  return {
-    ...column,
-    text: (report) => (report[field] === null ? column.text(report) : `≤${write(report[field])}`),
-  };
-}
-
-function number(title: string, read: (report: ResourceReport) => number | null): Column<ResourceReport> {
-  return { title, text: (report) => read(report)?.toLocaleString('en') ?? '', align: 'right' };
-}
-
-function percent(title: string, read: (report: ResourceReport) => number | null): Column<ResourceReport> {
-  return { title, text: (report) => percentText(read(report)), align: 'right' };
-}
-
-function time(
-  title: string,
-  read: (report: ResourceReport) => number | null,
-  beyond = '>30m',
-): Column<ResourceReport> {
-  const text = (report: ResourceReport) => {
-    const ms = read(report);
-    if (ms === null) return '';
-    return Number.isFinite(ms) ? leaseTime(ms) : beyond;
-  };
-  return { title, text, align: 'right' };
+  return ['', title, ...lines];
 }

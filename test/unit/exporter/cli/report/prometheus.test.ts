@@ -57,7 +57,7 @@ it('shows the remarks once in every format, and keeps namespaces apart', async (
   const remarks = 'Prometheus warns: a store is down\nPrometheus notes: a note\n';
   const { out } = await report(url);
   expect(out).toContain(remarks);
-  expect(out).toContain('Review of order (namespace staging)');
+  expect(out).toContain('order (namespace prod), order (namespace staging): not known');
   expect((await report(url, ['--csv'])).error).toBe(remarks);
   expect(JSON.parse((await report(url, ['--json'])).out)).toMatchObject({
     warnings: ['a store is down'],

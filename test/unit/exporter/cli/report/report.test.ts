@@ -103,7 +103,7 @@ describe('a report of one exporter', () => {
   });
 
   it('answers the questions of a review, of one resource where that is asked', async () => {
-    const { out } = await runCli(['report', '--resource', 'stock'], { ...tools, width: 100 });
+    const { out } = await runCli(['report', '--resource', 'stock'], tools);
     expect(out).toContain('Based on 1000 holds in less than a day (1h); the longest took over 2.5s');
     expect(out).toContain('nobody: the work must end within the lease. 2 holds did not');
     expect(out).toMatch(/^stock +1,100 +0% +9\.1% +≤1s/m);
@@ -112,7 +112,9 @@ describe('a report of one exporter', () => {
   });
 
   it('lists the keys with fixed names, and the rules that separate them', async () => {
-    const { out } = await runCli(['report'], serving(PAGE.replaceAll('"stock"', '"default"')));
+    const unnamed = serving(PAGE.replaceAll('"stock"', '"default"'));
+    expect((await runCli(['report'], unnamed)).out).toContain('For "default" it also lists the keys');
+    const { out } = await runCli(['report', '--resource', 'default'], unnamed);
     expect(out).toMatch(/^lock:payroll +default +a mutex +1.5s$/m);
     expect(out).toContain('resource-rule:\n  - "lock:payroll=payroll"\n');
   });
@@ -120,7 +122,7 @@ describe('a report of one exporter', () => {
   it('stays text in a spreadsheet', async () => {
     const { out } = await runCli(['report', '--csv'], tools);
     expect(out).toContain(`default,"'=a ""b""",3,`);
-    expect(out.split('\r\n')[0]).toMatch(/^store,resource,calls,failedRatio,/);
+    expect(out.split('\r\n')[0]).toMatch(/^store,resource,calls,failedRatio,.*,gaveUpRatio$/);
   });
 });
 
@@ -198,7 +200,7 @@ describe('a report of Prometheus', () => {
 it('of locks that only Redis shows, it claims neither 0 overlaps nor that a lease would do', async () => {
   const holds = PAGE.split('\n').filter((line) => line.startsWith('redis_lock_hold_'));
   const page = [...holds, `redis_lock_observed_unreported_expired_total{${AT}} 90`].join('\n');
-  const { out } = await runCli(['report'], serving(page));
+  const { out } = await runCli(['report', '--resource', 'stock'], serving(page));
   expect(out).toContain('90 expired, so the work may take longer than any hold that was measured');
   expect(out).toMatch(/ EXPIRED\b/);
   expect(out).not.toMatch(/LOST|BEYOND|lock for at most/);

@@ -124,6 +124,38 @@ it('no quantile is longer than the period', () => {
   expect(report(held([50, 2000, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
 });
 
+describe('bounds in 22 minutes of data', () => {
+  const periodMs = 22 * 60_000;
+
+  it('give the lower one of a hold whose bucket is longer', () => {
+    expect(report(held([4, 445, 600]), { periodMs })).toMatchObject({
+      leaseAdvice: expect.stringMatching(/at least 30m.*the longest took over 5m, and none used over \d+%/),
+      suggestedLeaseMs: 1_800_000,
+    });
+  });
+
+  it('claim no length for a hold that began before them', () => {
+    expect(report(held([1, 2000, 6000]), { periodMs })?.leaseAdvice).toMatch(/took longer than this period/);
+  });
+
+  it('allow for a hold that began before a shorter period', () => {
+    const renewed = [...held([9, 480, 30]), one('renewals_total', 9)];
+    expect(report(renewed, { periodMs: 400_000, earlierMs: periodMs - 400_000 })).toMatchObject({
+      holdP99AtMostMs: periodMs,
+      leaseAdvice: expect.stringContaining('took over 5m'),
+    });
+  });
+});
+
+it('no wait is bounded by more than the period', () => {
+  const waits = Object.entries({ 10: 0, 30: 5, '+Inf': 5 }).map(([le, count]) =>
+    one('acquire_wait_seconds_bucket', count, { le }),
+  );
+  const row = report([...waits, one('acquire_total', 5)], { periodMs: 20_000 });
+  expect(row?.waitP99AtMostMs).toBe(20_000);
+  expect(row?.review[1]?.answer).toMatch(/^over 10s;/);
+});
+
 describe('the P99s of a row', () => {
   it.each([0.5, 3, 30, 45, 600, 3600])(
     'agree with each other and with the truth, for a lease of %d s',

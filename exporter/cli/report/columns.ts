@@ -1,0 +1,156 @@
+import stringWidth from 'string-width';
+import { leaseTime, measuredTime } from '../../model/durations.js';
+import { percentText, plainText } from '../../text/plain.js';
+import { type Column, tableLines } from '../../text/table.js';
+import type { ResourceReport } from './review.js';
+import { type ReportedHotLock, SCOPE } from './series.js';
+
+type Figure = Column<ResourceReport>;
+
+const PLACE = [...SCOPE, 'store'] as const;
+/** The installation and the store of a row. */
+export type Place = Pick<ReportedHotLock, (typeof PLACE)[number]>;
+
+export const RESOURCE: Column<{ readonly resource: string }> = {
+  title: 'RESOURCE',
+  text: ({ resource }) => plainText(resource),
+  minWidth: 16,
+};
+const CALLS = number('CALLS', ({ calls }) => calls);
+const REFUSED = percent('REFUSED', ({ refusedRatio }) => refusedRatio);
+const FAILED = percent('FAILED', ({ gaveUpRatio }) => gaveUpRatio);
+const WAIT = orBound(
+  time('WAIT P99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
+  'waitP99AtMostMs',
+  measuredTime,
+);
+const HOLDS = number('HOLDS', ({ holds }) => holds);
+const GROWTH = percent('GROWTH', ({ growth }) => growth);
+const HOLD = orBound(
+  time('HOLD P99', ({ holdP99Ms }) => holdP99Ms),
+  'holdP99AtMostMs',
+  leaseTime,
+);
+const LEASE = time('LEASE', ({ leaseMs }) => leaseMs);
+const USED = orBound(
+  percent('USED P99', ({ leaseUseP99 }) => leaseUseP99),
+  'leaseUseP99AtMost',
+  percentText,
+);
+const EXPIRED = number('EXPIRED', ({ expired }) => expired);
+const LOST = number('LOST', ({ lostWhileAlive }) => lostWhileAlive);
+const OVERLAPS = number('OVERLAPS', ({ overlaps }) => overlaps);
+const SUGGESTED = time('SUGGESTED', ({ suggestedLeaseMs }) => suggestedLeaseMs);
+
+export const DEMAND: readonly Figure[] = [
+  RESOURCE,
+  CALLS,
+  REFUSED,
+  FAILED,
+  WAIT,
+  HOLDS,
+  number('HELD AT ONCE', ({ heldAtOnce }) => heldAtOnce && Number(heldAtOnce.toPrecision(2))),
+  GROWTH,
+  { title: 'SOURCES', text: ({ sources }) => sources.join(','), minWidth: 12 },
+];
+
+export const LEASES: readonly Figure[] = [
+  RESOURCE,
+  HOLD,
+  LEASE,
+  USED,
+  number('BEYOND', ({ holdsBeyondLease }) => holdsBeyondLease),
+  EXPIRED,
+  LOST,
+  OVERLAPS,
+  SUGGESTED,
+  { title: 'NOTE', text: ({ leases }) => (leases === 'same' ? '' : (leases ?? '')) },
+];
+
+/** The columns that a narrow terminal loses, in this order. */
+const OPTIONAL = [HOLD, WAIT, GROWTH, EXPIRED, HOLDS];
+/** For output that is no terminal. */
+const USUAL_WIDTH = 120;
+
+/** The columns of the table of all resources that fit the width. */
+export function overviewColumns(
+  reports: readonly ResourceReport[],
+  places: readonly Column<Place>[],
+  width = USUAL_WIDTH,
+): Figure[] {
+  let columns: Figure[] = [
+    ...places,
+    ...[RESOURCE, CALLS, REFUSED, FAILED, WAIT],
+    ...(reports.some(({ calls }) => calls === null) ? [HOLDS] : []),
+    ...[GROWTH, HOLD, LEASE, USED, EXPIRED, LOST],
+    ...(reports.some(({ overlaps }) => overlaps) ? [OVERLAPS] : []),
+    SUGGESTED,
+  ];
+  for (const optional of OPTIONAL) {
+    if (tableLines(reports, columns, width).every((line) => stringWidth(line) <= width)) break;
+    columns = columns.filter((column) => column !== optional);
+  }
+  return columns;
+}
+
+const MEANINGS: Readonly<Record<string, string>> = {
+  REFUSED: 'REFUSED calls were turned away at once; FAILED calls gave up or had an error.',
+  'USED P99': 'USED is the share of the lease.',
+  BEYOND: 'BEYOND counts the holds that outlasted their lease.',
+  EXPIRED: 'EXPIRED locks ended without a release.',
+  LOST: 'LOST locks ended while their holder was alive.',
+  NOTE: 'Where leases are renewed, USED counts from the last renewal. Where they are mixed, LEASE is their mean.',
+};
+
+/** Explains the columns that have a value. */
+export function legendText(reports: readonly ResourceReport[], columns: readonly Figure[]): string {
+  const meanings = columns
+    .filter(({ text }) => reports.some(text))
+    .flatMap(({ title }) => MEANINGS[title] ?? []);
+  return [
+    ...meanings,
+    '≤ marks a bound. A dash means not known, or no suggestion; a column of dashes is left out.',
+  ].join(' ');
+}
+
+/** Columns for the labels in which the rows differ. */
+export function placeColumns(rows: readonly Place[]): Column<Place>[] {
+  return PLACE.filter((label) => new Set(rows.map((row) => row[label] ?? '')).size > 1).map((label) => ({
+    title: label.toUpperCase(),
+    text: (row) => plainText(row[label] ?? ''),
+    minWidth: 12,
+  }));
+}
+
+/** Shows the bound of a wide bucket in place of the estimate. */
+function orBound(
+  column: Column<ResourceReport>,
+  field: 'waitP99AtMostMs' | 'holdP99AtMostMs' | 'leaseUseP99AtMost',
+  write: (bound: number) => string,
+): Column<ResourceReport> {
+  return {
+    ...column,
+    text: (report) => (report[field] === null ? column.text(report) : `≤${write(report[field])}`),
+  };
+}
+
+function number(title: string, read: (report: ResourceReport) => number | null): Column<ResourceReport> {
+  return { title, text: (report) => read(report)?.toLocaleString('en') ?? '', align: 'right' };
+}
+
+function percent(title: string, read: (report: ResourceReport) => number | null): Column<ResourceReport> {
+  return { title, text: (report) => percentText(read(report)), align: 'right' };
+}
+
+function time(
+  title: string,
+  read: (report: ResourceReport) => number | null,
+  beyond = '>30m',
+): Column<ResourceReport> {
+  const text = (report: ResourceReport) => {
+    const ms = read(report);
+    if (ms === null) return '';
+    return Number.isFinite(ms) ? leaseTime(ms) : beyond;
+  };
+  return { title, text, align: 'right' };
+}

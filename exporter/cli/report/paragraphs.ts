@@ -1,0 +1,22 @@
+import stringWidth from 'string-width';
+
+/** Breaks a text at spaces. Further lines of an indented text are indented more. @param width undefined: one line */
+export function paragraph(text: string, width = Infinity, indent = ''): string[] {
+  const [first = '', ...words] = text.split(' ');
+  const lines: string[] = [];
+  let line = indent + first;
+  for (const word of words) {
+    if (stringWidth(`${line} ${word}`) <= width) line += ` ${word}`;
+    else {
+      lines.push(line);
+      line = `${indent && `${indent}  `}${word}`;
+    }
+  }
+  return [...lines, line];
+}
+
+/** `a, b and 7 more`. */
+export function namesText(names: readonly string[], limit: number): string {
+  const more = names.length > limit ? ` and ${names.length - limit} more` : '';
+  return names.slice(0, limit).join(', ') + more;
+}

@@ -1,0 +1,69 @@
+import stringWidth from 'string-width';
+import { describe, expect, it } from 'vitest';
+import { resourceReports } from '../../../../../exporter/cli/report/review.js';
+import type { CountedSample, ReportedHotLock } from '../../../../../exporter/cli/report/series.js';
+import { reportText } from '../../../../../exporter/cli/report/text.js';
+
+function used(resource: string, calls: number, expired = 0): CountedSample[] {
+  const labels = { store: 's', resource };
+  return [
+    { name: 'acquire_total', labels, value: calls },
+    { name: 'observed_unreported_expired_total', labels, value: expired },
+  ];
+}
+
+function hot(
+  publishedKey: string,
+  meanBusyRatio: number,
+  more: Partial<ReportedHotLock> = {},
+): ReportedHotLock {
+  const lock = { lock: '0123456789abcdef', resource: 'sale', attempts: 9, holds: 9 };
+  return { ...lock, publishedKey, meanBusyRatio, busyRatio: meanBusyRatio, ...more };
+}
+
+function linesOf(hotLocks: ReportedHotLock[], samples = used('sale', 9), resource?: string): string[] {
+  const numbers = { source: 'a test', periodMs: 3_600_000, samples, hotLocks, spans: new Map() };
+  return reportText(resourceReports(numbers), numbers, { width: 80, resource }).split('\n');
+}
+
+const keysOf = (lines: readonly string[]) => lines.flatMap((line) => /^lock:(\S+)/.exec(line)?.[1] ?? []);
+
+describe('the hot locks', () => {
+  it('leave out cold ones, but not a short rush', () => {
+    const locks = [hot('lock:cold', 0.01), hot('lock:rush', 0.001, { busyRatio: 0.6 }), hot('lock:top', 0.5)];
+    expect(keysOf(linesOf(locks))).toEqual(['top', 'rush']);
+    expect(keysOf(linesOf(locks, undefined, 'sale'))).toEqual(['top', 'cold', 'rush']);
+  });
+
+  it('are five, and any that was saturated', () => {
+    const locks = [1, 2, 3, 4, 5, 6, 7].map((n) => hot(`lock:${n}`, 1 / n, { isSaturated: n === 7 }));
+    expect(keysOf(linesOf(locks))).toEqual(['1', '2', '3', '4', '5', '7']);
+  });
+
+  it.each([
+    [{ isHeldByDesign: true }, 'Held by design'],
+    [{ holds: 0, isSaturated: true }, 'Long holds'],
+    [{ holds: 1, isSaturated: true }, 'Long holds'],
+  ])('only name a leader with %o', (more, words) => {
+    const lines = linesOf([hot('lock:leader', 1, more), hot('lock:top', 0.03)]);
+    expect(keysOf(lines)).toEqual(['top']);
+    expect(lines).toContainEqual(expect.stringMatching(`^${words}.*: lock:leader .100%.$`));
+    expect(lines.join()).not.toMatch(/split/i);
+  });
+
+  it('keep a long key within the terminal, and as text', () => {
+    const key = `lock:\u001b[2J${'键'.repeat(200)}:7`;
+    const lines = linesOf([hot(key, 0.9), hot(key, 1, { isHeldByDesign: true })]);
+    expect(lines.filter((line) => stringWidth(line) > 80 || line.includes('\u001b'))).toEqual([]);
+    expect(lines).toContainEqual(expect.stringMatching(/^lock:.*….*:7 +sale /));
+  });
+});
+
+it('of 200 resources shows the most used, and those that need attention', () => {
+  const samples = Array.from({ length: 200 }, (_, n) => used(`r${n}`, 1000 - n, n === 150 ? 9 : 0));
+  const lines = linesOf([], samples.flat());
+  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(lines).toContainEqual(expect.stringMatching(/^r150 /));
+  expect(lines).toContain('Not shown: 184 less used resources. --csv lists all.');
+  expect(lines[lines.indexOf('Lease advice') + 1]).toMatch(/^ {2}r150: many locks expired/);
+});
