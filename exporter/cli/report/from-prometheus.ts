@@ -170,7 +170,7 @@ class ReportQueries {
       hottest.push(...chosen.filter(({ lock }) => !shared.has(lock)));
       if (locks.length === 0) continue;
       const sums = await readSharedLocks(this.#prometheus, { locks, matchers: this.#matchers, seconds });
-      const whole = describeHot(withSums(own, sums, locks), heldByDesign);
+      const whole = describeHot(withSums(own, sums, locks), heldByDesign, seconds);
       hottest.push(...whole.filter((one) => storeKey(one) === store));
     }
     return this.#withPublishedKeys(chooseHot(hottest, Infinity), seconds);

@@ -73,10 +73,14 @@ export function withSums(own: HotSeries, sums: HotSeries, locks: readonly string
   };
 }
 
-/** @param heldByDesign the rows, by {@link rowKey}, whose keys are meant to stay */
+/**
+ * @param heldByDesign the rows, by {@link rowKey}, whose keys are meant to stay
+ * @param summedSeconds the period, if the series have the sums of {@link readSharedLocks}
+ */
 export function describeHot(
   series: HotSeries,
   heldByDesign: ReadonlyMap<string, unknown>,
+  summedSeconds = Infinity,
 ): ReportedHotLock[] {
   const busyOf = largestOf(series.busy);
   const meanOf = largestOf(series.meanBusy);
@@ -85,7 +89,9 @@ export function describeHot(
   const contendedOf = largestOf(series.contended);
   return [...groupBy(series.busy, ({ labels }) => lockKey(labels))].map(([key, [{ labels }]]) => {
     const mean = meanOf.get(key);
-    const busyRatio = Math.min(1, Math.max(busyOf.get(key) ?? 0, mean ?? 0));
+    // The mean is partly an estimate, so it may raise the peak only where some minutes were not summed.
+    const atLeast = summedSeconds > MAX_STEPS * MINUTE_S ? (mean ?? 0) : 0;
+    const busyRatio = Math.min(1, Math.max(busyOf.get(key) ?? 0, atLeast));
     const isHeldByDesign = heldByDesign.has(rowKey(labels));
     // One run of a nightly job fills a minute too.
     const isRareLongHold = Number(holdsOf.get(key)) <= 1 && Number(mean) < SATURATED_BUSY;
@@ -96,7 +102,7 @@ export function describeHot(
       attempts: attemptsOf.get(key) ?? null,
       holds: holdsOf.get(key) ?? null,
       busyRatio,
-      meanBusyRatio: mean && Math.min(1, mean),
+      meanBusyRatio: mean && Math.min(busyRatio, mean),
       contendedRatio: contendedOf.get(key) ?? null,
       isHeldByDesign,
       isSaturated:
