@@ -67,7 +67,11 @@ export function releaseCommand(key: Buffer, options: readonly string[]): string 
 }
 
 /** The rest of a sentence that begins with a saturated lock's name. */
-export function saturationText({ busyRatio, contendedRatio, locks }: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & { readonly locks: number }): string {
+export function saturationText({
+  busyRatio,
+  contendedRatio,
+  locks,
+}: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & { readonly locks: number }): string {
   const callers = contendedRatio
     ? `${percentText(contendedRatio)} of its attempts were refused`
     : 'callers waited for it';

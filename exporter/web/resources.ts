@@ -140,7 +140,7 @@ function missingTexts(columns: readonly ColumnGaps[]): Html[] {
     const reasons = [...groupBy(gaps, ({ needs }) => needs)].filter(([needs]) => needs);
     return reasons.map(([needs = '', some]) => ({
       needs,
-      subject: `“${title}”${reasons.length > 1 ? ` of ${namesText(some)}` : ''}`,
+      subject: `“${title}”${reasons.length > 1 ? ` of ${resourceNames(some)}` : ''}`,
     }));
   });
   return [...groupBy(all, ({ needs }) => needs)].map(
@@ -149,7 +149,7 @@ function missingTexts(columns: readonly ColumnGaps[]): Html[] {
   );
 }
 
-function namesText(rows: readonly { readonly resource: string }[]): string {
+function resourceNames(rows: readonly { readonly resource: string }[]): string {
   const names = rows.slice(0, NAMED_RESOURCES).map(({ resource }) => plainText(resource));
   return `${names.join(', ')}${rows.length > names.length ? ` and ${rows.length - names.length} more` : ''}`;
 }
@@ -163,7 +163,7 @@ function sidecarNote({ resources, verdict }: Scene): Part {
   const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
   const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
   if (rows.length === 0) return undefined;
-  return html`<p class="note">Lock clients of ${namesText(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This page has their holds from Redis; their calls and overlaps are in the dashboards.</p>`;
+  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This page has their holds from Redis; their calls and overlaps are in the dashboards.</p>`;
 }
 
 function needsReports({ paging, sources }: ResourceFigures): boolean {

@@ -58,7 +58,9 @@ export function numbersOf(
   const lost = counted.largest('lost', 'notOwned', 'expired');
   const whileAlive = counted.largest('lost', 'notOwned', 'overruns');
   const showsLosses = ['lost_total', 'overruns_total', LATE].some((name) => counted.has(name));
-  const holds = isMeasured ? counted.count('hold_seconds') : counted.sum('release_total');
+  const [measured, released] = [counted.count('hold_seconds'), counted.sum('release_total')];
+  // Without a client or the trace, short holds have no length.
+  const holds = from('client', 'trace_always') ? measured : Math.max(isMeasured ? measured : 0, released);
   const { growth, ...calls } = callNumbers(counted, sources);
   return {
     ...calls,

@@ -47,10 +47,10 @@ export async function readFixedNames(
 
 /** The holds of lock clients that report to sidecars or shards. An older exporter has none. */
 async function readUnpublished(exporter: ExporterClient): Promise<CountedSample[]> {
-  const { samples } = (await exporter.ask('/api/v1/unpublished').catch((error: unknown) => {
-    if (error instanceof CommandError && error.cause === NOT_FOUND) return { samples: [] };
+  const { samples = [] } = (await exporter.ask('/api/v1/unpublished').catch((error: unknown) => {
+    if (error instanceof CommandError && error.cause === NOT_FOUND) return {};
     throw error;
-  })) as { samples: readonly CountedSample[] };
+  })) as { samples?: readonly CountedSample[] };
   return samples
     .map((sample) => ({ ...sample, name: sample.name.slice(METRIC_PREFIX.length) }))
     .filter(({ name }) => Object.hasOwn(REPORT_FAMILIES, name));

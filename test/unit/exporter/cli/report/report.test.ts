@@ -29,15 +29,27 @@ const ANSWERS: Readonly<Record<string, unknown>> = {
   '/api/v1/resources': { resources: [{ store: 'default', resource: 'default', fixedNames: [PAYROLL] }] },
   '/api/v1/hot': { locks: [HOT] },
 };
-const serving = (page: string) => ({
+const serving = (page: string, answers = ANSWERS) => ({
   ask: async ({ path }: { path: string }) => ({
-    status: 200,
-    text: path === '/metrics' ? page : JSON.stringify(ANSWERS[path]),
+    status: path === '/metrics' || path in answers ? 200 : 404,
+    text: path === '/metrics' ? page : JSON.stringify(answers[path] ?? {}),
   }),
 });
 const tools = serving(PAGE);
 
 describe('a report of one exporter', () => {
+  it('has the holds that the exporter beside Redis does not publish, also those too short to measure', async () => {
+    const labels = { store: 'default', resource: 'stock' };
+    const samples = [
+      { name: 'redis_lock_release_total', labels, value: 40 },
+      { name: 'redis_lock_hold_seconds_bucket', labels: { ...labels, le: '+Inf' }, value: 0 },
+    ];
+    const page = `redis_lock_resource_source_info{${AT},source="watch"} 1`;
+    const answers = { ...ANSWERS, '/api/v1/unpublished': { samples } };
+    const { out } = await runCli(['report', '--json'], serving(page, answers));
+    expect(JSON.parse(out).resources).toMatchObject([{ holds: 40, calls: null, holdP99Ms: null }]);
+  });
+
   it('counts a lock that expired under a living holder as lost', async () => {
     const page = [
       `redis_lock_resource_source_info{${AT},source="watch"} 1`,
