@@ -18,11 +18,11 @@ const SLOW_UNITS = [
   'test/unit/client/**/{invariants,mutants,overflow}.test.ts',
   'test/unit/exporter/cli/audit/{excerpts,saved-files}.test.ts',
   'test/unit/exporter/inference/discovery/discovered-locks.test.ts',
-  'test/unit/exporter/inference/{one-follower,overload/giving-up}.test.ts',
+  'test/unit/exporter/inference/{contention,one-follower,overload/giving-up}.test.ts',
   'test/unit/exporter/findings/state-file.test.ts',
   'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',
   'test/unit/exporter/inference/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
-  'test/unit/exporter/store/{evicted-resources,evidence,limits,long-holds,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
+  'test/unit/exporter/store/{beside-sidecars,evicted-resources,evidence,limits,long-holds,published-keys,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
 ];
 
 const SHORT_E2E = ['exporter-in-process', 'http-api'];

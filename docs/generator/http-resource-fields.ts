@@ -56,7 +56,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
     'All other calls that got no lock: `failedCalls`, and those ended by a signal or by closing the client.',
   ],
   holds: [COUNT, 'Holds that ended, and whose length is known.'],
-  releases: ['number', 'Holds that were seen to finish, also those too short to measure.'],
+  releases: ['number or null', 'Holds that were seen to finish, also those too short to measure.'],
   leaseUseP99: [
     'object or null',
     'The bucket of `redis_lock_lease_peak_use_ratio` with the 99th percentile: `above` and `atMost`, which is null in the last bucket.',

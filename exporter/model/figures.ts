@@ -59,7 +59,7 @@ export interface CountedFigures {
   readonly gaveUpCalls: number | null;
   readonly holds: number | null;
   /** Holds that were seen to finish, also those too short to measure. */
-  readonly releases: number;
+  readonly releases: number | null;
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
   readonly renewals: number | null;
   readonly notOwned: number | null;

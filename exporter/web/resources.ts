@@ -7,6 +7,7 @@ import { concerns } from '../store/answers/verdict.js';
 import { UNHEARD } from '../store/troubles/lock-warnings.js';
 import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
+import { namesText } from '../text/paragraphs.js';
 import { capital, percentText, plainText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, badge, overviewUrl, placeLink, type Scene, storesOf, type View, withCode } from './parts.js';
@@ -150,8 +151,10 @@ function missingTexts(columns: readonly ColumnGaps[]): Html[] {
 }
 
 function resourceNames(rows: readonly { readonly resource: string }[]): string {
-  const names = rows.slice(0, NAMED_RESOURCES).map(({ resource }) => plainText(resource));
-  return `${names.join(', ')}${rows.length > names.length ? ` and ${rows.length - names.length} more` : ''}`;
+  return namesText(
+    rows.map(({ resource }) => plainText(resource)),
+    NAMED_RESOURCES,
+  );
 }
 
 const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;

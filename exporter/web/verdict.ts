@@ -135,7 +135,7 @@ function basisText({ resources: all, stores, verdict }: Scene): Html {
     elsewhere > 0 &&
       `${amount(elsewhere, 'resource')} of a lock client, as Redis shows ${elsewhere > 1 ? 'them' : 'it'}`,
   ].filter(Boolean);
-  const finished = sumBy(resources, ({ releases }) => releases);
+  const finished = sumBy(resources, ({ releases }) => releases ?? 0);
   const holds = finished > 0 ? `This rests on ${amount(finished, 'finished hold')}` : 'No hold has ended';
   return html`${holds} in ${periodText(periodMs)}: ${basis.join(', ')}.
 ${all.length > resources.length && `It leaves out ${amount(all.length - resources.length, 'resource')} of the kind cron.`}

@@ -1,5 +1,5 @@
-import stringWidth from 'string-width';
 import { leaseTime, measuredTime } from '../../model/durations.js';
+import { fits } from '../../text/paragraphs.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import type { ResourceReport } from './review.js';
@@ -87,7 +87,7 @@ export function overviewColumns(
     SUGGESTED,
   ];
   for (const optional of OPTIONAL) {
-    if (tableLines(reports, columns, width).every((line) => stringWidth(line) <= width)) break;
+    if (tableLines(reports, columns, width).every((line) => fits(line, width))) break;
     columns = columns.filter((column) => column !== optional);
   }
   return columns;

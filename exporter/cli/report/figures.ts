@@ -59,8 +59,9 @@ export function numbersOf(
   const whileAlive = counted.largest('lost', 'notOwned', 'overruns');
   const showsLosses = ['lost_total', 'overruns_total', LATE].some((name) => counted.has(name));
   const [measured, released] = [counted.count('hold_seconds'), counted.sum('release_total')];
-  // Without a client or the trace, short holds have no length.
-  const holds = from('client', 'trace_always') ? measured : Math.max(isMeasured ? measured : 0, released);
+  // The watch shows no length of short holds.
+  const lacksShort = !from('client', 'trace_always', 'application') && released > measured;
+  const holds = isMeasured && !lacksShort ? measured : released;
   const { growth, ...calls } = callNumbers(counted, sources);
   return {
     ...calls,

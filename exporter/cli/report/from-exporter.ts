@@ -23,11 +23,12 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
     locks: readonly ReportedHotLock[];
     isPartial?: true;
   };
+  const unpublished = await readUnpublished(exporter);
   const page = await exporter.readPage(metricsUrl(listeners.metrics, exporter.address));
   return {
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
-    samples: [...parseMetrics(page), ...(await readUnpublished(exporter))],
+    samples: [...parseMetrics(page), ...unpublished],
     hotLocks: locks,
     isPartial,
   };

@@ -1,10 +1,10 @@
 import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import { revealedKeyText } from '../../text/names.js';
+import { namesText, paragraph } from '../../text/paragraphs.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, shorten, tableLines } from '../../text/table.js';
 import { type Place, RESOURCE } from './columns.js';
-import { namesText, paragraph } from './paragraphs.js';
 import type { ReportedHotLock } from './series.js';
 
 /** How to print the parts of a report. */

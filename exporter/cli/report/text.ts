@@ -5,11 +5,11 @@ import { measuredTime, shortTime } from '../../model/durations.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { type FixedNames, namingAdvice, USE_WORDS } from '../../text/fixed-names.js';
 import { PARTIAL_HINT } from '../../text/names.js';
+import { namesText, paragraph } from '../../text/paragraphs.js';
 import { countText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
 import { DEMAND, LEASES, legendText, overviewColumns, placeColumns, RESOURCE } from './columns.js';
 import { hotDetails, hotOverview, LOCK, type TextForm } from './hot-text.js';
-import { namesText, paragraph } from './paragraphs.js';
 import type { ResourceReport } from './review.js';
 import type { ReportNumbers } from './series.js';
 

@@ -131,7 +131,6 @@ export class CountHistory {
         ...knownCounts(steps, sources),
         ...(isMarked && hearing.isUnheard && { isUnheard: true }),
         ...(reportsElsewhere && !hearing.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
-        releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')),
         ...(record.isUncounted &&
           !record.hasClient && { isUncounted: true, holds: sumOf(steps, 'holds') || null, renewals: null }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
@@ -211,6 +210,7 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
     refusedCalls: calls === null ? null : sumOf(steps, 'refusedCalls'),
     gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
     holds: count('holds', followsHolds(sources)),
+    releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || (followsHolds(sources) ? 0 : null),
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),
     ...(unmatched > 0 && { unmatched, notOwned: unmatched + sumOf(steps, 'notOwned') }),

@@ -108,20 +108,23 @@ it.each([
 it.each([
   ['none', 1],
   ['some', undefined],
-])('with %s other exporters, the holds of a client that is not heard are shown, and published as %s', async (others, count) => {
-  const { clock, watch, wait, total, trace, report, answers } = bench(others);
-  Object.assign(trace, { mode: 'off', sinceUs: undefined });
-  for (const pauseMs of [30_000, 1000]) {
-    watch(KEY, held(1000));
-    await wait(100);
-    watch(KEY);
-    await wait(pauseMs);
-  }
-  expect(await total('hold_seconds_count')).toBe(count);
-  expect(answers.resources()).toMatchObject([{ holds: 2, renewals: 0 }]);
-  report(release({ ...HOLD, outcome: 'released', lost: false, atMs: clock.wallMs() - 1000 }));
-  expect(await total('hold_seconds_count')).toBe(1);
-});
+])(
+  'with %s other exporters, the holds of a client that is not heard are shown, and published as %s',
+  async (others, count) => {
+    const { clock, watch, wait, total, trace, report, answers } = bench(others);
+    Object.assign(trace, { mode: 'off', sinceUs: undefined });
+    for (const pauseMs of [30_000, 1000]) {
+      watch(KEY, held(1000));
+      await wait(100);
+      watch(KEY);
+      await wait(pauseMs);
+    }
+    expect(await total('hold_seconds_count')).toBe(count);
+    expect(answers.resources()).toMatchObject([{ holds: 2, renewals: 0 }]);
+    report(release({ ...HOLD, outcome: 'released', lost: false, atMs: clock.wallMs() - 1000 }));
+    expect(await total('hold_seconds_count')).toBe(1);
+  },
+);
 
 it.each([
   { outcome: 'unknown', reason: 'command_timeout' },

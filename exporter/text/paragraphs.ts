@@ -1,12 +1,17 @@
 import stringWidth from 'string-width';
 
+/** @param width columns of the terminal */
+export function fits(line: string, width: number): boolean {
+  return stringWidth(line) <= width;
+}
+
 /** Breaks a text at spaces. Further lines of an indented text are indented more. @param width undefined: one line */
 export function paragraph(text: string, width = Infinity, indent = ''): string[] {
   const [first = '', ...words] = text.split(' ');
   const lines: string[] = [];
   let line = indent + first;
   for (const word of words) {
-    if (stringWidth(`${line} ${word}`) <= width) line += ` ${word}`;
+    if (fits(`${line} ${word}`, width)) line += ` ${word}`;
     else {
       lines.push(line);
       line = `${indent && `${indent}  `}${word}`;
