@@ -1,57 +1,54 @@
+import { HOT_BUSY_RULE } from '../../exporter/model/across-exporters.js';
 import { attempts, NAMED } from './common-queries.js';
-import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { lastMinute, NO_HOT_LOCKS } from './fullest-keys.js';
 import { timeseries } from './graph-panel.js';
-import { busiest, HOT, HOT_STEP, LOWER_BOUND } from './hot-locks.js';
+import { LOWER_BOUND } from './hot-locks.js';
+import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { counts, family, recorded, sums } from './metrics.js';
-import type { Section } from './panel-source.js';
+import type { PanelSource, Section } from './panel-source.js';
 import { BUSY } from './steps.js';
-import { mutexesOfTeam, ofTeam } from './teams.js';
+import { table } from './table-panel.js';
+import { everOfTeam, mutexesOfTeam, ofTeam } from './teams.js';
 
 const NO_DAYS = 'No days yet, or the daily recording rules are not loaded';
 
 /** How busy locks are over the time shown, and what that costs their callers. */
 export function busyLocks(): Section {
   const unmet = 'reason=~"contended|wait_limit|deadline"';
-  const mean = (name: string) =>
-    `${sumBy(ONE_RESOURCE, rate(sums(name)))}\n  / (${sumBy(ONE_RESOURCE, rate(counts(name)))} > 0)`;
-  const mutexes = family('resource_info', 'team=~"$team"', 'kind=~"mutex|try"');
+  const waits = (series: typeof sums) => sumBy(ONE_RESOURCE, rate(series('acquire_wait_seconds')));
+  const peaks = maxBy(ONE_RESOURCE, `max_over_time(${recorded(HOT_BUSY_RULE)}[$__interval])`);
   const graph = { width: 12, noData: NOTHING.traffic } as const;
   return {
-    title: 'How busy are they?',
+    title: 'When were they busy, and what did it cost callers?',
+    collapsed: true,
     panels: [
       timeseries({
-        ...graph,
-        title: 'Busy share of the hottest lock, at least',
-        description: `Good: below 70 %. Share of each minute in which the hottest lock of a resource was held; 0 while it is not among the ten hottest. Near 100 % it is a queue: split the lock, or shorten the work. ${LOWER_BOUND}`,
+        title: 'Busy share of the fullest key of each resource',
+        description: `Good: below 70 %. Each point is the busiest minute since the point before, so a short rush is not missed. A line has gaps while no key of its resource is among the ten hottest. ${LOWER_BOUND}`,
+        noData: NO_HOT_LOCKS,
         unit: 'percentunit',
+        width: 24,
         softMax: 1,
         steps: BUSY,
-        byMean: true,
-        minStep: HOT_STEP,
-        queries: [
-          { legend: NAMED, expr: anyOf(busiest(), `0 * ${maxBy(BY_RESOURCE, mutexes)}`), due: 'minutes' },
-        ],
+        // Prometheus evaluates rules once a minute by default.
+        minStep: '1m',
+        queries: [{ legend: NAMED, expr: maxBy(BY_RESOURCE, mutexesOfTeam(peaks)), due: 'minutes' }],
       }),
       timeseries({
         ...graph,
-        title: 'Wait in holds',
+        title: 'Mean wait for a lock',
         description:
-          'Good: below 3 ×. The mean wait divided by the mean hold: for how many holds of others a caller waits. It rises steeply once a lock is held for 80 % of its time.',
-        unit: 'suffix:×',
-        softMax: 3,
-        queries: [
-          {
-            legend: NAMED,
-            expr: mutexesOfTeam(`(${mean('acquire_wait_seconds')})\n/ (${mean('hold_seconds')} > 0)`),
-          },
-        ],
+          'Good: far below the callers’ wait limit. It rises steeply once a key is held for 80 % of the time.',
+        unit: 's',
+        queries: [{ legend: NAMED, expr: mutexesOfTeam(`${waits(sums)}\n/ (${waits(counts)} > 0)`) }],
       }),
       timeseries({
         ...graph,
-        title: 'Contention by resource',
+        title: 'Calls that got no lock because it was held',
         description:
-          'Good: low and steady. Share of acquires that met a holder and went without the lock. Rising with steady traffic: holds get longer. It is high by design for a job that only one instance runs.',
+          'Good: low and steady. If it rises with steady traffic, holds get longer. It is high by design for a job that only one instance runs.',
         unit: 'percentunit',
         softMax: 0.05,
         queries: [
@@ -66,26 +63,7 @@ export function busyLocks(): Section {
           },
         ],
       }),
-      timeseries({
-        ...graph,
-        title: 'Skew of the whole store',
-        description:
-          'Good: below 60 % with five resources or more. Share of a store’s acquires that go to its busiest resource or, of its ten hottest locks, to the hottest: the one to split first.',
-        minStep: HOT_STEP,
-        unit: 'percentunit',
-        softMax: 1,
-        queries: [
-          {
-            legend: '{{store}} busiest resource',
-            expr: `${maxBy(['store'], attempts(BY_RESOURCE))} / (${sumBy(['store'], attempts(BY_RESOURCE))} > 0)`,
-          },
-          {
-            legend: '{{store}} hottest lock',
-            expr: `${maxBy(['store'], HOT.attempts)} / (${sumBy(['store'], HOT.attempts)} > 0)`,
-            due: 'minutes',
-          },
-        ],
-      }),
+      lastMinute(),
     ],
   };
 }
@@ -93,15 +71,16 @@ export function busyLocks(): Section {
 /** Traffic against that of the week before. */
 export function growing(): Section {
   return {
-    title: 'How fast does it grow?',
+    title: 'How fast does traffic grow?',
+    collapsed: true,
     panels: [
       timeseries({
-        title: 'Acquires, now and a week before',
+        title: 'Calls, now and a week before',
         description:
           'Good: the same shape, slightly higher. Compare the same hours of the week; a new peak that the week before lacks needs an owner.',
         noData: NOTHING.traffic,
         unit: 'ops',
-        width: 24,
+        width: 12,
         queries: [
           { legend: 'now', meaning: 'line', expr: sumBy([], ofTeam(rate(family('acquire_total')))) },
           {
@@ -112,8 +91,29 @@ export function growing(): Section {
           },
         ],
       }),
+      growth(),
     ],
   };
+}
+
+function growth(): PanelSource {
+  const calls = (offset = '') =>
+    sumBy(BY_RESOURCE, everOfTeam(`increase(${family('acquire_total')}[7d]${offset})`));
+  const [now, before] = [calls(), calls(' offset 7d')];
+  return table({
+    title: 'Growth in a week',
+    description:
+      'Good: less growth than the fullest key of the resource can take. Calls to get a lock in the last seven days against the seven before, whatever time is shown.',
+    noData: NOTHING.traffic,
+    width: 12,
+    rows: ['resource', 'store'],
+    links: [RESOURCE_LINK],
+    columns: [
+      { title: 'Calls in 7 days', unit: 'locale', decimals: 0, expr: now },
+      { title: '7 days before', unit: 'locale', decimals: 0, expr: before, due: 'weeks' },
+      { title: 'Growth', unit: 'suffix:×', decimals: 2, expr: `${now} / (${before} > 0)`, due: 'weeks' },
+    ],
+  });
 }
 
 /** The daily rules keep a sample an hour, which is too old for an instant query between two samples. */
@@ -132,7 +132,7 @@ export function lastDays(): Section {
     panels: [
       timeseries({
         ...shown,
-        title: 'Busy share of the hottest lock in the peak hour of each day',
+        title: 'Busy share of the fullest key in the peak hour of each day',
         description:
           'Good: flat, and below 70 %. Where the trend meets 100 % is when the lock is full: plan the split before.',
         unit: 'percentunit',
@@ -149,7 +149,6 @@ export function lastDays(): Section {
         bars: true,
         barEvery: '1d',
         noData: 'None recorded',
-        shades: 'bad',
         queries: [
           { legend: NAMED, expr: `${each('resource:redis_lock_lost:increase1d')} > 0`, due: 'daily' },
         ],
@@ -164,7 +163,7 @@ export function lastDays(): Section {
       }),
       timeseries({
         ...shown,
-        title: 'Acquires of each day',
+        title: 'Calls of each day',
         description:
           'Good: in step with the business. The growth that the headroom has to carry; a sudden step needs an owner.',
         unit: 'locale',

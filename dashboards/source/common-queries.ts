@@ -4,7 +4,7 @@ import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './e
 import { family, lookup, target } from './metrics.js';
 import { mutexesOfTeam } from './teams.js';
 
-/** The name of a resource's line. */
+/** The name of a resource's line in every graph, because the name decides the colour. */
 export const NAMED = '{{resource}} ({{store}})';
 
 /** The two parts of the calls that got no lock, as matchers. */

@@ -80,12 +80,11 @@ export function cost(): Section {
       }),
       timeseries({
         title: 'CPU',
-        description:
-          'Good: well below 1, which is one core. The exporter uses one core at most for its own work.',
+        description: 'Good: well below one core. The exporter uses one core at most for its own work.',
         noData: NOTHING.exporter,
         steps: [[1, 'warn']],
         softMax: 1.1,
-        unit: 'percentunit',
+        unit: 'suffix:cores',
         width: 8,
         queries: [
           line(
@@ -99,7 +98,6 @@ export function cost(): Section {
         description:
           'Good: no bars. An internal error, a refused value or a family that could not be rendered is a bug of the exporter. Report it with the stack from the log, or the name of the family.',
         noData: 'None seen',
-        shades: 'bad',
         unit: 'locale',
         width: 24,
         height: 5,

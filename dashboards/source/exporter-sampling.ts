@@ -66,7 +66,6 @@ export function sampling(): Section {
         description:
           'Good: no bars. Why samples, or parts of one, failed. connection, command_timeout: the way to Redis. no_permission, no_auth: the account’s rights, see the documented minimum.',
         noData: NOTHING.sample,
-        shades: 'bad',
         unit: 'locale',
         width: 12,
         height: 6,
@@ -95,8 +94,6 @@ export function events(): Section {
         description:
           'Good: accepted, a few duplicates after resends. overloaded: too many events for one exporter. Anything that starts with bad_, unauthorized, wrong_store: a client is set up wrongly; its log says what to change.',
         noData: NOTHING.exporter,
-        meanings: { accepted: 'line', duplicate: 'unknown' },
-        shades: 'bad',
         unit: 'ops',
         width: 12,
         queries: [
@@ -127,7 +124,6 @@ export function events(): Section {
         description:
           'Good: no bars. dropped: the client’s queue was full or the exporter away for too long. gap: a batch never came. refused: the event breaks the contract, as with a client of another version. Each makes the counts too low.',
         noData: NOTHING.exporter,
-        shades: 'bad',
         unit: 'locale',
         width: 12,
         bars: true,

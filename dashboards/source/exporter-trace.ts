@@ -1,4 +1,4 @@
-import { maxBy, perBar, rate, sumBy } from './expressions.js';
+import { maxBy, perBar, rate, sumBy, timeShare } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { family } from './metrics.js';
 import type { Section } from './panel-source.js';
@@ -49,8 +49,8 @@ export function tracing(): Section {
         ...graph,
         title: 'CPU time added to Redis',
         description:
-          'Good: on average at most 5 % of a core for each master, which is the budget of --trace auto. It is an estimate, and the masters of a cluster add up.',
-        unit: 'percentunit',
+          'Good: on average at most 0.05 cores for each master, which is the budget of --trace auto. It is an estimate, and the masters of a cluster add up.',
+        unit: 'suffix:cores',
         softMax: 0.05,
         queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_cpu_seconds_total') }],
       }),
@@ -61,7 +61,7 @@ export function tracing(): Section {
           'Good: 100 % in the mode always. In the mode after-expiry, it rises only when locks expire.',
         unit: 'percentunit',
         softMax: 0.1,
-        queries: [{ legend: '{{store}} {{instance}}', expr: each('trace_open_seconds_total') }],
+        queries: [{ legend: '{{store}} {{instance}}', expr: timeShare(each('trace_open_seconds_total')) }],
       }),
       timeseries({
         ...graph,
@@ -78,7 +78,6 @@ export function tracing(): Section {
           'Good: no bars. The trace did not wait long enough for the holder, so a loss may have been missed. The runbook of RedisLockNotTraced explains each reason.',
         unit: 'locale',
         bars: true,
-        shades: 'warn',
         queries: [
           {
             legend: '{{store}}: {{reason}}',

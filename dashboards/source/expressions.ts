@@ -90,6 +90,14 @@ export function saturatedQuantile(q: number, name: FamilyName, by: By = [], ...m
   return quantile(q, name, by, ...more).replace(/>= 0$/, `>= ${largestBucket(name)}`);
 }
 
+/**
+ * A share of time. It may come out above 1, because Prometheus extrapolates rates, a new counter holds back its first
+ * increments, and readers share a lock.
+ */
+export function timeShare(expression: string): string {
+  return `clamp_max(${expression}, 1)`;
+}
+
 /** A share with equal labels on both sides; no result where there was no traffic, 0 where nothing was found. */
 export function share(part: string, whole: string): string {
   return `(${part}\n  or 0 * ${whole})\n/ (${whole} > 0)`;

@@ -11,7 +11,7 @@ import { ANY, FAILURES, LEASE_USE } from './steps.js';
 import { ofTeam } from './teams.js';
 
 /** Every resource is drawn, because a ranking by traffic would hide a rare lock in trouble. */
-const GRAPH = { width: 6, height: 9, judged: true, link: SERIES_LINK } as const;
+const GRAPH = { width: 6, height: 9, link: SERIES_LINK } as const;
 
 /** The four numbers as graphs by resource. Fills one row. */
 export function fourNumbers(): PanelSource[] {
@@ -22,9 +22,9 @@ function failures(): PanelSource {
   const expected = `on (${ONE_RESOURCE.join(', ')}) min_over_time(${lookup('refusals_expected')}[$__range] @ end()) == 1`;
   return timeseries({
     ...GRAPH,
-    title: 'Acquire failure rate',
+    title: 'Acquire failure rate (dashed: refused)',
     description:
-      'Good: near 0. Share of calls that got no lock, in two parts. The plain line: they gave up waiting, or failed. “Refused”: they were turned away at once, as a try is by a holder; no alert pages for that. Grey lines do no harm, as with the standbys of a leader.',
+      'Good: near 0. Share of calls that got no lock, in two parts. Solid: they gave up waiting, or failed. Dashed: they were turned away at once, as a try is by a holder; no alert pages for that. Grey lines do no harm, as with the standbys of a leader.',
     noData: NOTHING.calls,
     unit: 'percentunit',
     softMax: 0.05,
@@ -38,8 +38,8 @@ function failures(): PanelSource {
         due: 'trouble',
       },
       {
-        legend: `${NAMED}, refused`,
-        meaning: 'otherLine',
+        legend: NAMED,
+        isDashed: true,
         expr: `${maxBy(BY_RESOURCE, ofTeam(failureRate(rate, REFUSED)))} > 0`,
       },
     ],

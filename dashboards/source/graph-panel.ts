@@ -1,3 +1,4 @@
+import { NAMED } from './common-queries.js';
 import type { FieldOverride } from './grafana-types.js';
 import { COLOURS, type Meaning, thresholds } from './meaning.js';
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
@@ -16,12 +17,6 @@ interface GraphWords extends WithQueries {
   readonly softMax?: number;
   /** Always shows this much time, whatever is chosen at the top: `90d`. */
   readonly timeFrom?: string;
-  /** Each of many lines has the colour of its largest value by `steps`, so that the culprit stands out. */
-  readonly judged?: boolean;
-  /** The legend begins with the largest mean, and not with the largest value. */
-  readonly byMean?: boolean;
-  /** All lines mean the same, and have shades of its colour. Default: blue. */
-  readonly shades?: Meaning;
   /** Colours of lines by their names. */
   readonly meanings?: Readonly<Record<string, Meaning>>;
 }
@@ -59,13 +54,13 @@ export function timeseries(words: GraphWords): PanelSource {
           showLegend: true,
           sortDesc: true,
         },
-        tooltip: { mode: words.judged ? 'single' : 'multi', sort: 'desc' },
+        tooltip: { mode: isByResource(words) ? 'single' : 'multi', sort: 'desc' },
       },
       fieldConfig: {
         defaults: {
           ...fieldDefaults(words, 'thresholds'),
           thresholds: thresholds(words.steps ?? [], 'line'),
-          ...lineColour(words),
+          color: lineColour(words),
           ...(words.bars ? { decimals: 0 } : {}),
           min: 0,
           custom: {
@@ -74,45 +69,57 @@ export function timeseries(words: GraphWords): PanelSource {
             ...(words.bars ? { barAlignment: -1 } : {}),
             drawStyle: words.bars ? 'bars' : 'line',
             fillOpacity: words.bars ? 90 : isFilled ? 60 : 0,
-            lineWidth: words.bars ? 0 : 1,
+            lineWidth: words.bars ? 0 : 2,
             showPoints: words.bars ? 'never' : 'auto',
             spanNulls: false,
             stacking: { mode: isFilled ? 'normal' : 'none', group: 'A' },
             thresholdsStyle: { mode: words.steps && !words.bars ? 'dashed' : 'off' },
           },
         },
-        overrides: [...queryColours(words.queries), ...nameColours(words.meanings), SATURATED],
+        overrides: [...queryStyles(words.queries), ...nameColours(words.meanings), SATURATED],
       },
     },
   };
 }
 
 /** `sortBy` takes Grafana's name of a calculation, not its id. */
-function legendOrder({ bars, byMean, width }: GraphWords): { calcs: string[]; sortBy: string } {
+function legendOrder({ bars, width }: GraphWords): { calcs: string[]; sortBy: string } {
   if (bars) return { calcs: ['sum'], sortBy: 'Total' };
-  if (byMean) return { calcs: ['mean', 'max'], sortBy: 'Mean' };
   return { calcs: width < WIDE ? ['max'] : ['lastNotNull', 'max'], sortBy: 'Max' };
 }
 
-function lineColour({ judged, shades = 'line' }: GraphWords) {
-  if (judged) return { color: { mode: 'thresholds', seriesBy: 'max' } as const };
-  return { color: { mode: 'shades', fixedColor: COLOURS[shades] } as const };
+function isByResource({ queries }: GraphWords): boolean {
+  return queries.some(({ legend }) => legend === NAMED);
+}
+
+/**
+ * Grafana hashes the name of a series, so a resource has one colour in all graphs. Other lines get their colours in turn,
+ * because two hashes may give the same colour.
+ */
+function lineColour(words: GraphWords) {
+  if (isByResource(words)) return { mode: 'palette-classic-by-name' } as const;
+  const [first, ...others] = words.queries;
+  const isOneLine = others.length === 0 && !first?.legend?.includes('{{');
+  return isOneLine
+    ? ({ mode: 'fixed', fixedColor: COLOURS.line } as const)
+    : ({ mode: 'palette-classic' } as const);
 }
 
 /** A grey line must not cover one that shows trouble. */
 const DOTTED = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [2, 6] } };
+const DASHED = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [8, 6] } };
 
-function queryColours(queries: readonly QuerySource[]): FieldOverride[] {
-  return queries.flatMap(({ meaning }, index) =>
-    meaning
-      ? [
-          {
-            matcher: { id: 'byFrameRefID', options: refId(index) },
-            properties: [fixed(meaning), ...(meaning === 'unknown' ? [DOTTED] : [])],
-          },
-        ]
-      : [],
-  );
+function queryStyles(queries: readonly QuerySource[]): FieldOverride[] {
+  return queries.flatMap(({ meaning, isDashed }, index) => {
+    const properties = [
+      ...(meaning ? [fixed(meaning)] : []),
+      ...(meaning === 'unknown' ? [DOTTED] : []),
+      ...(isDashed ? [DASHED] : []),
+    ];
+    return properties.length > 0
+      ? [{ matcher: { id: 'byFrameRefID', options: refId(index) }, properties }]
+      : [];
+  });
 }
 
 function nameColours(meanings: GraphWords['meanings'] = {}): FieldOverride[] {

@@ -84,10 +84,10 @@ export const KEYS_LINK: CellLink = {
 
 export const SERIES_KEYS_LINK = ofSeries(KEYS_LINK);
 
-/** The page of a row's lock in the web UI, which has its key. */
+/** The page of a row's lock in the web UI. */
 export const LOCK_LINK: CellLink = {
-  label: 'lock',
-  title: 'Its key in the web UI',
+  label: 'key',
+  title: 'This lock in the web UI',
   url: `${WEB_UI.url}/lock/\${__data.fields.lock:percentencode}`,
 };
 

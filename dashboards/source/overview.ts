@@ -84,7 +84,7 @@ function failures(): PanelSource {
 }
 
 function ofClient(): Section {
-  const bars = { unit: 'locale', width: 12, bars: true, shades: 'bad' } as const;
+  const bars = { unit: 'locale', width: 12, bars: true } as const;
   return {
     title: 'With the lock client',
     collapsed: true,

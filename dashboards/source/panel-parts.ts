@@ -13,7 +13,8 @@ export type GrafanaUnit =
   | 'bytes'
   | 'Bps'
   | 'dateTimeAsIso'
-  | 'suffix:×';
+  | 'suffix:×'
+  | 'suffix:cores';
 
 /** Definition of a panel whose queries share one unit. */
 export interface WithQueries extends PanelWords {

@@ -18,6 +18,8 @@ export interface QuerySource {
   readonly due?: Due;
   /** Colour of its lines in a graph. Default: that of the graph. */
   readonly meaning?: Meaning;
+  /** For a second line of each resource, which has the same name and so the same colour. */
+  readonly isDashed?: boolean;
 }
 
 /** Texts that every panel has. */

@@ -113,15 +113,14 @@ function losses(): PanelSource {
     unit: 'locale',
     width: 8,
     bars: true,
-    judged: true,
     steps: ANY('bad'),
-    queries: [{ legend: 'lost', expr: sumBy([], zeroIfMeasured(lost('bar'))) }],
+    queries: [{ legend: 'lost', meaning: 'bad', expr: sumBy([], zeroIfMeasured(lost('bar'))) }],
   });
 }
 
 function busy(): PanelSource {
   return timeseries({
-    title: 'The hottest lock',
+    title: 'Busy share of the hottest lock',
     description: `Good: held below 70 % of each minute. From 80 %, with refused attempts or waiters, the lock is saturated: split it, or shorten the work. Leaders have no busy share. ${LOWER_BOUND}`,
     noData: 'Not among the ten hottest locks',
     unit: 'percentunit',
@@ -130,10 +129,10 @@ function busy(): PanelSource {
     steps: BUSY,
     minStep: HOT_STEP,
     queries: [
-      { legend: `busy: ${NAMED}`, meaning: 'line', expr: busiest(), due: 'minutes' },
+      { legend: NAMED, expr: busiest(), due: 'minutes' },
       {
         legend: 'attempts refused',
-        meaning: 'otherLine',
+        meaning: 'unknown',
         expr: maxBy([], HOT.refused),
         due: 'minutes',
       },
@@ -186,12 +185,10 @@ function attemptsByOutcome(): PanelSource {
     unit: 'ops',
     width: 8,
     stacked: true,
-    shades: 'otherLine',
     meanings: { 'try: contended': 'unknown', 'unknown: contended': 'unknown' },
     queries: [
       {
         legend: 'acquired',
-        meaning: 'line',
         expr: `${attempts()} - (${sumBy([], failures)} or 0 * ${attempts()})`,
       },
       { legend: '{{mode}}: {{reason}}', expr: `${sumBy(['mode', 'reason'], failures)} > 0` },
@@ -214,18 +211,15 @@ function keysAndWaiters(): PanelSource {
     queries: [
       {
         legend: 'held',
-        meaning: 'line',
         expr: `${sumBy([], anyOf(swept, sampledKeys(family('keys'))))}\nor 0 * group(${family('resource_source_info', 'source="sweep"')})`,
       },
       {
         legend: 'waiting',
-        meaning: 'otherLine',
         expr: sumBy([], sampledOnce(family('waiters'))),
         due: 'trouble',
       },
       {
         legend: '{{reason}}',
-        meaning: 'warn',
         expr: sumBy(['reason'], sampledKeys(family('troubled_keys'), 'reason')),
         due: 'trouble',
       },

@@ -106,10 +106,8 @@ export function renewing(): Section {
         noData: NOTHING.renewals,
         unit: 'ops',
         width: 8,
-        shades: 'bad',
-        meanings: { 'failed: expired': 'warn' },
         queries: [
-          { legend: 'renewed', meaning: 'line', expr: sumBy([], rate(family('renewals_total'))) },
+          { legend: 'renewed', expr: sumBy([], rate(family('renewals_total'))) },
           { legend: 'failed: {{reason}}', expr: sumBy(['reason'], withoutRepeats(rate(failures))) },
         ],
       }),
@@ -148,7 +146,6 @@ export function ofClient(): Section {
         description:
           'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction.',
         noData: NOTHING.traffic,
-        shades: 'bad',
         queries: [
           { legend: '{{detected_by}}', expr: sumBy(['detected_by'], withoutRepeats(events('lost', 'bar'))) },
         ],
@@ -159,22 +156,14 @@ export function ofClient(): Section {
         description:
           'Good: no bars but held. fence rejected: the store refused a stale write, so a lost holder did write. duplicate: a business action ran twice; unabsorbed means that nothing made it harmless. Checks are those before a commit.',
         noData: 'None seen. Needs the lock client',
-        meanings: {
-          'check: held': 'line',
-          'check: expired': 'warn',
-          'check: stolen': 'bad',
-          'check: error': 'unknown',
-        },
         queries: [
           { legend: 'check: {{outcome}}', expr: sumBy(['outcome'], perBar(family('checks_total'))) },
           {
             legend: 'fence rejected',
-            meaning: 'bad',
             expr: sumBy([], perBar(family('fence_rejections_total'))),
           },
           {
             legend: 'duplicate, absorbed: {{absorbed}}',
-            meaning: 'bad',
             expr: sumBy(['absorbed'], perBar(family('duplicate_executions_total'))),
             due: 'trouble',
           },

@@ -18,8 +18,11 @@ export const FAILURES: Steps = [
   [0.5, 'bad'],
 ];
 
+/** The busy share from which a key needs attention. */
+export const NEARLY_FULL = 0.7;
+
 /** Share of its time that a lock is held. Above 0.8 the wait is five times the hold and rises steeply. */
 export const BUSY: Steps = [
-  [0.7, 'warn'],
+  [NEARLY_FULL, 'warn'],
   [0.8, 'bad'],
 ];

@@ -25,7 +25,9 @@ export interface Column extends QuerySource {
 interface TableWords extends PanelWords {
   /** Labels that name a row, in their order; what the queries sum by. */
   readonly rows: readonly string[];
-  /** The first column is sorted by, largest first. */
+  /** Labels that only join the columns, or that links read. */
+  readonly hidden?: readonly string[];
+  /** Rows are sorted by the first column and then by the second, largest first. */
   readonly columns: readonly Column[];
   /** Pixels that a column takes. Default: as much as is left. */
   readonly widths?: Readonly<Record<string, number>>;
@@ -50,7 +52,7 @@ export function table(words: TableWords): PanelSource {
         cellHeight: 'sm',
         frameIndex: 0,
         showHeader: true,
-        sortBy: words.columns.slice(0, 1).map(({ title }) => ({ displayName: title, desc: true })),
+        sortBy: words.columns.slice(0, 2).map(({ title }) => ({ displayName: title, desc: true })),
       },
       fieldConfig: {
         defaults: {
@@ -68,6 +70,7 @@ export function table(words: TableWords): PanelSource {
         overrides: [
           ...words.columns.map(columnOverride),
           ...widthOverrides(words.widths),
+          ...(words.hidden ?? []).map(hiddenOverride),
           ...(words.links ?? []).map(linkOverride),
         ],
       },
@@ -114,6 +117,12 @@ function widthOverrides(widths: TableWords['widths'] = {}): FieldOverride[] {
     matcher: { id: 'byName', options: label },
     properties: [{ id: 'custom.width', value: px }],
   }));
+}
+
+/** Grafana has renamed this option, and ignores the name that it does not know. */
+function hiddenOverride(label: string): FieldOverride {
+  const properties = ['custom.hidden', 'custom.hideFrom.viz'].map((id) => ({ id, value: true }));
+  return { matcher: { id: 'byName', options: label }, properties };
 }
 
 function linkOverride({ label, ...target }: CellLink): FieldOverride {

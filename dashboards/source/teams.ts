@@ -26,9 +26,15 @@ export function mutexesOfTeam(series: string): string {
   return `${series}\nand ${ON} ${lookup('resource_info', 'team=~"$team"', 'kind=~"mutex|try"')}`;
 }
 
-/** {@link everOfTeam} without the resources that are now taken for leaders or throttles. */
+/** {@link everOfTeam} without leaders and throttles. */
 export function everMutexesOfTeam(series: string): string {
-  const byDesign = lookup('resource_info', 'kind!~"mutex|try"');
   const mutex = lookup('resource_info', 'team=~"$team"', 'kind=~"mutex|try"');
-  return `${series}\nand ${ON} last_over_time(${mutex}[$__range])\nunless ${ON} ${byDesign}`;
+  return withoutLeaders(`${series}\nand ${ON} last_over_time(${mutex}[$__range])`);
+}
+
+/** A leader or throttle is taken for a mutex until its use shows, so today's kind counts, or any kind once it is gone. */
+export function withoutLeaders(series: string): string {
+  const byDesign = lookup('resource_info', 'kind!~"mutex|try"');
+  const gone = `last_over_time(${byDesign}[$__range]) unless ${ON} ${lookup('resource_info')}`;
+  return `${series}\nunless ${ON} (${byDesign} or ${gone})`;
 }

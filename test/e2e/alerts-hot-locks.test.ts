@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
 import { lockId } from '../../contract/lock-id.js';
-import { settled } from '../../exporter/model/across-exporters.js';
+import { HOT_BUSY_RULE, settled } from '../../exporter/model/across-exporters.js';
 import { alertLabels } from '../support/alert-desk.js';
 import { startStillExporter } from '../support/alert-exporter.js';
 import { AlertScript, series, withTimestamps } from '../support/alert-script.js';
@@ -21,6 +21,8 @@ const WINDOW_MS = 60_000;
 const SLOW = ['minutes', 'daily', 'weeks'];
 /** Graphs reach back to the start of the test, however slow the machine is. */
 const WHOLE_RUN_S = 600;
+
+const FULLEST = 'Which keys are fullest, and how much more traffic can they take?';
 
 /** One lock as `/api/v1/hot` and the panel show it. */
 interface HotLock {
@@ -86,7 +88,7 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
 
   const ask = (expr: string) => monitoring.prometheus.query(expr);
   const askHot = (expr: string) => ask(substitute(expr, { ...SHORT_RUN, intervalMs: 10 }, { store: 'hot' }));
-  const byColumn = await readTable('Hot locks of the last minute', 'lock', askHot);
+  const byColumn = await readTable('Hot keys of the last minute', 'lock', askHot);
   for (const [key, count, contended, hasEnded] of HOT.filter(([key]) => !key.includes('throne'))) {
     const lock = lockId('hot', key);
     const shown = (column: string) => byColumn[column]?.get(lock);
@@ -100,18 +102,12 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   }
   const till = byColumn.Busy?.get(lockId('hot', 'lock:till:1')) ?? 0;
   expect(till).toBeGreaterThan(0.5);
-  const one = async (title: string, choice: Record<string, string>) => {
-    const target = capacityPanel(title).targets.find(({ legendFormat }) => /hottest/.test(legendFormat));
-    const [sample, ...others] = await ask(substitute(target?.expr ?? '', SHORT_RUN, choice));
-    expect(others).toEqual([]);
-    return sample?.value;
-  };
-  expect(await one('Skew of the whole store', { store: 'hot' })).toBeCloseTo(150 / attempts, 9);
-  const byResource = await readTable('Headroom and growth by resource', 'resource', askHot);
-  expect(byResource.Busy?.get('till')).toBeCloseTo(till, 6);
-  expect(byResource['Least headroom']?.get('till')).toBeCloseTo(1 - till, 6);
+  await script.until(`count(${HOT_BUSY_RULE}) == ${HOT.length}`);
+  const fullest = await readTable(FULLEST, 'resource', askHot);
+  expect(fullest['Busy at its peak']?.get('till')).toBeCloseTo(till, 6);
+  expect(fullest['Traffic can grow']?.get('till')).toBeCloseTo(1 / till, 6);
   // A leader is always held, and is not a busy lock.
-  expect([byResource.Busy?.has('throne'), byColumn.Busy?.size]).toEqual([false, HOT.length - 1]);
+  expect([fullest['Busy at its peak']?.has('throne'), byColumn.Busy?.size]).toEqual([false, HOT.length - 1]);
 
   const ticket = await desk.notified('/ticket firing RedisLockHotLockSaturated hot till');
   expect(ticket.labels).toEqual({

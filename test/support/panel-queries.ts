@@ -104,7 +104,7 @@ export function listVariableQueries(dashboards = shippedDashboards()): VariableQ
  * that is escaped as Grafana's Prometheus data source does it.
  */
 export function substitute(expr: string, times: Times, choice: Choice = {}): string {
-  return expr.replace(/\$(\w+)/g, (_, name: string) => {
+  return expr.replace(/\$([a-z_]\w*)/g, (_, name: string) => {
     if (name === '__rate_interval') return times.rateInterval;
     if (name === '__range') return times.range;
     if (name === '__interval') return `${times.intervalMs}ms`;

@@ -61,6 +61,7 @@ const TEAMS = {
 
 const TILE = 'Are the locks safe?';
 const ROWS = 'Resources / Verdict';
+const MEAN_BUSY = 'Which keys are fullest, and how much more traffic can they take? / Busy on average';
 const SAFE = REASONS.safe.text;
 const LOST = REASONS.lost.text;
 
@@ -79,7 +80,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     {
       [TILE]: REASONS.saturated.text,
       'Resources / Busy': { stock: 0.9 },
-      'Hot locks of the last minute / Refused': { stock: 0.54 },
+      'Hot keys of the last minute / Refused': { stock: 0.54 },
     },
   ],
   'two exporters watch the same hot key': [
@@ -91,7 +92,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     {
       [TILE]: SAFE,
       'Resources / Busy': { stock: 0.45 },
-      'Hot locks of the last minute / Holds': { stock: 9 },
+      'Hot keys of the last minute / Holds': { stock: 9 },
     },
   ],
   'the only sidecar says that its calls fail': [
@@ -268,7 +269,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     {
       'Callers waiting now': { stock: 2 },
       'Resources / Busy': { stock: 0.5 },
-      'Busiest lock': 0.5,
+      [MEAN_BUSY]: { stock: 0.5 },
     },
   ],
   'a lock that is busy across a restart, and one that was hot for a minute': [
@@ -279,9 +280,9 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       ...info(lock('b', 'job')),
       ...one('hot_busy_ratio', `${lock('a')}, lock="x"`, '0.6x10 stale'),
       ...one('hot_busy_ratio', `${lock('b')}, lock="x"`, '_x11 0.6x9'),
-      ...one('hot_busy_ratio', `${lock('b', 'job')}, lock="y"`, '_x14 1 1 stale'),
+      ...one('hot_busy_ratio', `${lock('b', 'job')}, lock="y"`, '_x14 1 1 0 stale'),
     },
-    { 'Busiest lock': 0.6 },
+    { [MEAN_BUSY]: { stock: 0.6, job: 0.1 } },
   ],
   'a loss that would page, and one that would not': [
     {

@@ -62,6 +62,7 @@ function fits(measured: Measure, unit: string): boolean {
       return powers === 's0 bytes0 things1';
     case 'percentunit':
     case 'suffix:×':
+    case 'suffix:cores':
     case 'none':
       return powers === 's0 bytes0 things0';
     default:

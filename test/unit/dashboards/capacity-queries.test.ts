@@ -1,0 +1,208 @@
+import { describe, it } from 'vitest';
+import { expectOfRules, queryOf, type Shown, shows } from './shown.js';
+
+type Series = Record<string, string>;
+
+const KEYS = 'Which keys are fullest, and how much more traffic can they take?';
+const TO_SPLIT = 'Keys to split, and how busy they were at their peak';
+const LEASES = 'Which lease should change?';
+const TO_LENGTHEN = 'Leases to lengthen, and how much of them the holds use';
+
+/** The ten minutes that are shown follow one minute of the same load. Each step is 30 s. */
+const STEPS = 22;
+const AT = { at: '11m10s' };
+
+/** One value from step `from` until before step `to`. */
+const during = (value: number, from = 0, to = STEPS + 1) =>
+  [...Array(from).fill('_'), ...Array(to - from).fill(value), 'stale'].join(' ');
+
+function one(name: string, labels: Record<string, string>, values = during(1)): Series {
+  const all = Object.entries({ job: 'redis-lock', instance: 'a', store: 'default', ...labels });
+  return {
+    [`redis_lock_${name}{${all.map(([label, text]) => `${label}=${JSON.stringify(text)}`)}}`]: values,
+  };
+}
+
+const merged = (parts: readonly Series[]): Series => Object.assign({}, ...parts);
+
+function resource(name: string, { instance = 'a', kind = 'mutex', from = 0, to = STEPS + 1 } = {}): Series {
+  return {
+    ...one('resource_info', { instance, resource: name, kind }, during(1, from, to)),
+    ...one('verdict', { instance, resource: name, reason: 'safe' }, during(100, from, to)),
+  };
+}
+
+/** A lock `stock-1` belongs to the resource `stock`. */
+function hot(lock: string, busy: number, more: HotOptions = {}): Series {
+  const { instance = 'a', from = 0, to = STEPS + 1, holds = 50, contended = 0.5, key } = more;
+  const labels = { instance, resource: lock.split('-')[0] ?? '', lock };
+  const figures = { attempts: 100, holds, contended_ratio: contended };
+  return merged([
+    // Prometheus 2 repeats the last value of a rule that runs exactly at a half minute, as in promtool.
+    one('hot_busy_ratio', labels, during(busy, from, to).replace('stale', '0 stale')),
+    ...Object.entries(figures).map(([name, value]) => one(`hot_${name}`, labels, during(value, from, to))),
+    key === undefined ? {} : one('hot_key_info', { ...labels, key }, during(1, to - 2, to)),
+  ]);
+}
+
+type HotOptions = Partial<Record<'from' | 'to' | 'holds' | 'contended', number>> &
+  Partial<Record<'instance' | 'key', string>>;
+
+/** A test that passes if a panel has exactly these keys, with these values. */
+function keysOf(place: string, values: Record<string, number>) {
+  return {
+    expr: `round(sum by (key) (${queryOf(place).expr}), 0.01) # ${place}`,
+    exp_samples: Object.entries(values).map(([key, value]) => ({
+      labels: `{key=${JSON.stringify(key)}}`,
+      value,
+    })),
+  };
+}
+
+function expectOf(series: Series, queries: readonly object[]): Promise<void> {
+  const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
+  return expectOfRules(input, queries, ['recording-rules.yml'], AT);
+}
+
+const MEAN = `${KEYS} / Busy on average`;
+const ODD_KEY = 'lock:"a" $1 $job {{lock}} <b>&\\';
+/** Four of the twenty steps that are shown. */
+const RUSH = { from: 6, to: 10 };
+
+describe('the fullest keys', () => {
+  it.each([
+    ['one exporter', ['a']],
+    ['four sidecars, of which two publish keys', ['a', 'b', 'c', 'd']],
+  ])('are those of the time shown, with %s', async (_, instances) => {
+    const parts = instances.flatMap((instance, at) => {
+      const part = (lock: string, busy: number, key: string, more = {}) =>
+        hot(lock, busy / instances.length, { instance, ...more, ...(at < 2 && { key }) });
+      return [
+        ...['stock', 'sale', 'mail'].map((name) => resource(name, { instance })),
+        resource('boss', { instance, kind: 'leader' }),
+        part('stock-1', 0.72, 'lock:stock:1'),
+        part('mail-1', 0.4, ODD_KEY),
+        part('sale-1', 0.95, 'lock:sale:1', RUSH),
+        part('boss-1', 1, 'lock:boss'),
+      ];
+    });
+    await expectOf(merged(parts), [
+      keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }),
+      keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }),
+      keysOf('Hot keys of the last minute / Busy', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }),
+      ...shows({
+        [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
+        [`${KEYS} / Traffic can grow`]: { stock: 1.39, mail: 2.5, sale: 1.05 },
+        [`${KEYS} / Advice`]: {
+          stock: 'Nearly full: plan a split',
+          mail: 'Has room',
+          sale: 'Saturated: split this key',
+        },
+      }),
+    ]);
+  });
+
+  it('include a short rush beside ten fuller keys, and no cold key', async () => {
+    const steady = Array.from({ length: 10 }, (_, n) => `stock-${n}`);
+    const series = merged([
+      resource('stock'),
+      ...steady.map((lock) => hot(lock, 0.3, { key: lock })),
+      hot('stock-rush', 0.9, { ...RUSH, key: 'rush' }),
+      ...Array.from({ length: 200 }, (_, n) =>
+        hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
+      ),
+    ]);
+    await expectOf(series, [
+      keysOf(MEAN, { ...Object.fromEntries(steady.map((key) => [key, 0.3])), rush: 0.18 }),
+    ]);
+  });
+
+  it('have their ids and the name of the setting if no key is published', async () => {
+    const shown = { 'id stock-1 (keys need --publish-hot-keys)': 0.9 };
+    await expectOf({ ...resource('stock'), ...hot('stock-1', 0.9) }, [
+      keysOf(MEAN, shown),
+      keysOf(TO_SPLIT, shown),
+    ]);
+  });
+
+  it('have only their ids if other keys are published', async () => {
+    const series = { ...resource('stock'), ...hot('stock-1', 0.5), ...hot('stock-2', 0.2, { key: 'two' }) };
+    await expectOf(series, [keysOf(MEAN, { 'id stock-1': 0.5, two: 0.2 })]);
+  });
+
+  it('keep their keys and shares after the exporter was replaced, and a leader that is gone stays out', async () => {
+    const [before, after] = [{ to: 12 }, { instance: 'b', from: 12 }];
+    const series = merged([
+      resource('stock', before),
+      hot('stock-1', 0.6, { ...before, key: 'lock:stock:1' }),
+      resource('boss', { to: 5 }),
+      one('resource_info', { resource: 'boss', kind: 'leader' }, during(1, 5, 12)),
+      hot('boss-1', 1, before),
+      resource('stock', after),
+      hot('stock-1', 0.6, after),
+    ]);
+    await expectOf(series, [keysOf(MEAN, { 'lock:stock:1': 0.6 })]);
+  });
+
+  it('have one row if two exporters give different texts for a key', async () => {
+    const parts = ['a', 'b'].map((instance) => hot('stock-1', 0.3, { instance, key: `text of ${instance}` }));
+    await expectOf(merged([resource('stock'), ...parts]), shows({ [MEAN]: { stock: 0.6 } }));
+  });
+
+  it('are not saturated by one long hold, or without a caller that met a holder', async () => {
+    const series = merged([
+      ...['job', 'solo'].map((name) => resource(name)),
+      hot('job-1', 1, { ...RUSH, holds: 1 }),
+      hot('solo-1', 0.9, { contended: 0 }),
+    ]);
+    const advice = { job: 'Filled by a single long hold', solo: 'Nearly full: plan a split' };
+    await expectOf(series, shows({ [`${KEYS} / Advice`]: advice, [TO_SPLIT]: {} }));
+  });
+});
+
+/** Holds that all use a share of their lease just below `upTo`, until the given step. */
+function holds(name: string, upTo: number, { instance = 'a', kind = 'mutex', steps = STEPS } = {}): Series {
+  const buckets = ['0.2', '0.25', '0.5', '0.6', '0.7', '0.8', '0.9', '0.95', '+Inf'].map((le) =>
+    one(
+      'lease_peak_use_ratio_bucket',
+      { instance, resource: name, le },
+      `0+${Number(le) < upTo ? 0 : 100}x${steps}`,
+    ),
+  );
+  return merged([resource(name, { instance, kind }), ...buckets]);
+}
+
+const counter = (name: string, of: string) => one(`${name}_total`, { resource: of }, '0x9 1x12');
+
+it('says in words which lease should change', async () => {
+  const series = merged([
+    holds('tight', 0.95, { steps: 8 }),
+    holds('near', 0.7),
+    holds('fits', 0.25),
+    holds('pods', 0.25),
+    holds('pods', 0.95, { instance: 'b' }),
+    holds('renewed', 0.7),
+    holds('late', 0.95),
+    ...['renewed', 'late'].map((name) => counter('renewals', name)),
+    holds('lost', 0.25),
+    counter('lost', 'lost'),
+    resource('expires'),
+    counter('observed_unreported_expired', 'expires'),
+    resource('unmeasured'),
+    holds('throttle', 0.95, { kind: 'cron' }),
+  ]);
+  const shown: Shown = {
+    [`${LEASES} / Advice`]: {
+      tight: 'Lengthen the lease: it is too short for its holds',
+      pods: 'Lengthen the lease: it is too short for its holds',
+      near: 'Lengthen the lease: it is too short for its holds',
+      late: 'Renew earlier: the lease nearly runs out',
+      lost: 'Locks expired or were lost: find out why',
+      expires: 'Locks expired or were lost: find out why',
+      renewed: 'Keep it: it is renewed in time',
+      fits: 'Keep it: it fits',
+    },
+    [TO_LENGTHEN]: { tight: 0.95, pods: 0.95, near: 0.7 },
+  };
+  await expectOf(series, shows(shown));
+});
