@@ -22,7 +22,7 @@ function failures(): PanelSource {
   const expected = `on (${ONE_RESOURCE.join(', ')}) min_over_time(${lookup('refusals_expected')}[$__range] @ end()) == 1`;
   return timeseries({
     ...GRAPH,
-    title: 'Acquire failure rate (dashed: refused)',
+    title: 'Failure rate (dashed: refused)',
     description:
       'Good: near 0. Share of calls that got no lock, in two parts. Solid: they gave up waiting, or failed. Dashed: they were turned away at once, as a try is by a holder; no alert pages for that. Grey lines do no harm, as with the standbys of a leader.',
     noData: NOTHING.calls,

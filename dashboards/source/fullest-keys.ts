@@ -67,7 +67,7 @@ export function fullestKeys(): PanelSource {
     widths: {
       resource: 140,
       store: 90,
-      'Busy on average': 135,
+      'Busy on average': 150,
       'Busy at its peak': 135,
       'Traffic can grow': 130,
       Advice: 215,

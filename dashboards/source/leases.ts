@@ -59,7 +59,8 @@ export function leases(): PanelSource {
     width: 24,
     height: 7,
     rows: ['resource', 'store'],
-    widths: { store: 90, Advice: 380, 'Slowest holds use': 160, Lease: 110, Holds: 130 },
+    sortColumns: 2,
+    widths: { resource: 240, store: 90, 'Slowest holds use': 160, Lease: 110, Holds: 130 },
     links: [RESOURCE_LINK],
     columns: [
       {
@@ -84,6 +85,7 @@ export function leases(): PanelSource {
       {
         title: 'Lease',
         unit: 's',
+        decimals: 1,
         expr: `${total(sums('hold_seconds'))}\n/ (${total(sums('hold_lease_ratio'))} > 0)`,
       },
       {

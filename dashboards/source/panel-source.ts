@@ -18,7 +18,7 @@ export interface QuerySource {
   readonly due?: Due;
   /** Colour of its lines in a graph. Default: that of the graph. */
   readonly meaning?: Meaning;
-  /** For a second line of each resource, which has the same name and so the same colour. */
+  /** Tells two lines of a resource apart, which need the same name to have the same colour. */
   readonly isDashed?: boolean;
 }
 

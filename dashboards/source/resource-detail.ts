@@ -132,7 +132,8 @@ function busy(): PanelSource {
       { legend: NAMED, expr: busiest(), due: 'minutes' },
       {
         legend: 'attempts refused',
-        meaning: 'unknown',
+        meaning: 'otherLine',
+        isDashed: true,
         expr: maxBy([], HOT.refused),
         due: 'minutes',
       },

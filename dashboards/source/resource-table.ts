@@ -37,7 +37,7 @@ export function resourceTable(): PanelSource {
     rows: ['resource', 'store'],
     widths: {
       store: 70,
-      Verdict: 290,
+      Verdict: 300,
       Lost: 55,
       Refused: 72,
       Failed: 65,

@@ -27,8 +27,9 @@ interface TableWords extends PanelWords {
   readonly rows: readonly string[];
   /** Labels that only join the columns, or that links read. */
   readonly hidden?: readonly string[];
-  /** Rows are sorted by the first column and then by the second, largest first. */
   readonly columns: readonly Column[];
+  /** Rows are sorted by this many of the first columns, largest first. Default: 1. */
+  readonly sortColumns?: number;
   /** Pixels that a column takes. Default: as much as is left. */
   readonly widths?: Readonly<Record<string, number>>;
   readonly links?: readonly CellLink[];
@@ -52,7 +53,9 @@ export function table(words: TableWords): PanelSource {
         cellHeight: 'sm',
         frameIndex: 0,
         showHeader: true,
-        sortBy: words.columns.slice(0, 2).map(({ title }) => ({ displayName: title, desc: true })),
+        sortBy: words.columns
+          .slice(0, words.sortColumns ?? 1)
+          .map(({ title }) => ({ displayName: title, desc: true })),
       },
       fieldConfig: {
         defaults: {

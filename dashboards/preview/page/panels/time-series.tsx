@@ -1,5 +1,6 @@
+import { cacheFieldDisplayNames } from '@grafana/data';
 import type { VizLegendOptions } from '@grafana/schema';
-import { TimeSeries, type UPlotConfigBuilder } from '@grafana/ui';
+import { preparePlotFrame, TimeSeries, type UPlotConfigBuilder } from '@grafana/ui';
 import { useLayoutEffect } from 'react';
 import type uPlot from 'uplot';
 import type { Mark } from '../data/annotations.js';
@@ -14,6 +15,7 @@ export function TimeSeriesPanel({ panel, data, marks, width, height }: PanelProp
       frames={data.frames}
       height={height}
       legend={panel.options?.legend as VizLegendOptions}
+      preparePlotFrame={joinWithNames}
       timeRange={data.range}
       timeZone="browser"
       width={width}
@@ -22,6 +24,13 @@ export function TimeSeriesPanel({ panel, data, marks, width, height }: PanelProp
     </TimeSeries>
   );
 }
+
+/** Colours come from the names of series. Grafana's own panel keeps them in the join, but the published one drops them. */
+const joinWithNames: typeof preparePlotFrame = (...args) => {
+  const joined = preparePlotFrame(...args);
+  if (joined) cacheFieldDisplayNames([joined]);
+  return joined;
+};
 
 /** Adds the annotations to a graph. */
 function Marks({ config, marks }: { config: UPlotConfigBuilder; marks: readonly Mark[] }) {
