@@ -22,7 +22,7 @@ export function buildDashboard(source: DashboardSource): ClassicDashboard {
     time: { from: source.from, to: 'now' },
     refresh: source.refresh,
     timepicker: {},
-    templating: { list: variables(source.uid) },
+    templating: { list: [...variables(source.uid), ...(source.hiddenVariables ?? [])] },
     annotations: { list: annotations() },
     links: links(source.uid),
     panels: placed(source.sections),

@@ -1,5 +1,5 @@
 import { busyLocks, growing, lastDays } from './capacity-history.js';
-import { fullestKeys, keysToSplit } from './fullest-keys.js';
+import { fullestKeys, fullestLocks, keysToSplit } from './fullest-keys.js';
 import { leases, leasesToLengthen } from './leases.js';
 import type { DashboardSource } from './panel-source.js';
 
@@ -11,6 +11,7 @@ export function capacityReview(): DashboardSource {
       'For the review: which keys are fullest, how much more traffic each can take, and which lease should change.',
     from: 'now-7d',
     refresh: '',
+    hiddenVariables: [fullestLocks()],
     sections: [
       { panels: [keysToSplit(), leasesToLengthen(), fullestKeys(), leases()] },
       busyLocks(),

@@ -1,9 +1,7 @@
-// Every lock that was ever among the ten hottest has series, so a week may have 100,000. These queries read each series
-// as a whole, and have no subquery that would visit all of them at every step.
-
 import { HOT_BUSY_RULE, meanRecordedBusy } from '../../exporter/model/across-exporters.js';
 import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { anyOf, groupBy, maxBy, timeShare } from './expressions.js';
+import type { Variable } from './grafana-types.js';
 import { ABOUT_KEYS, BY_LOCK, LOWER_BOUND, ONE_LOCK, ofEachLock, withKeys } from './hot-locks.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { lookup, recorded } from './metrics.js';
@@ -12,18 +10,27 @@ import { stat } from './stat-panel.js';
 import { BUSY, NEARLY_FULL } from './steps.js';
 import { table } from './table-panel.js';
 import { everMutexesOfTeam } from './teams.js';
+import { hiddenList } from './variables.js';
 
 export const NO_HOT_LOCKS = 'No busy key seen. Needs a minute of traffic, and the recording rules';
 
 const ON = `on (${ONE_LOCK.join(', ')})`;
-const CHOSEN = recorded(HOT_BUSY_RULE);
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
-
-/** The busy share of each lock in its busiest minute. */
-const PEAK = most(HOT_BUSY_RULE);
 /** One long hold fills a minute too, but is no traffic that a split would spread. */
-const MANY_HOLDS = `and ${ON} ${most(lookup('hot_holds'))} > 1`;
-const SATURATED = `>= ${SATURATED_BUSY} ${MANY_HOLDS}\nand ${ON} ${most(lookup('hot_contended_ratio'))} > 0`;
+const manyHolds = (...matchers: string[]) => `and ${ON} ${most(lookup('hot_holds', ...matchers))} > 1`;
+
+/** Selects the locks of {@link fullestLocks}. */
+const FULLEST = 'lock=~"$fullest"';
+const RECORDED = recorded(HOT_BUSY_RULE, FULLEST);
+/** The busy share of each lock in its busiest minute. */
+const PEAK = most(RECORDED);
+const SATURATED = [
+  `${PEAK} >= ${SATURATED_BUSY}`,
+  manyHolds(FULLEST),
+  `and ${ON} ${most(lookup('hot_contended_ratio', FULLEST))} > 0`,
+].join('\n');
+
+const ofMutexes = (figure: string) => maxBy(BY_LOCK, everMutexesOfTeam(figure));
 
 const KEY_TABLE = {
   width: 24,
@@ -33,9 +40,20 @@ const KEY_TABLE = {
 } as const;
 const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
 
+/**
+ * The ten locks that were held longest, and the ten with the fullest rush, which hardly moves the mean of a week. A week
+ * has series of up to 100,000 passing locks for each exporter, so they are ranked once, and not again for each column.
+ */
+export function fullestLocks(): Variable {
+  const all = recorded(HOT_BUSY_RULE);
+  const rankings = [`sum_over_time(${all}[$__range]) > 0`, `${most(all)} >= ${NEARLY_FULL} ${manyHolds()}`];
+  const locks = anyOf(...rankings.map((ranking) => `topk(10, ${everMutexesOfTeam(ranking)})`));
+  return hiddenList('fullest', 'lock', locks);
+}
+
 /** The saturated keys, which may be far down in the table if their rush was short. */
 export function keysToSplit(): PanelSource {
-  const fullest = `topk(3, ${maxBy(BY_LOCK, everMutexesOfTeam(`${most(CHOSEN)} ${SATURATED}`))})`;
+  const fullest = `topk(3, ${ofMutexes(SATURATED)})`;
   return stat({
     title: 'Keys to split, and how busy they were at their peak',
     description: `Good: none. Up to three keys that were saturated in the time shown: held for at least 80 % of a minute, with callers that had to wait or were refused. Split such a key into several, or shorten the work under it. ${ABOUT_KEYS}`,
@@ -52,10 +70,10 @@ export function keysToSplit(): PanelSource {
 
 /** One row for each of the fullest keys of the time shown, with the same figures as the report. */
 export function fullestKeys(): PanelSource {
-  const mean = timeShare(ofRows(meanRecordedBusy(HOT_BUSY_RULE, '$__range')));
+  const mean = timeShare(ofMutexes(meanRecordedBusy(RECORDED, '$__range')));
   const levels = [
-    `4 * ${groupBy(ONE_LOCK, `${PEAK} ${SATURATED}`)}`,
-    `3 * ${groupBy(ONE_LOCK, `${PEAK} >= ${NEARLY_FULL} ${MANY_HOLDS}`)}`,
+    `4 * ${groupBy(ONE_LOCK, SATURATED)}`,
+    `3 * ${groupBy(ONE_LOCK, `${PEAK} >= ${NEARLY_FULL} ${manyHolds(FULLEST)}`)}`,
     `2 * ${groupBy(ONE_LOCK, `${PEAK} >= ${NEARLY_FULL}`)}`,
     groupBy(ONE_LOCK, PEAK),
   ];
@@ -74,12 +92,12 @@ export function fullestKeys(): PanelSource {
     },
     columns: [
       { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, PEAK) },
-      { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofRows(PEAK) },
+      { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofMutexes(PEAK) },
       {
         title: 'Traffic can grow',
         unit: 'suffix:×',
         decimals: 1,
-        expr: `1 / (${ofRows(PEAK)} > 0)`,
+        expr: `1 / (${ofMutexes(PEAK)} > 0)`,
         due: 'minutes',
       },
       {
@@ -91,21 +109,11 @@ export function fullestKeys(): PanelSource {
           '2': ['Filled by a single long hold', 'plain'],
           '1': ['Has room', 'plain'],
         },
-        expr: ofRows(`(${anyOf(...levels)})`),
+        expr: ofMutexes(`(${anyOf(...levels)})`),
         due: 'minutes',
       },
     ],
   });
-}
-
-/**
- * Keeps the ten locks that were held longest, and the ten with the fullest rush, which hardly moves the mean of a week.
- * Only the first kind has the label `job`, so that each kind has its own ranking.
- */
-function ofRows(figure: string): string {
-  const rushes = maxBy(ONE_LOCK, `${most(CHOSEN)} >= ${NEARLY_FULL} ${MANY_HOLDS}`);
-  const both = everMutexesOfTeam(`(${anyOf(`sum_over_time(${CHOSEN}[$__range]) > 0`, rushes)})`);
-  return maxBy(BY_LOCK, `${figure}\nand ${ON} topk by (job) (10, ${both})`);
 }
 
 /** The hot locks as the exporters show them now. */

@@ -1,4 +1,4 @@
-import type { PromTarget, QueryPanel } from './grafana-types.js';
+import type { PromTarget, QueryPanel, Variable } from './grafana-types.js';
 import type { DashboardUid } from './links.js';
 import type { Meaning } from './meaning.js';
 
@@ -63,6 +63,8 @@ export interface DashboardSource {
   /** Start of the default time range, such as `now-6h`. */
   readonly from: string;
   readonly refresh: string;
+  /** Beside the variables that all dashboards have. */
+  readonly hiddenVariables?: readonly Variable[];
   readonly sections: readonly Section[];
 }
 

@@ -1,3 +1,4 @@
+import { groupBy } from './expressions.js';
 import type { Variable } from './grafana-types.js';
 import type { DashboardUid } from './links.js';
 import { DATA_SOURCE } from './panel-source.js';
@@ -7,6 +8,8 @@ const ALIVE = 'redis_lock_exporter_build_info';
 const STORES = 'redis_lock_store_info';
 /** Every resource has it. */
 const OWNERS = 'redis_lock_resource_info';
+
+const EDITOR = 'PrometheusVariableQueryEditor-VariableQuery';
 
 /** Each narrows down those after it. */
 const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'team', 'resource'] as const;
@@ -29,6 +32,26 @@ export function variables(uid: DashboardUid): readonly Variable[] {
     variable.name === 'resource' && uid === 'redis-lock-resource' ? withoutAll(variable) : variable,
   );
   return [dataSourceVariable(), ...chain, webUiVariable()];
+}
+
+/** The values of a label in the result of a query, for the panels of one dashboard. Nobody chooses it, and no link carries it. */
+export function hiddenList(name: string, label: string, expr: string): Variable {
+  // Grafana recognises query_result() only on one line.
+  const query = `query_result(${groupBy([label], expr).replace(/\s*\n\s*/g, ' ')})`;
+  return {
+    name,
+    type: 'query',
+    datasource: DATA_SOURCE,
+    query: { qryType: 3, query, refId: EDITOR },
+    regex: `/${label}="([^"]+)"/`,
+    refresh: 2,
+    multi: true,
+    includeAll: true,
+    current: { selected: true, text: ['All'], value: ['$__all'] },
+    hide: 2,
+    options: [],
+    skipUrlSync: true,
+  };
 }
 
 /** Prometheus does not know this address. The `dashboards` command and the chart replace the default. */
@@ -101,7 +124,7 @@ function labelValues(selector: string, label: string): NonNullable<Variable['que
   return {
     qryType: 1,
     query: `label_values(${selector}, ${label})`,
-    refId: 'PrometheusVariableQueryEditor-VariableQuery',
+    refId: EDITOR,
   };
 }
 

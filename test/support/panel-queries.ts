@@ -12,7 +12,7 @@ const GENERATED = fileURLToPath(new URL('../../dashboards/generated', import.met
 export interface DashboardQuery {
   /** `redis-lock-overview / Overlaps / A`, for messages. */
   readonly where: string;
-  readonly kind: 'panel' | 'annotation';
+  readonly kind: 'panel' | 'annotation' | 'variable';
   /** Asked once for now, and not over the time shown. */
   readonly instant: boolean;
   /** With its variables. */
@@ -51,7 +51,7 @@ export function queryPanels(dashboard: ClassicDashboard): QueryPanel[] {
   return dashboard.panels.flatMap((panel) => (panel.type === 'row' ? [...panel.panels] : [panel]));
 }
 
-/** Every panel query and annotation query of some dashboards, by default of all that are shipped. */
+/** Every query of the panels, annotations and hidden variables of some dashboards, by default of all that are shipped. */
 export function listQueries(dashboards = shippedDashboards()): DashboardQuery[] {
   const due = dueByPlace();
   return dashboards.flatMap((dashboard) => [
@@ -60,6 +60,9 @@ export function listQueries(dashboards = shippedDashboards()): DashboardQuery[] 
         const where = `${dashboard.uid} / ${title} / ${refId}`;
         return { where, kind: 'panel' as const, instant, expr, due: due.get(where) ?? 'load' };
       }),
+    ),
+    ...hiddenQueries(dashboard).map(
+      (query) => ({ ...query, kind: 'variable', instant: true, due: 'minutes' }) as const,
     ),
     ...dashboard.annotations.list.map(({ name, expr }) => {
       const source = ANNOTATIONS.find((annotation) => annotation.name === name);
@@ -74,6 +77,17 @@ export function listQueries(dashboards = shippedDashboards()): DashboardQuery[] 
   ]);
 }
 
+/** The queries of hidden variables. @throws Error for one that Grafana would not take for a `query_result()`. */
+export function hiddenQueries({ uid, templating }: ClassicDashboard): { where: string; expr: string }[] {
+  return templating.list
+    .filter(({ hide }) => hide)
+    .map(({ name, query }) => {
+      const [, expr] = /^query_result\((.+)\)$/.exec(Object(query).query) ?? [];
+      if (!expr) throw new Error(`${uid} / ${name}: not understood`);
+      return { where: `${uid} / ${name}`, expr };
+    });
+}
+
 function dueByPlace(): Map<string, Due> {
   const panels = dashboardSources().flatMap(({ uid, sections }) =>
     sections.flatMap((section) => section.panels.map((source) => ({ uid, source }))),
@@ -85,11 +99,11 @@ function dueByPlace(): Map<string, Due> {
   );
 }
 
-/** Every query of a variable. @throws Error for one that is no `label_values(selector, label)`. */
+/** Every query of a variable at the top. @throws Error for one that is no `label_values(selector, label)`. */
 export function listVariableQueries(dashboards = shippedDashboards()): VariableQuery[] {
   return dashboards.flatMap((dashboard) =>
     dashboard.templating.list
-      .filter(({ type }) => type === 'query')
+      .filter(({ type, hide }) => type === 'query' && !hide)
       .map(({ name, query }) => {
         const text = typeof query === 'object' ? String(query.query) : String(query);
         const [, selector, label] = /^label_values\((.+), (\w+)\)$/.exec(text) ?? [];

@@ -2,10 +2,11 @@ import { createTheme, rangeUtil, ThemeContext } from '@grafana/data';
 import { GlobalStyles, PortalContainer } from '@grafana/ui';
 import { createRoot } from 'react-dom/client';
 import type { PanelReport, Task } from '../task.js';
+import { rangeVariables } from './data/intervals.js';
 import type { Context } from './data/panel-data.js';
-import { queryLabelValues } from './data/prometheus.js';
+import { queryInstant, queryLabelValues } from './data/prometheus.js';
 import { registerTransformations } from './data/transformations.js';
-import { chooseValues } from './data/variables.js';
+import { chooseValues, interpolate } from './data/variables.js';
 import { Grid } from './grid.js';
 import { Header } from './header.js';
 import { isRow, openRows } from './open-rows.js';
@@ -28,7 +29,13 @@ window.drawDashboard = async (taskJson) => {
   const theme = createTheme({ colors: { mode: task.theme } });
   const from = task.from ?? dashboard.time?.from ?? 'now-6h';
   const range = rangeUtil.convertRawToRange({ from, to: 'now' });
-  const choice = await chooseValues(dashboard.templating?.list ?? [], task.variables, queryLabelValues);
+  const choice = await chooseValues(dashboard.templating?.list ?? [], task.variables, {
+    labelValues: queryLabelValues,
+    queryResult: async (expr) => {
+      const series = await queryInstant(interpolate(expr, rangeVariables(range)), range.to.valueOf());
+      return series.map(({ labels }) => labels);
+    },
+  });
   const context: Context = { task, choice, range, theme };
   const panels = dashboard.panels ?? [];
   const items = task.openRows ? openRows(panels) : panels;

@@ -1,4 +1,5 @@
 import { describe, it } from 'vitest';
+import { listQueries, substitute } from '../../support/panel-queries.js';
 import { expectOfRules, queryOf, type Shown, shows } from './shown.js';
 
 type Series = Record<string, string>;
@@ -49,9 +50,9 @@ type HotOptions = Partial<Record<'from' | 'to' | 'holds' | 'contended', number>>
   Partial<Record<'instance' | 'key', string>>;
 
 /** A test that passes if a panel has exactly these keys, with these values. */
-function keysOf(place: string, values: Record<string, number>) {
+function keysOf(place: string, values: Record<string, number>, choice = {}) {
   return {
-    expr: `round(sum by (key) (${queryOf(place).expr}), 0.01) # ${place}`,
+    expr: `round(sum by (key) (${queryOf(place, choice).expr}), 0.01) # ${place}`,
     exp_samples: Object.entries(values).map(([key, value]) => ({
       labels: `{key=${JSON.stringify(key)}}`,
       value,
@@ -102,18 +103,28 @@ describe('the fullest keys', () => {
     ]);
   });
 
-  it('include a short rush beside ten fuller keys, and no cold key', async () => {
+  it('include a short rush beside ten fuller keys, but no cold key, long job or leader', async () => {
     const steady = Array.from({ length: 10 }, (_, n) => `stock-${n}`);
+    const cold = Array.from({ length: 200 }, (_, n) =>
+      hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
+    );
     const series = merged([
       resource('stock'),
+      resource('boss', { kind: 'leader' }),
       ...steady.map((lock) => hot(lock, 0.3, { key: lock })),
       hot('stock-rush', 0.9, { ...RUSH, key: 'rush' }),
-      ...Array.from({ length: 200 }, (_, n) =>
-        hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
-      ),
+      hot('stock-job', 1, { ...RUSH, holds: 1 }),
+      hot('boss-1', 1),
+      ...cold,
     ]);
+    const fullest = [...steady, 'stock-rush'];
+    const variable = listQueries().find(({ where }) => where.endsWith('/ fullest'));
     await expectOf(series, [
-      keysOf(MEAN, { ...Object.fromEntries(steady.map((key) => [key, 0.3])), rush: 0.18 }),
+      {
+        expr: substitute(variable?.expr ?? '', { range: '10m', rateInterval: '2m', intervalMs: 60_000 }),
+        exp_samples: fullest.map((lock) => ({ labels: `{lock="${lock}"}`, value: 1 })),
+      },
+      keysOf(MEAN, { ...Object.fromEntries(steady.map((key) => [key, 0.3])), rush: 0.18 }, { fullest }),
     ]);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClassicDashboard, QueryPanel } from '../../../dashboards/source/grafana-types.js';
-import { queryPanels, shippedDashboards } from '../../support/panel-queries.js';
+import { hiddenQueries, queryPanels, shippedDashboards } from '../../support/panel-queries.js';
 
 /** One rule: the faults of one dashboard, each with its place. */
 export type Lint = (dashboard: ClassicDashboard) => string[];
@@ -72,7 +72,7 @@ export interface PlacedQuery {
   readonly legend: string;
 }
 
-/** Every query of a dashboard but those of variables. */
+/** Every query of a dashboard but those of the variables at the top. */
 export function queriesOf(dashboard: ClassicDashboard): PlacedQuery[] {
   return [
     ...queryPanels(dashboard).flatMap(({ title, targets }) =>
@@ -82,6 +82,7 @@ export function queriesOf(dashboard: ClassicDashboard): PlacedQuery[] {
         legend: legendFormat,
       })),
     ),
+    ...hiddenQueries(dashboard).map((query) => ({ ...query, legend: '' })),
     ...dashboard.annotations.list.map(({ name, expr, titleFormat, textFormat }) => ({
       where: `${dashboard.uid} / ${name}`,
       expr,

@@ -12,14 +12,21 @@ export function computeIntervals(range: TimeRange, widthPx: number, scrapeInterv
   const { intervalMs: stepMs } = rangeUtil.calculateInterval(range, Math.round(widthPx), scrapeInterval);
   const scrapeMs = rangeUtil.intervalToMs(scrapeInterval);
   const rateMs = Math.max(stepMs + scrapeMs, 4 * scrapeMs);
-  const rangeMs = range.to.valueOf() - range.from.valueOf();
   const replacements = new Map([
     ['__interval', `${stepMs}ms`],
     ['__interval_ms', `${stepMs}`],
     ['__rate_interval', `${rateMs}ms`],
+    ...rangeVariables(range),
+  ]);
+  return { stepMs, replacements };
+}
+
+/** `$__range` and its forms, which the queries of variables can use too. */
+export function rangeVariables(range: TimeRange): Replacements {
+  const rangeMs = range.to.valueOf() - range.from.valueOf();
+  return new Map([
     ['__range', `${Math.round(rangeMs / 1000)}s`],
     ['__range_s', `${Math.round(rangeMs / 1000)}`],
     ['__range_ms', `${rangeMs}`],
   ]);
-  return { stepMs, replacements };
 }

@@ -9,8 +9,13 @@ export interface Choice {
   readonly inTitles: Replacements;
 }
 
-/** Gives the values of a label among the series of a selector. */
-export type LabelValues = (selector: string, label: string) => Promise<readonly string[]>;
+/** Answers the queries of variables. */
+export interface Answers {
+  /** The values of a label among the series of a selector. */
+  labelValues(selector: string, label: string): Promise<readonly string[]>;
+  /** The labels of each series in the result of a query. */
+  queryResult(expr: string): Promise<readonly Readonly<Record<string, string>>[]>;
+}
 
 const ALL = '$__all';
 const REFERENCE = /\$(\w+)|\$\{(\w+)(?::\w+)?\}/g;
@@ -26,17 +31,17 @@ export function interpolate(text: string, replacements: Replacements): string {
 export async function chooseValues(
   variables: readonly VariableModel[],
   given: Readonly<Record<string, readonly string[]>>,
-  labelValues: LabelValues,
+  answers: Answers,
 ): Promise<Choice> {
   const inQueries = new Map<string, string>();
   const inTitles = new Map<string, string>();
   for (const variable of variables) {
     // The values of a variable may depend on the variables before it.
-    const values = given[variable.name] ?? (await defaultValues(variable, inQueries, labelValues));
+    const values = given[variable.name] ?? (await defaultValues(variable, inQueries, answers));
     const isAll = values.includes(ALL);
     inTitles.set(variable.name, isAll ? 'All' : values.join(' + '));
     // Without a text of its own, All stands for the list of all values.
-    const listed = isAll && !variable.allValue ? await offered(variable, inQueries, labelValues) : values;
+    const listed = isAll && !variable.allValue ? await offered(variable, inQueries, answers) : values;
     inQueries.set(variable.name, (isAll && variable.allValue) || inQuery(variable, listed));
   }
   return { inQueries, inTitles };
@@ -45,27 +50,29 @@ export async function chooseValues(
 async function defaultValues(
   variable: VariableModel,
   replacements: Replacements,
-  labelValues: LabelValues,
+  answers: Answers,
 ): Promise<readonly string[]> {
   const current = [variable.current?.value ?? []].flat().map(String);
   if (current.some((value) => value !== '') || variable.type !== 'query') return current;
-  return (await offered(variable, replacements, labelValues)).slice(0, 1);
+  return (await offered(variable, replacements, answers)).slice(0, 1);
 }
 
-function offered(
-  variable: VariableModel,
+async function offered(
+  { name, query, regex = '' }: VariableModel,
   replacements: Replacements,
-  labelValues: LabelValues,
+  answers: Answers,
 ): Promise<readonly string[]> {
-  const { selector, label } = parseLabelValues(variable);
-  return labelValues(interpolate(selector, replacements), label);
-}
-
-function parseLabelValues({ name, query }: VariableModel): { selector: string; label: string } {
-  const text = typeof query === 'object' ? String(query.query) : String(query);
+  const text = interpolate(typeof query === 'object' ? String(query.query) : String(query), replacements);
   const [, selector, label] = /^label_values\((.+),\s*(\w+)\)$/.exec(text) ?? [];
-  if (!selector || !label) throw new Error(`variable ${name}: "${text}" is not supported`);
-  return { selector, label };
+  if (selector && label) return answers.labelValues(selector, label);
+  const [, expr] = /^query_result\((.+)\)$/.exec(text) ?? [];
+  if (!expr) throw new Error(`variable ${name}: "${text}" is not supported`);
+  // Grafana writes each series as text, and takes the first group of the variable's expression.
+  const pattern = new RegExp(regex.slice(1, -1));
+  return (await answers.queryResult(expr)).flatMap((labels) => {
+    const pairs = Object.entries(labels).map(([key, value]) => `${key}="${value}"`);
+    return pattern.exec(`{${pairs.join()}}`)?.[1] ?? [];
+  });
 }
 
 /** Grafana's data source escapes the values of variables that can have several, for use in a regular expression. */

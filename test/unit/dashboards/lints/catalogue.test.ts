@@ -45,7 +45,14 @@ function labelsOf(name: string): readonly string[] | undefined {
 function ruleLabels(name: string): string[] {
   return name.startsWith('job:')
     ? ['cluster', 'namespace', 'job']
-    : ['cluster', 'namespace', 'job', 'store', 'resource'];
+    : [
+        'cluster',
+        'namespace',
+        'job',
+        'store',
+        'resource',
+        ...(name.startsWith('resource_lock:') ? ['lock'] : []),
+      ];
 }
 
 describeLint('every family, rule and label exists', lint, [

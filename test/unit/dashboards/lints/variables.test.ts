@@ -8,16 +8,24 @@ const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'resource'];
 /**
  * The variables are the same everywhere, so that links carry them. All is `.*` and no list of every name; several
  * may be chosen, which is also what makes Grafana escape a value for a regular expression. The detail begins with one resource.
+ * A hidden variable is the whole result of a query for the time shown, which no link or bookmark keeps.
  */
 const lint: Lint = (dashboard) => {
   const { uid, templating } = dashboard;
-  const names = templating.list.map(({ name }) => name);
+  const names = templating.list.filter(({ hide }) => !hide).map(({ name }) => name);
   const expected = ['datasource', ...CHAIN.slice(0, -1), 'team', 'resource', 'web_ui'];
   const order = names.join() === expected.join() ? [] : [`${uid}: variables ${names.join()}`];
   return [...order, ...templating.list.flatMap((variable) => faultsOf(uid, variable)), ...chain(dashboard)];
 };
 
 function faultsOf(uid: string, variable: Variable): string[] {
+  if (variable.hide) {
+    const { skipUrlSync, refresh, allValue, includeAll, current } = variable;
+    const isWhole = includeAll && allValue === undefined && current?.value.toString() === '$__all';
+    return skipUrlSync && refresh === 2 && isWhole
+      ? []
+      : [`${uid} / ${variable.name}: a hidden list may be stale`];
+  }
   if (variable.type === 'datasource') {
     const free = variable.query === 'prometheus' && variable.current?.value === 'default';
     return free ? [] : [`${uid} / ${variable.name}: not any Prometheus`];
@@ -59,6 +67,11 @@ describeLint('variables are the same and take several values', lint, [
     what: 'a regular expression on names, which some managed services refuse',
     dashboard: changed('store', { query: { query: 'label_values({__name__=~"a|b"}, store)' } }),
     fault: 'matches names',
+  },
+  {
+    what: 'a hidden variable that links carry',
+    dashboard: changed('job', { hide: 2 }),
+    fault: 'may be stale',
   },
   { what: 'a single value', dashboard: changed('resource', { multi: false }), fault: 'not several values' },
   {

@@ -17,7 +17,8 @@ const several: VariableModel = {
 };
 
 describe('the variables of a drawn dashboard', () => {
-  const noValues = () => Promise.reject(new Error('not to be asked'));
+  const refuse = () => Promise.reject(new Error('not to be asked'));
+  const noValues = { labelValues: refuse, queryResult: refuse };
 
   it('are All when the dashboard says so', async () => {
     const { inQueries, inTitles } = await chooseValues([several], {}, noValues);
@@ -31,15 +32,26 @@ describe('the variables of a drawn dashboard', () => {
       asked.push(`${label} of ${selector}`);
       return ['order', 'stock'];
     };
-    const { inQueries } = await chooseValues([several, single], {}, labelValues);
+    const { inQueries } = await chooseValues([several, single], {}, { ...noValues, labelValues });
     expect(asked).toEqual(['resource of redis_lock_keys{store=~".*"}']);
     expect(inQueries.get('resource')).toBe('order');
   });
 
   it('are the list of all values where All has no text of its own', async () => {
     const { allValue: _, ...listed } = { ...several, query: single.query ?? '' };
-    const { inQueries } = await chooseValues([listed], {}, async () => ['a.b', 'c']);
+    const { inQueries } = await chooseValues(
+      [listed],
+      {},
+      { ...noValues, labelValues: async () => ['a.b', 'c'] },
+    );
     expect(inQueries.get('store')).toBe('(a\\\\.b|c)');
+  });
+
+  it('are taken from the result of a query by their regular expression', async () => {
+    const { allValue: _, ...listed } = { ...several, query: 'query_result(up)', regex: '/lock="([^"]+)"/' };
+    const queryResult = async () => [{ job: 'x', lock: 'a' }, { job: 'y' }, { lock: 'b' }];
+    const { inQueries } = await chooseValues([listed], {}, { ...noValues, queryResult });
+    expect(inQueries.get('store')).toBe('(a|b)');
   });
 
   it('are escaped for PromQL, and for a regular expression where there can be several', async () => {
