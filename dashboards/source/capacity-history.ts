@@ -1,12 +1,10 @@
-import { HOT_BUSY_RULE } from '../../exporter/model/across-exporters.js';
 import { attempts, NAMED } from './common-queries.js';
 import { BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
-import { lastMinute, NO_HOT_LOCKS } from './fullest-keys.js';
+import { fullestOverTime, lastMinute } from './fullest-keys.js';
 import { timeseries } from './graph-panel.js';
-import { LOWER_BOUND } from './hot-locks.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
-import { counts, family, recorded, sums } from './metrics.js';
+import { counts, family, lookup, recorded, sums } from './metrics.js';
 import type { PanelSource, Section } from './panel-source.js';
 import { BUSY } from './steps.js';
 import { table } from './table-panel.js';
@@ -18,24 +16,12 @@ const NO_DAYS = 'No days yet, or the daily recording rules are not loaded';
 export function busyLocks(): Section {
   const unmet = 'reason=~"contended|wait_limit|deadline"';
   const waits = (series: typeof sums) => sumBy(ONE_RESOURCE, rate(series('acquire_wait_seconds')));
-  const peaks = maxBy(ONE_RESOURCE, `max_over_time(${recorded(HOT_BUSY_RULE)}[$__interval])`);
   const graph = { width: 12, noData: NOTHING.traffic } as const;
   return {
     title: 'When were they busy, and what did it cost callers?',
     collapsed: true,
     panels: [
-      timeseries({
-        title: 'Busy share of the fullest key of each resource',
-        description: `Good: below 70 %. Each point is the busiest minute since the point before, so a short rush is not missed. A line has gaps while no key of its resource is among the ten hottest. ${LOWER_BOUND}`,
-        noData: NO_HOT_LOCKS,
-        unit: 'percentunit',
-        width: 24,
-        softMax: 1,
-        steps: BUSY,
-        // Prometheus evaluates rules once a minute by default.
-        minStep: '1m',
-        queries: [{ legend: NAMED, expr: maxBy(BY_RESOURCE, mutexesOfTeam(peaks)), due: 'minutes' }],
-      }),
+      fullestOverTime(),
       timeseries({
         ...graph,
         title: 'Mean wait for a lock',
@@ -99,11 +85,13 @@ export function growing(): Section {
 function growth(): PanelSource {
   const calls = (offset = '') =>
     sumBy(BY_RESOURCE, everOfTeam(`increase(${family('acquire_total')}[7d]${offset})`));
-  const [now, before] = [calls(), calls(' offset 7d')];
+  // A week that was only partly monitored would look like growth.
+  const monitored = `last_over_time(${lookup('store_info')}[1h] offset 14d)`;
+  const [now, before] = [calls(), `(${calls(' offset 7d')} and on (store) ${monitored})`];
   return table({
     title: 'Growth in a week',
     description:
-      'Good: less growth than the fullest key of the resource can take. Calls to get a lock in the last seven days against the seven before, whatever time is shown.',
+      'Good: less growth than the fullest key of the resource can take. Calls to get a lock in the last seven days against the seven before, whatever time is shown. Growth needs 14 days of data.',
     noData: NOTHING.traffic,
     width: 12,
     rows: ['resource', 'store'],

@@ -2,6 +2,7 @@ import { HOT_BUSY_RULE, meanRecordedBusy } from '../../exporter/model/across-exp
 import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { anyOf, groupBy, maxBy, timeShare } from './expressions.js';
 import type { Variable } from './grafana-types.js';
+import { timeseries } from './graph-panel.js';
 import { ABOUT_KEYS, BY_LOCK, LOWER_BOUND, ONE_LOCK, ofEachLock, withKeys } from './hot-locks.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
 import { lookup, recorded } from './metrics.js';
@@ -12,7 +13,7 @@ import { table } from './table-panel.js';
 import { everMutexesOfTeam } from './teams.js';
 import { hiddenList } from './variables.js';
 
-export const NO_HOT_LOCKS = 'No busy key seen. Needs a minute of traffic, and the recording rules';
+const NO_HOT_LOCKS = 'No busy key seen. Needs a minute of traffic, and the recording rules';
 
 const ON = `on (${ONE_LOCK.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
@@ -83,7 +84,7 @@ export function fullestKeys(): PanelSource {
     description: `Good: below 70 % at the peak. Busy is the share of the time in which a key was held. The table has the ten fullest keys of the time shown, and up to ten more that were nearly full for a short time. The peak is the busiest minute; at 50 %, traffic can grow to 2 × before the key is always held. A key counts as idle while it is not among an exporter’s ten hottest. Leaders and throttles are left out. ${ABOUT_KEYS}`,
     noData: NO_HOT_LOCKS,
     widths: {
-      resource: 140,
+      resource: 120,
       store: 90,
       'Busy on average': 150,
       'Busy at its peak': 135,
@@ -113,6 +114,24 @@ export function fullestKeys(): PanelSource {
         due: 'minutes',
       },
     ],
+  });
+}
+
+/** When the keys of the table were busy. */
+export function fullestOverTime(): PanelSource {
+  const peaks = `max_over_time(${RECORDED}[$__interval])`;
+  return timeseries({
+    title: 'Busy share of the fullest keys',
+    description: `Good: below 70 %. Each point is the busiest minute since the point before, so a short rush is not missed. A line has gaps while its key is not among the ten hottest. ${LOWER_BOUND}`,
+    noData: NO_HOT_LOCKS,
+    unit: 'percentunit',
+    width: 24,
+    height: 10,
+    softMax: 1,
+    steps: BUSY,
+    // Prometheus evaluates rules once a minute by default.
+    minStep: '1m',
+    queries: [{ legend: '{{key}}', expr: withKeys(ofMutexes(peaks), peaks), due: 'minutes' }],
   });
 }
 

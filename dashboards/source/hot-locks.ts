@@ -44,7 +44,7 @@ export const ABOUT_KEYS =
 export function withKeys(figure: string, locks: string): string {
   const id = ['store', 'lock'];
   const on = `on (${id.join(', ')})`;
-  const published = `last_over_time(${lookup('hot_key_info')}[$__range])`;
+  const published = `last_over_time(${lookup('hot_key_info')}[$__range] @ end())`;
   const named = (series: string, text: string) =>
     `label_replace(${series}, "key", "${text}", "lock", "(.*)")`;
   const ids = groupBy(id, locks);

@@ -70,7 +70,7 @@ export function leases(): PanelSource {
           '5': ['Lengthen the lease: it is too short for its holds', 'warn'],
           '4': ['Renew earlier: the lease nearly runs out', 'warn'],
           '3': ['Locks expired or were lost: find out why', 'warn'],
-          '2': ['Keep it: it is renewed in time', 'plain'],
+          '2': ['Keep it: it is renewed', 'plain'],
           '1': ['Keep it: it fits', 'plain'],
         },
         expr: advice(),

@@ -29,12 +29,12 @@ export function mutexesOfTeam(series: string): string {
 /** {@link everOfTeam} without leaders and throttles. */
 export function everMutexesOfTeam(series: string): string {
   const mutex = lookup('resource_info', 'team=~"$team"', 'kind=~"mutex|try"');
-  return withoutLeaders(`${series}\nand ${ON} last_over_time(${mutex}[$__range])`);
+  return withoutLeaders(`${series}\nand ${ON} last_over_time(${mutex}[$__range] @ end())`);
 }
 
 /** A leader or throttle is taken for a mutex until its use shows, so today's kind counts, or any kind once it is gone. */
 export function withoutLeaders(series: string): string {
   const byDesign = lookup('resource_info', 'kind!~"mutex|try"');
-  const gone = `last_over_time(${byDesign}[$__range]) unless ${ON} ${lookup('resource_info')}`;
+  const gone = `last_over_time(${byDesign}[$__range] @ end()) unless ${ON} ${lookup('resource_info')}`;
   return `${series}\nunless ${ON} (${byDesign} or ${gone})`;
 }

@@ -140,7 +140,7 @@ it.concurrent('the panels that need minutes, days, weeks or trouble have data, a
   const { prometheus, unhealthyRules } = script.monitoring;
   let waiting = listQueries()
     .filter(({ due, kind }) => SLOW.includes(due) || (kind === 'annotation' && due === 'trouble'))
-    .map((query) => ({ ...query, expr: query.expr.replaceAll('7d', '5s') }));
+    .map((query) => ({ ...query, expr: query.expr.replaceAll('7d', '5s').replaceAll('14d', '10s') }));
   for (const when of SLOW) expect(waiting.map(({ due }) => due)).toContain(when);
   const pay = (family: string, labels = {}) => series(family, { store: 'hot', resource: 'pay', ...labels });
   const traffic = {

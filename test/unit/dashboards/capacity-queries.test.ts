@@ -90,6 +90,7 @@ describe('the fullest keys', () => {
     await expectOf(merged(parts), [
       keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }),
       keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }),
+      keysOf('Busy share of the fullest keys', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }),
       keysOf('Hot keys of the last minute / Busy', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }),
       ...shows({
         [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
@@ -210,7 +211,7 @@ it('says in words which lease should change', async () => {
       late: 'Renew earlier: the lease nearly runs out',
       lost: 'Locks expired or were lost: find out why',
       expires: 'Locks expired or were lost: find out why',
-      renewed: 'Keep it: it is renewed in time',
+      renewed: 'Keep it: it is renewed',
       fits: 'Keep it: it fits',
     },
     [TO_LENGTHEN]: { tight: 0.95, pods: 0.95, near: 0.7 },
