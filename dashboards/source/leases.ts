@@ -11,7 +11,7 @@ import {
 } from './expressions.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { counts, family, lookup, sums } from './metrics.js';
+import { counts, family, lookup } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { stat } from './stat-panel.js';
 import { LEASE_USE } from './steps.js';
@@ -50,17 +50,17 @@ export function leasesToLengthen(): PanelSource {
 
 /** Says in words whether the lease of each resource fits. */
 export function leases(): PanelSource {
-  const total = (selector: string) => sumBy(BY_RESOURCE, everMutexesOfTeam(increaseShown(selector)));
+  const holds = sumBy(BY_RESOURCE, everMutexesOfTeam(increaseShown(counts('hold_seconds'))));
   return table({
     title: 'Which lease should change?',
     description:
-      'Good: the lease fits, or is renewed. The most urgent first. A lease is too short if the slowest 1 % of holds use over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” judges by the longest hold, and suggests a length. Where holds have different leases, “Lease” is about their mean. Leaders and throttles are left out.',
+      'Good: the lease fits, or is renewed. The most urgent first. A lease is too short if the slowest 1 % of holds use over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” judges by the longest hold, and suggests a length. Leaders and throttles are left out.',
     noData: NOTHING.holds,
     width: 24,
     height: 7,
     rows: ['resource', 'store'],
     sortColumns: 2,
-    widths: { resource: 240, store: 90, 'Slowest holds use': 160, Lease: 110, Holds: 130 },
+    widths: { resource: 240, store: 90, 'Share of the lease that the slowest holds use': 340, Holds: 130 },
     links: [RESOURCE_LINK],
     columns: [
       {
@@ -76,17 +76,11 @@ export function leases(): PanelSource {
         expr: advice(),
       },
       {
-        title: 'Slowest holds use',
+        title: 'Share of the lease that the slowest holds use',
         unit: 'percentunit',
         decimals: 0,
         steps: LEASE_USE,
         expr: maxBy(BY_RESOURCE, everMutexesOfTeam(USED)),
-      },
-      {
-        title: 'Lease',
-        unit: 's',
-        decimals: 1,
-        expr: `${total(sums('hold_seconds'))}\n/ (${total(sums('hold_lease_ratio'))} > 0)`,
       },
       {
         title: 'Holds',
@@ -94,7 +88,7 @@ export function leases(): PanelSource {
         decimals: 0,
         steps: ENOUGH,
         base: 'unknown',
-        expr: `${total(counts('hold_seconds'))} > 0`,
+        expr: `${holds} > 0`,
       },
     ],
   });
