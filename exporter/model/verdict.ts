@@ -206,7 +206,7 @@ export const TROUBLES = {
       'The release sends another value than the lock has. Use the same token and the same serializer for both: a serializer often wraps the value of SET, but not the arguments of a script.',
   },
   saturated: {
-    statement: 'a lock is nearly always held, while callers are refused or wait',
+    statement: 'a saturated lock is nearly always held, while callers are refused or wait',
     brief: 'a lock is saturated',
     advice: 'Split the lock into several keys, or shorten the work under it.',
   },
