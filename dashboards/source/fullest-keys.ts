@@ -20,6 +20,9 @@ const most = (selector: string) => `max_over_time(${selector}[$__range])`;
 /** One long hold fills a minute too, but is no traffic that a split would spread. */
 const manyHolds = (...matchers: string[]) => `and ${ON} ${most(lookup('hot_holds', ...matchers))} > 1`;
 
+/** Holds a minute. Fewer are those of a leader whose resource lacks that kind, which would otherwise top the table. */
+const LEAST_HOLDS = 0.1;
+
 /** Selects the locks of {@link fullestLocks}. */
 const FULLEST = 'lock=~"$fullest"';
 const RECORDED = recorded(HOT_BUSY_RULE, FULLEST);
@@ -47,7 +50,11 @@ const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
  */
 export function fullestLocks(): Variable {
   const all = recorded(HOT_BUSY_RULE);
-  const rankings = [`sum_over_time(${all}[$__range]) > 0`, `${most(all)} >= ${NEARLY_FULL} ${manyHolds()}`];
+  const changesHands = `avg_over_time(${lookup('hot_holds')}[$__range]) >= ${LEAST_HOLDS}`;
+  const rankings = [
+    `sum_over_time(${all}[$__range]) > 0 and ${ON} ${changesHands}`,
+    `${most(all)} >= ${NEARLY_FULL} ${manyHolds()}`,
+  ];
   const locks = anyOf(...rankings.map((ranking) => `topk(10, ${everMutexesOfTeam(ranking)})`));
   return hiddenList('fullest', 'lock', locks);
 }
@@ -81,7 +88,7 @@ export function fullestKeys(): PanelSource {
   return table({
     ...KEY_TABLE,
     title: 'Which keys are fullest, and how much more traffic can they take?',
-    description: `Good: below 70 % at the peak. Busy is the share of the time in which a key was held. The table has the ten fullest keys of the time shown, and up to ten more that were nearly full for a short time. The peak is the busiest minute; at 50 %, traffic can grow to 2 × before the key is always held. A key counts as idle while it is not among an exporter’s ten hottest. Leaders and throttles are left out. ${ABOUT_KEYS}`,
+    description: `Good: below 70 % at the peak. Busy is the share of the time in which a key was held. The table has the ten fullest keys of the time shown, and up to ten more that were nearly full for a short time. The peak is the busiest minute; at 50 %, traffic can grow to 2 × before the key is always held. A key counts as idle while it is not among an exporter’s ten hottest. Leaders, throttles and keys whose holds last over ten minutes are left out. ${ABOUT_KEYS}`,
     noData: NO_HOT_LOCKS,
     widths: {
       resource: 120,

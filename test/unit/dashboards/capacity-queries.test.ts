@@ -116,6 +116,7 @@ describe('the fullest keys', () => {
       hot('stock-rush', 0.9, { ...RUSH, key: 'rush' }),
       hot('stock-job', 1, { ...RUSH, holds: 1 }),
       hot('boss-1', 1),
+      hot('stock-leader', 1, { holds: 0 }),
       ...cold,
     ]);
     const fullest = [...steady, 'stock-rush'];
