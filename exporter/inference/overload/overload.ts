@@ -36,6 +36,8 @@ const ORDER = Object.keys(GIVEN_UP) as readonly GivenUp[];
 const OVERLOADED = { busyShare: 0.85, lagMs: 750, catchingUpMs: 3000, gainMs: 250 };
 /** For each piece of work: the checks in a row that must find an overload. One stall, however long, is one check. */
 const PATIENCE: Readonly<Record<GivenUp, number>> = { search: 2, stream: 1, counts: 3, following: 16 };
+/** With this lag, a short lease soon ends before its grant is read, so the counts are given up at the next check. */
+const URGENT_LAG_MS = 1200;
 /** Work comes back after this time with spare CPU, if the changes have fallen to this share of the rate that was too much. */
 const CALM = { ms: 5000, busyShare: 0.6, rateShare: 0.6 };
 /** It is also tried at the same rate, because the machine may have been the cause. Each failure doubles the time. */
@@ -96,7 +98,8 @@ export class Overload {
     if (this.#overloadedChecks === 1) this.#firstLagMs = lagMs;
     if (!isCalm) this.#tightMs = nowMs;
     const [next, last] = [ORDER[this.#cuts.length], this.#cuts.at(-1)];
-    if (next && this.#overloadedChecks >= PATIENCE[next]) this.#giveUp(nowMs);
+    const isUrgent = next === 'counts' && lagMs >= URGENT_LAG_MS;
+    if (next && this.#overloadedChecks >= (isUrgent ? 1 : PATIENCE[next])) this.#giveUp(nowMs);
     else if (last && nowMs - this.#tightMs >= CALM.ms) this.#takeBack(last, nowMs);
   }
 
