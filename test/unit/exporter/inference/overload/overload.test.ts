@@ -45,6 +45,15 @@ it.each([
   expect(givenUp()).toBe(count);
 });
 
+it.each([
+  [1000, 2],
+  [1500, 3],
+])('with a lag of %d ms has taken %d steps after two seconds', async (lagMs, count) => {
+  const { run, givenUp } = processOf(CAPACITIES, lagMs);
+  await run(10_000, 2000);
+  expect(givenUp()).toBe(count);
+});
+
 it('catches up after a pause without giving up anything', async () => {
   const { run, load, steps } = processOf(CAPACITIES);
   await run(1000, 5000);
