@@ -149,6 +149,9 @@ it.concurrent('the panels that need minutes, days, weeks or trouble have data, a
     [pay('acquire_failures_total', { mode: 'wait', reason: 'master_down' })]: 1,
     [pay('lost_total', { detected_by: 'release' })]: 1,
     [pay('overlaps_total')]: 1,
+    // On the exporter's still clock, only locks that are never released are busy, and those count as leaders.
+    [pay('hot_busy_ratio', { lock: 'a' })]: 0.001,
+    [pay('hot_holds', { lock: 'a' })]: 1,
     [pay('hold_seconds_bucket', { le: '1' })]: 1,
     [pay('hold_seconds_bucket', { le: '+Inf' })]: 1,
   };

@@ -92,12 +92,12 @@ it('takes no hold for a ghost that an older client has in another database', asy
   expect(await exporter.value('redis_lock_lost_total')).toBe(1);
 });
 
-it('says that reports do not arrive, and that a second exporter doubles counts, but not that a sidecar does', async () => {
+it('notes that reports go elsewhere, and says that a second exporter doubles counts, but not that a sidecar does', async () => {
   await startSidecar();
   const exporter = await start(server.url);
   await connect(noEmitter()).locks.acquire('lock:stock:1', LONG);
-  await untilShown(exporter, '/', 'reports of a lock client do not arrive');
-  expect(await read(exporter, '/')).not.toContain('counts will double');
+  await untilShown(exporter, '/', 'probably report to sidecars');
+  expect(await read(exporter, '/')).not.toMatch(/counts will double|do not arrive/);
   const twin = await start(server.url);
   for (const one of [exporter, twin]) await untilShown(one, '/', 'counts will double');
 });

@@ -149,7 +149,14 @@ describe('the fields of the JSON pages', () => {
     const [status] = (await get('status')).stores as [StoreStatus];
     expectFields([verdict], VERDICT_FIELDS);
     expectFields([...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)], REASON_FIELDS);
-    const { cycle: _cycle, free: _free, cause: _cause, others: _others, ...ofEveryKind } = TROUBLE_FIELDS;
+    const {
+      cycle: _cycle,
+      free: _free,
+      hot: _hot,
+      cause: _cause,
+      others: _others,
+      ...ofEveryKind
+    } = TROUBLE_FIELDS;
     expectFields(verdict.troubles as Json[], ofEveryKind);
     expect(verdict).toMatchObject({
       answer: 'unsafe',
