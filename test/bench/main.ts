@@ -6,6 +6,7 @@ import { runDiscoverBench } from './discover.js';
 import { runFootprintBench } from './footprint.js';
 import { runIngestBench } from './ingest.js';
 import { runMemoryBench } from './memory.js';
+import { runPeakBench } from './peak.js';
 import { runRatesBench } from './rates.js';
 import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
@@ -30,6 +31,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   discover: runDiscoverBench,
   footprint: runFootprintBench,
   rates: () => runRatesBench(),
+  peak: runPeakBench,
   sizing: runSizingBench,
 };
 

@@ -43,7 +43,7 @@ export interface Measurement {
 /** Largest error of the count of holds, because an observer that misses holds is cheap. */
 const COUNT_TOLERANCE = 0.02;
 /** Least share of the rate that the load must reach, because a slower load is cheaper too. */
-const MIN_LOAD = 0.9;
+export const MIN_LOAD = 0.9;
 
 /** Judges one exporter at one rate. `failed` names the figures that do not pass. */
 export function judgeRate(name: string, measured: Measurement, guard: Guard): BenchResult {

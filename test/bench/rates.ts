@@ -154,7 +154,7 @@ async function play(sides: readonly Side[], run: () => Promise<void>): Promise<n
 }
 
 /** Resolves with undefined when the observer does not answer in time. */
-function scrape({ metricsUrl }: Observer): Promise<string | undefined> {
+export function scrape({ metricsUrl }: Observer): Promise<string | undefined> {
   return fetch(`${metricsUrl}/metrics`, { signal: AbortSignal.timeout(SCRAPE_TIMEOUT_MS) })
     .then((response) => response.text())
     .catch(() => undefined);

@@ -1,0 +1,73 @@
+import { GIVEN_UP } from '../../exporter/model/source-states.js';
+import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { startRedis } from '../support/redis-server.js';
+import { cpuMsOf } from './cpu-time.js';
+import { peakRssBytesOf } from './peak-memory.js';
+import { scrape } from './rates.js';
+import { LockLoad, libraryLocker } from './rates-load.js';
+import { MIN_LOAD } from './rates-result.js';
+import { judgeValue, type ValueResult } from './value-result.js';
+
+interface Peak {
+  /** Locks a second. */
+  readonly rate: number;
+  readonly slowestScrapeMs: number;
+}
+
+/** At the last rate, the load and Redis leave the exporter less than a core of a small machine. */
+const PEAKS: readonly Peak[] = [
+  { rate: 3000, slowestScrapeMs: 2000 },
+  { rate: 5000, slowestScrapeMs: 2000 },
+  { rate: 10_000, slowestScrapeMs: 4000 },
+];
+const PEAK_S = 30;
+/** Long enough to discover the locks. The peak then meets code that is not yet compiled, as a real one does. */
+const CALM = { rate: 10, seconds: 10 };
+const SCRAPE_EVERY_MS = 2000;
+
+/** Measures how an exporter with `--trace auto` answers during a sudden peak, and which work it gives up. */
+export async function* runPeakBench(): AsyncGenerator<ValueResult> {
+  for (const peak of PEAKS) {
+    const server = await startRedis();
+    let exporter: ExporterProcess | undefined;
+    try {
+      exporter = await startExporterProcess([server.url, '--trace', 'auto']);
+      yield await measure(exporter, new LockLoad([await libraryLocker(server)]), peak);
+    } finally {
+      await exporter?.process.kill('SIGKILL');
+      await server.stop();
+    }
+  }
+}
+
+async function measure(exporter: ExporterProcess, load: LockLoad, peak: Peak): Promise<ValueResult> {
+  const { rate, slowestScrapeMs } = peak;
+  const { pid, stdout } = exporter.process;
+  await load.run(CALM.rate * CALM.seconds, CALM.rate);
+  const scrapes: Promise<number>[] = [];
+  const timer = setInterval(() => scrapes.push(scrapeMsOf(exporter)), SCRAPE_EVERY_MS);
+  const [startMs, startCpuMs] = [performance.now(), cpuMsOf(pid)];
+  await load.run(rate * PEAK_S, rate).finally(() => clearInterval(timer));
+  const loadMs = performance.now() - startMs;
+  const figures = {
+    locksPerSecond: Math.round((rate * PEAK_S * 1000) / loadMs),
+    cpuPercent: Math.round(((cpuMsOf(pid) - startCpuMs) * 100) / loadMs),
+    peakMb: Math.round(peakRssBytesOf(pid) / 1_000_000),
+    givenUp: Object.entries(GIVEN_UP).flatMap(([work, text]) =>
+      stdout.text().includes(`gives up ${text}`) ? work : [],
+    ),
+  };
+  const name = `${rate} locks a second: the slowest scrape`;
+  const result = judgeValue(
+    { bench: 'peak', case: name, unit: 'ms', bar: slowestScrapeMs, direction: 'at_most' },
+    [Math.max(...(await Promise.all(scrapes)))],
+    figures,
+  );
+  return { ...result, pass: result.pass && figures.locksPerSecond >= rate * MIN_LOAD };
+}
+
+/** Infinite without an answer. */
+async function scrapeMsOf(exporter: ExporterProcess): Promise<number> {
+  const startMs = performance.now();
+  return (await scrape(exporter)) === undefined ? Number.POSITIVE_INFINITY : performance.now() - startMs;
+}
