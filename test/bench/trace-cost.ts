@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startExporterProcess } from '../support/exporter-process.js';
+import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
@@ -9,6 +9,8 @@ import { repeatRequest } from './steady-load.js';
 
 const ROUNDS = 3;
 const ROUND_MS = 7000;
+/** The first stream rests on a prediction, and closes within this time if it proves too costly. */
+const SETTLE_S = 60;
 const PAGE_BYTES = 50_000;
 
 /** A light and a heavy number of writes a second for each kind of value. */
@@ -42,10 +44,12 @@ async function measure(name: string, value: Buffer, writesPerS: number): Promise
   const addedMs = () => cpuMsOf(traced.pid) - cpuMsOf(plain.pid);
   try {
     await waitFor(() => auto.value('redis_lock_tracing', { reason: 'ok' }), { what: 'the choice of a mode' });
-    // A killed holder keeps a window open.
-    for (const server of servers) await server.client().set('lock:job:1', randomUUID(), 'PX', 1000, 'NX');
-    await waitFor(() => auto.value('redis_lock_trace_cpu_seconds_total'), { what: 'a stream' });
-    const isLasting = await auto.value('redis_lock_tracing', { mode: 'always' });
+    const isLasting = await staysOpen(auto);
+    // A killed holder keeps a window open. Beside a lasting stream, it would allow a higher cost.
+    if (!isLasting)
+      for (const server of servers) await server.client().set('lock:job:1', randomUUID(), 'PX', 1000, 'NX');
+    const spentMs = (await estimatedMs()) || 0;
+    await waitFor(async () => (await estimatedMs()) > spentMs, { what: 'a stream' });
     const [shares, startMs] = [[] as number[], await estimatedMs()];
     for (let round = 0; round < ROUNDS; round += 1) {
       const beforeMs = addedMs();
@@ -61,6 +65,14 @@ async function measure(name: string, value: Buffer, writesPerS: number): Promise
     await Promise.all(exporters.map(({ process: child }) => child.kill('SIGKILL')));
     await Promise.all(servers.map((server) => server.stop()));
   }
+}
+
+async function staysOpen(exporter: ExporterProcess): Promise<boolean> {
+  for (let second = 0; second < SETTLE_S; second += 1) {
+    if (!(await exporter.value('redis_lock_tracing', { mode: 'always' }))) return false;
+    await sleep(1000);
+  }
+  return true;
 }
 
 function startLoad(servers: readonly RedisServer[], value: Buffer, writesPerS: number): () => void {
