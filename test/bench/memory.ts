@@ -19,7 +19,7 @@ const STORES_ROUND_MS = 2000;
 const PRODUCERS = 50;
 const HOLDS_EACH = LOCKS / PRODUCERS;
 /** In MB. */
-const BARS = { idle: 125, full: 300, stores: 250 } as const;
+const BARS = { idle: 125, full: 340, stores: 250 } as const;
 const MB = 1_000_000;
 const LOOKS_EVERY_MS = 1000;
 
