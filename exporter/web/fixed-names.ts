@@ -24,7 +24,7 @@ export function fixedNamesSection(scene: Scene, all: readonly ResourceFigures[],
   const list = table(locks, [
     { title: 'Lock', kind: 'wide', cell: lockLink },
     { title: 'Resource', cell: (lock) => placeLink(lock, storesOf(scene)) },
-    { title: 'Taken for', cell: ({ use }) => (use ? USE_WORDS[use] : NOT_KNOWN) },
+    { title: 'Used as', cell: ({ use }) => (use ? USE_WORDS[use] : NOT_KNOWN) },
     {
       title: 'Usually held up to',
       kind: 'number',

@@ -1,11 +1,10 @@
 import { groupBy } from '../model/basics.js';
 import { leaseTime, measuredTime } from '../model/durations.js';
 import type { Source } from '../model/events.js';
-import type { Paging, ResourceFigures } from '../model/figures.js';
+import type { Paging, ResourceFigures, Use } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
 import { concerns } from '../store/answers/verdict.js';
 import { UNHEARD } from '../store/troubles/lock-warnings.js';
-import { USE_WORDS } from '../text/fixed-names.js';
 import { libraryText } from '../text/names.js';
 import { namesText } from '../text/paragraphs.js';
 import { capital, percentText, plainText } from '../text/plain.js';
@@ -17,13 +16,11 @@ import { traceNotes } from './trace.js';
 const SHOWN_RESOURCES = 10;
 const NAMED_RESOURCES = 3;
 
-/** From the best source to the weakest. */
-const SOURCE_NAMES: Readonly<Record<Source, string>> = {
-  client: 'lock client',
-  trace_always: 'full trace',
-  trace: 'trace',
-  watch: 'no trace',
-  sweep: 'only scanned',
+/** The uses that excuse a long hold or an expiry. An ordinary lock needs no note. */
+const USE_NOTES: Readonly<Record<Exclude<Use, 'mutex'>, string>> = {
+  leader: 'held permanently by a leader',
+  expiring: 'left to expire on purpose',
+  marker: 'held while a job is queued',
 };
 
 const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
@@ -124,7 +121,7 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
-${rows.some(({ uses }) => uses?.length) && OVERRULE}
+${rows.some(usesText) && OVERRULE}
 ${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 ${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, at) => [at > 0 && '; ', text])}.</p>`}
 </section>`;
@@ -157,7 +154,7 @@ function resourceNames(rows: readonly { readonly resource: string }[]): string {
   );
 }
 
-const OVERRULE = html`<p class="note">What a resource is taken for follows from its recent use. To overrule that, give it <code>kind: leader</code> in the settings, <code>kind: cron</code> if its keys are meant to expire, or a <code>hold-limit</code> if it is a mutex.</p>`;
+const OVERRULE = html`<p class="note">A lock that seems to be held long or left to expire on purpose raises no alert for that. If this guess is wrong, give its resource a <code>hold-limit</code> in the settings, or <code>kind: mutex</code> if its keys should be released.</p>`;
 
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
@@ -166,7 +163,7 @@ function sidecarNote({ resources, verdict }: Scene): Part {
   const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
   const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
   if (rows.length === 0) return undefined;
-  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This page has their holds from Redis. Their calls and overlaps are in the dashboards. “Would a loss page?” leaves out the losses that they report, which page as usual.</p>`;
+  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This exporter reads their holds from Redis. Their calls and overlaps are in the dashboards. “Would a loss page?” leaves out the losses that they report, which page as usual.</p>`;
 }
 
 function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): boolean {
@@ -174,17 +171,19 @@ function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): b
   return paging.pages !== 'yes' && sources.every((source) => source === 'watch' || source === 'sweep');
 }
 
-function usesText({ uses = [] }: ResourceFigures): string {
-  return uses.length > 0 ? `; taken for ${uses.map((use) => USE_WORDS[use]).join(' and ')}` : '';
+function usesText({ uses = [] }: ResourceFigures): string | false {
+  const notes = uses.flatMap((use) => (use === 'mutex' ? [] : USE_NOTES[use]));
+  return notes.length > 0 && `${uses.length > 1 ? 'some keys seem' : 'seems'} to be ${notes.join(' or ')}`;
 }
 
 /** A trouble that lasts says more than a doubt about the past. */
 function nameCell(row: ReturnType<typeof rankedRows>[number], scene: Scene): Html {
   const { answer, trouble } = row;
   const shown = answer === 'unknown' && trouble && blocksWork(trouble) ? 'trouble' : answer;
+  const notes = [originText(row), blindText(row), answer === 'unjudged' ? UNJUDGED : usesText(row)];
   const detail = trouble
     ? html`<small class="warn">${TROUBLES[trouble].brief}</small>`
-    : html`<small>${originText(row)}${answer === 'unjudged' ? `; ${UNJUDGED}` : usesText(row)}</small>`;
+    : html`<small>${notes.filter(Boolean).join('; ')}</small>`;
   return html`<div class="named">${badge(shown)}<div><b>${placeLink(row, storesOf(scene))}</b>${detail}</div></div>`;
 }
 
@@ -204,12 +203,14 @@ function rankedRows({ resources, verdict }: Scene) {
     .sort((a, b) => a.gravity - b.gravity || nameOf(a).localeCompare(nameOf(b)));
 }
 
-/** The library and the best source. */
 function originText(figures: ResourceFigures): string {
-  const { library, sources } = figures;
-  const [, best = 'no source now'] =
-    Object.entries(SOURCE_NAMES).find(([source]) => sources.some((own) => own === source)) ?? [];
-  return library === null || sources.includes('client') ? best : `${libraryText(figures)}, ${best}`;
+  if (figures.sources.includes('client')) return 'reported by the lock client';
+  return figures.library === null ? 'library not known' : `library: ${libraryText(figures)}`;
+}
+
+function blindText({ sources }: ResourceFigures): string | false {
+  if (sources.length === 0) return 'not monitored now';
+  return sources.every((source) => source === 'sweep') && 'only scanned, so most expiries are missed';
 }
 
 function figure(value: string, detail?: Part, tone?: 'bad' | 'warn' | 'dim' | false): Html {
@@ -226,7 +227,7 @@ function orDash(cell: Html | Unmeasured): Html {
 
 function lostCell({ lost, overruns, sources }: ResourceFigures): Html | Unmeasured {
   if (lost === null && overruns === null)
-    return sources.includes('trace') ? dash('not all followed') : lateCommands(sources);
+    return sources.includes('trace') ? dash('not all holders seen') : lateCommands(sources);
   // Both may count the same hold.
   const count = Math.max(lost ?? 0, overruns ?? 0);
   return figure(count.toLocaleString('en'), undefined, count > 0 && 'bad');
@@ -298,7 +299,7 @@ function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html |
       notOwned > unmatched ? 'bad' : 'warn',
     );
   if (notOwned !== null) return figure(notOwned.toLocaleString('en'), undefined, notOwned > 0 && 'bad');
-  if (sources.includes('trace')) return dash('not all followed');
+  if (sources.includes('trace')) return dash('not all holders seen');
   return lateCommands(sources);
 }
 

@@ -40,11 +40,11 @@ export function verdictSection(scene: Scene): Html {
   const middle = isBlocked ? [...troubled, ...ofAnswer('unknown')] : [...ofAnswer('unknown'), ...troubled];
   const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings];
   const [first, ...others] = [...groupBy(lines, ({ statement }) => statement).values()];
-  const since = html`This is known since ${clockText(sinceAtMs)} UTC.`;
+  const since = html`The check for lost locks goes back to ${clockText(sinceAtMs)} UTC.`;
   const head =
     answer === 'safe' || answer === 'unjudged'
       ? html`<h1>${answer === 'safe' ? safeText(scene) : `Locks are not judged: every resource ${UNJUDGED}.`}</h1>
-<p>${answer === 'safe' ? basisText(scene) : 'Their kind is cron, so an expiry is taken for the intended end.'} ${since}</p>${blindSpotsText(scene)}
+<p>${answer === 'safe' ? basisText(scene) : 'Their kind is cron, so an expiry is their intended end.'} ${since}</p>${blindSpotsText(scene)}
 <p><b>Next step:</b> ${first ? lineText(first, scene) : 'none, if the resources below include all your locks.'}</p>${first && lockDetails(first)}`
       : first &&
         html`<h1>${leads === answer ? OPENINGS[answer] : 'Locks need attention'}: ${first[0].statement}.</h1>

@@ -21,7 +21,7 @@ const MAX_NAMED = 8;
 const FIXED: readonly Column<FixedNames['locks'][number]>[] = [
   LOCK,
   RESOURCE,
-  { title: 'TAKEN FOR', text: ({ use }) => (use ? USE_WORDS[use] : '') },
+  { title: 'USED AS', text: ({ use }) => (use ? USE_WORDS[use] : '') },
   {
     title: 'USUALLY HELD UP TO',
     text: ({ usualHoldMs }) => (usualHoldMs ? measuredTime(usualHoldMs) : ''),

@@ -100,7 +100,9 @@ describe('a leader', () => {
       for (let n = 0; n < 4; n += 1) await hold(LEADER, 10_000, RENEWING);
       await keep(LEADER, 10 * MINUTE_MS, RENEWING);
       expect(troubles()).toEqual([]);
-      expect(overviewPage(answers(), {}, clock.wallMs())).toMatch(/taken for a leader.*To overrule/s);
+      expect(overviewPage(answers(), {}, clock.wallMs())).toMatch(
+        /seems to be held permanently by a leader.*hold-limit/s,
+      );
     },
   );
 
