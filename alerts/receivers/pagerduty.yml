@@ -1,5 +1,6 @@
-# Receivers for PagerDuty. They replace the section `receivers` of alertmanager.yml; see docs/operations/notifications.md.
+# Receivers for PagerDuty. They replace the section `receivers` of alertmanager.yml; see docs/alerts.md.
 # Each secret file holds the integration key of a service (Events API v2). Give the service for tickets low urgency.
+# To mix these with receivers of slack.yml, move the block `<<: &pagerduty` to the first receiver that you keep.
 templates:
   - /etc/alertmanager/redis-lock.tmpl
 

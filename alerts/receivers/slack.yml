@@ -1,5 +1,6 @@
-# Receivers for Slack. They replace the section `receivers` of alertmanager.yml; see docs/operations/notifications.md.
+# Receivers for Slack. They replace the section `receivers` of alertmanager.yml; see docs/alerts.md.
 # Each secret file holds the URL of an incoming webhook, which decides the channel.
+# To mix these with receivers of pagerduty.yml, move the block `<<: &slack` to the first receiver that you keep.
 templates:
   - /etc/alertmanager/redis-lock.tmpl
 

@@ -1,4 +1,4 @@
-// `npm run alerts`: writes the rule files. For other addresses see alerts/README.md.
+// `npm run alerts`: writes the rule files. For other addresses see docs/alerts.md.
 //
 // For live tests, `--out DIR --faster 10` divides every time in the rules and in a copy of `alertmanager.yml` by ten, but
 // no limit. Divide `scrape_interval` as well. Never use it in production.

@@ -44,6 +44,20 @@ const CONNECTIONS = `## Connections and failovers
 - With \`cluster\` and \`tls\`, it keeps the names of the nodes, so that their certificates match. The fence key is in the slot of its lock.
 - After a failover has lost a grant, the overlap is counted at the old holder's next renewal or check. If that holder only releases, the exporter also needs the new holder's report.`;
 
+const FENCES = `## Fences in Redis
+
+A fence is the server's clock in µs, or the last fence plus 1 if that is larger. So it also rises after a failover, unless the new master's clock is behind.
+
+Redis keeps \`redis-lock-fence:{<key>}\`, about 200 bytes, for \`fenceTtlMs\` after the last grant. Do not lower that time below the longest pause that you want to catch. With \`fence: false\`, a lock takes 90 to 140 bytes, and only while held.`;
+
+const NAMES = `## Stores and resources
+
+The exporter refuses the events of an unknown \`store\`. Without that option, locks in database 1 go to its store for that database, such as \`db1\`.
+
+A key has the resource that the exporter gives it for any library: \`invoice\` for \`invoice:7\`, and \`app:stock\` for \`lock:stock:1\` under the \`keyPrefix\` \`app:\`. If the exporter has no name for a key, its resource is the word after \`lock:\`, or else \`default\`.
+
+The exporter keeps the names that you set by \`resource\`, \`resourceRules\` or \`keyPrefixes\`, and any name that has a policy or a team. Give it a matching \`--resource-rule\`, because it names what it reads in Redis by the key alone. Errors, spans and the diagnostics channel always have the client's own names and lock ids.`;
+
 const SPANS = `## Spans and events
 
 The attributes of \`redis_lock.wait\` and \`redis_lock.hold\` are \`redis_lock.resource\`, \`.form\`, \`.outcome\`, \`.attempts\`, \`.lease_ms\` and \`.fence\`. Renewals and a loss are events of the hold. A failed wait, a loss and an error of the work in \`withLock\` set the status to error, and \`error.type\` to the reason, \`lock_lost\` or the error's class. Outside \`withLock\`, a loss also ends the span.
@@ -67,13 +81,15 @@ const COPIES = `## Several copies of the package
 export function clientBehaviourPage(): string {
   return page(
     'The lock client in special cases',
-    'Details for look-up. Begin with [the lock client](../client/README.md).',
+    'Details for look-up. Begin with [the lock client](../client.md).',
     UNKNOWN_OUTCOMES,
     WAITERS,
     BATCHING,
     MINIMUM_HOLD,
     SUSPENDED,
     CONNECTIONS,
+    FENCES,
+    NAMES,
     SPANS,
     SHARDS,
     COPIES,

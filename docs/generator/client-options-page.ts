@@ -33,7 +33,7 @@ const CLASSES = {
 export function clientOptionsPage(): string {
   return page(
     'Calls and options of the lock client',
-    '[The lock client](../client/README.md) explains how to use them. `LockClient`, each of its lock types and `Redlock` have the calls of `Locks`.',
+    '[The lock client](../client.md) explains how to use them. `LockClient`, each of its lock types and `Redlock` have the calls of `Locks`.',
     ...Object.entries(CLASSES).flatMap(([name, path]) => callSection(name, path)),
     ...Object.entries(CLIENT_OPTIONS).flatMap(([name, path]) => section(name, path)),
   );

@@ -152,7 +152,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   ],
   report: [
     'object or absent',
-    'An application [posted this loss](../report-a-loss.md). `atMs` and `serverUs`: when, as wall time and as an estimate of Redis time. `holdMs` and `leaseMs`: as posted. `holder`: a digest of the posted name, which is `ownerInfo.name` of the finding’s holder.',
+    'An application [posted this loss](report-a-loss.md). `atMs` and `serverUs`: when, as wall time and as an estimate of Redis time. `holdMs` and `leaseMs`: as posted. `holder`: a digest of the posted name, which is `ownerInfo.name` of the finding’s holder.',
   ],
   traceUrl: ['text or absent', 'With `--trace-link`: the link to the holder’s `traceId`.'],
   takenOver: [

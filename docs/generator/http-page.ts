@@ -56,7 +56,7 @@ const REFUSED: readonly RefusalId[] = [
 export function httpPage(): string {
   return page(
     'HTTP API',
-    'The local listener (`--local-listen`, `127.0.0.1:9723` or a unix socket) serves the state of one exporter as JSON. It also accepts [events](events.md) and [reports of lost locks](../report-a-loss.md). Everything is in the memory of that exporter, and bounded. With `--state-dir`, findings, discovered locks and their history survive a restart.',
+    'The local listener (`--local-listen`, `127.0.0.1:9723` or a unix socket) serves the state of one exporter as JSON. It also accepts [events](events.md) and [reports of lost locks](report-a-loss.md). Everything is in the memory of that exporter, and bounded. With `--state-dir`, findings, discovered locks and their history survive a restart.',
     'A **Redis time** is in microseconds on the clock of a Redis server, comparable within one `serverId` only. A **wall time** is in milliseconds since the epoch; names in `Ms` are otherwise durations in milliseconds. A field of a party, an entry or the sampler that is not known is absent; everywhere else it is `null`. Fields may be added; ignore those that you do not know.',
     'With `--token-file` send `Authorization: Bearer …`. All paths but `/api/v1/releases` take GET and HEAD.',
     'Every path takes the parameter `store`. Without it, lists cover all stores, and each item names its own. A timeline by key is then refused if several stores have the key.',
@@ -112,7 +112,7 @@ export function httpPage(): string {
 function verdict(): string[] {
   return [
     '## verdict',
-    'The [verdict](../verdict.md) of the web UI, for all resources or for one.',
+    'The [verdict](../on-call.md#are-the-locks-safe) of the web UI, for all resources or for one.',
     fieldTable(VERDICT_FIELDS),
     'One of `reasons`:',
     fieldTable(REASON_FIELDS),

@@ -21,7 +21,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   library: ['text or null', 'The library of its last lock, if that is known.'],
   uses: [
     'list',
-    'What its keys are [taken for](../uses.md): `mutex`, `leader`, `expiring` or `marker`. Empty until they have shown it.',
+    'What its keys are [taken for](paging.md#how-locks-are-used): `mutex`, `leader`, `expiring` or `marker`. Empty until they have shown it.',
   ],
   paging: [
     'object',
@@ -33,7 +33,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   ],
   fixedNames: [
     'list, or absent',
-    'Up to 100 [keys without an id](../operations/settings.md#locks-with-fixed-names) that share this resource: `lock`, `key` with `--reveal-keys`, `use`, `usualHoldMs` (both null until known) and `usedAtMs`.',
+    'Up to 100 [keys without an id](../deploy.md#locks-with-fixed-names) that share this resource: `lock`, `key` with `--reveal-keys`, `use`, `usualHoldMs` (both null until known) and `usedAtMs`.',
   ],
   isLibraryGuessed: [
     'true, or absent',

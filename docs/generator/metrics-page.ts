@@ -5,24 +5,24 @@ import { code, page, table } from './markdown.js';
 
 /** The metrics to begin with, and the question that each answers. */
 const FIRST: Readonly<Record<string, string>> = {
+  acquire_failures_total: 'How many calls did not get their lock?',
+  hold_lease_ratio: 'How close do holders come to the end of their lease?',
+  release_not_owned_total: 'Did an unlock return 0?',
+  renewals_total: 'How often are leases renewed?',
   up: 'Can the exporter read Redis?',
   keys: 'How many locks are held?',
   keys_without_expiry: 'Would a lock stay forever if its holder died?',
-  hold_seconds: 'How long are locks held?',
-  lease_peak_use_ratio: 'How close do holders come to the end of their lease?',
   observed_expired_total: 'Do locks expire instead of being released?',
   lost_total: 'Did a holder work on after its lock was gone?',
-  release_not_owned_total: 'Did an unlock return 0?',
-  acquire_failures_total: 'How many calls did not get their lock?',
   overlaps_total: 'Did two processes hold one lock at the same time?',
 };
 
 const SOURCES: Readonly<Record<Source, string>> = {
   sweep: 'periodic scans of the lock keys. Any library, on by default',
   watch: 'Redis reports each change of a lock key. Any library, on by default',
-  trace: '[`--trace`](../trace.md) in any mode. Any library, with MONITOR',
+  trace: '[`--trace`](../security.md#the-trace) in any mode. Any library, with MONITOR',
   trace_always: '`--trace always`, or `--trace auto` on a quiet Redis',
-  client: 'events of the [Node.js lock client](../client/README.md)',
+  client: 'events of the [Node.js lock client](../client.md)',
 };
 
 /** `docs/reference/metrics.md`: the catalogue. */

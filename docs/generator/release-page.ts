@@ -8,7 +8,7 @@ export function releasePage(): string {
   const rows = LIBRARIES.toSorted((a, b) => a.title.localeCompare(b.title)).map(row);
   return page(
     'How `release` unlocks',
-    '[`release`](../commands.md#free-a-lock) follows the unlock of each library. "Run" means that the next caller of the real library then got the lock. "Read" means that only its source was read.',
+    '[`release`](../on-call.md#free-a-lock) follows the unlock of each library. "Run" means that the next caller of the real library then got the lock. "Read" means that only its source was read.',
     table(
       ['library', '`--locks-of`', '`release`', 'checked'],
       [...rows, ['not recognised', '–', UNKNOWN_LIBRARY.does, '–']],

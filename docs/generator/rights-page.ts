@@ -83,7 +83,7 @@ export function rightsPage(): string {
       ['commands', 'what they do'],
       purposes.map((purpose) => [code(COMMANDS[purpose]), MEANINGS[purpose]]),
     ),
-    `Two sets of permissions are optional. ${code('+llen +zcard +pubsub|numsub')} and the keys of the queues show the number of [waiters](../hangs.md#who-waits); a cluster of Redis 7 or later also needs ${code('+pubsub|shardnumsub')}. Where the server refuses tracking but publishes [keyspace notifications](limits.md#watching), the permissions for [evictions](#evictions) let the exporter use these.`,
+    `Two sets of permissions are optional. ${code('+llen +zcard +pubsub|numsub')} and the keys of the queues show the number of [waiters](paging.md#waiters); a cluster of Redis 7 or later also needs ${code('+pubsub|shardnumsub')}. Where the server refuses tracking but publishes [keyspace notifications](limits.md#watching), the permissions for [evictions](#evictions) let the exporter use these.`,
     `With ${code('--reveal-keys')}, ${code('+hget ~bull:*')} shows the names of BullMQ’s workers. It also allows reading the data of jobs. Without it the exporter asks once, and then shows only process ids.`,
     `For huey’s locks with a ${code('ttl')}, add ${code('+hpttl')}, which reads the expiry of a hash field. It is not in the lines above because servers before Redis 7.4 and Valkey 9 reject the rule.`,
     '## Lock client',

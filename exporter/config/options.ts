@@ -427,7 +427,7 @@ export const SAMPLING_OPTIONS = {
     default: '250000',
     description:
       'Maximum number of lock keys tracked at a time; a cluster divides them among its masters. Beyond it a sample shows a ' +
-      'changing part of them, and redis_lock_sample_incomplete{reason="max_keys"} is 1. Memory grows with the keys: see docs/capacity.md.',
+      'changing part of them, and redis_lock_sample_incomplete{reason="max_keys"} is 1. Memory grows with the keys: see docs/deploy.md#sizing.',
   }),
 };
 
@@ -471,7 +471,7 @@ export const TRACE_OPTIONS = {
     {
       default: 'off',
       description:
-        'Read the commands of your applications with MONITOR, which sends every value to the exporter and costs Redis CPU time: see docs/trace.md. ' +
+        'Read the commands of your applications with MONITOR, which sends every value to the exporter and costs Redis CPU time: see docs/security.md. ' +
         'auto: always where that adds at most 5% of a core, after-expiry within the same budget elsewhere, and off near Redis’s limits. ' +
         'after-expiry: only from the end of a lease until its holder shows up, to find lost locks and late releases. ' +
         'always: all the time, to count failed calls and waits too.',

@@ -7,7 +7,7 @@ import { selectedPatterns } from '../libraries/selection.js';
 const UNTRUSTED = /self[- ]signed certificate|unable to (get (local )?issuer|verify the first) certificate/;
 
 const PIN = 'pin the server’s own certificate by putting it into the file of --redis-ca';
-const ALWAYS_VERIFIED = 'Verification cannot be turned off; see docs/operations/redis.md#tls';
+const ALWAYS_VERIFIED = 'Verification cannot be turned off; see docs/deploy.md#connect-to-redis';
 
 /** Limits the patterns in a hint, to keep it readable. More are rare. */
 const MAX_PATTERNS = 16;

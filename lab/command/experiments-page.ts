@@ -7,7 +7,7 @@ const INTRODUCTION = `# Experiments
 
 <!-- Generated from lab/results.json by \`npm run lab -- --write-docs\`; the tests compare. Do not edit. -->
 
-The lab breaks locks on purpose, and checks what client, exporter and alerts show. [Do you need a lock?](do-you-need-a-lock.md) draws the conclusions.
+The lab breaks locks on purpose, and checks what client, exporter and alerts show. [Its README](README.md) draws the conclusions.
 
 \`\`\`sh
 npm run lab                       # all scenarios; exit status 1 if one fails
@@ -31,7 +31,7 @@ Scenarios wait for events, so a busy machine makes them slow. Leases run in real
 
 **Checked** values must match exactly in every run. **Measured** values are from one run, with several scenarios at a time, and are not judged. \`--jobs 1\` runs one at a time. A finding is written as kind, resource and cause.`;
 
-/** Text of `docs/client/experiments.md`. */
+/** Text of `lab/experiments.md`. */
 export function experimentsPage({ machine, seconds, scenarios }: LabResult): string {
   const overview = table(
     ['scenario', 'shows', 'firing (`RedisLock…`)', 'pending'],

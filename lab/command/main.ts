@@ -30,7 +30,7 @@ export async function main(
   console.log(options.json ? json : `\n${resultText(result)}`);
   if (options.writeDocs) {
     writeFileSync(new URL('../results.json', import.meta.url), `${json}\n`);
-    writeFileSync(new URL('../../docs/client/experiments.md', import.meta.url), experimentsPage(result));
+    writeFileSync(new URL('../experiments.md', import.meta.url), experimentsPage(result));
   }
   return result.scenarios.every(({ passed }) => passed) ? 0 : 1;
 }

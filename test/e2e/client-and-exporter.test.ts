@@ -104,7 +104,7 @@ it('notes that reports go elsewhere, and says that a second exporter doubles cou
 
 it('runs the guide’s first script, with its own metrics, to a lost lock', async () => {
   const exporter = await start(server.url);
-  const blocks = codeBlocks(readMarkdown(ROOT, 'docs/client/README.md').replaceAll(/^ {3}/gm, ''), 'js');
+  const blocks = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js');
   const script = [
     ...['prom-client', 'lock:drill'].map((word) => blocks.find((one) => one.includes(word))),
     'console.log(await register.metrics());',

@@ -13,14 +13,15 @@ import { waitFor } from '../support/wait-for.js';
 import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const GUIDE = readMarkdown(ROOT, 'docs/reference/report-a-loss.md');
 
 /** Starts an exporter that knows only what is reported. Returns the guide's block with its address. */
-async function paste(guide: string, language: string, name: string) {
+async function paste(language: string, name: string) {
   const exporter = await startExporterProcess(['--sample-mode=off', '--reveal-keys', '--shutdown-grace=0s']);
   onTestFinished(async () => void (await exporter.process.stop()));
   const { path, remove } = makeTempDir('guide');
   onTestFinished(remove);
-  const block = codeBlocks(readMarkdown(ROOT, guide), language).find((text) => text.includes(name)) ?? '';
+  const block = codeBlocks(GUIDE, language).find((text) => text.includes(name)) ?? '';
   const lostKeys = async (): Promise<string[]> => {
     const { findings } = JSON.parse((await httpGet(`${exporter.localUrl}/api/v1/findings`)).body);
     return findings.map(({ key }: { key: string }) => key);
@@ -57,7 +58,7 @@ public class Main {
 }`;
 
 it('the lines for Java need only the JDK, and report only the lost lock', async () => {
-  const { path, lines, lostKeys } = await paste('docs/java.md', 'java', 'class Locks');
+  const { path, lines, lostKeys } = await paste('java', 'class Locks');
   const files = Object.entries({ Locks: lines, RLock: R_LOCK, Main: JAVA_MAIN }).map(([name, text]) => {
     writeFileSync(join(path, `${name}.java`), text);
     return join(path, `${name}.java`);
@@ -97,7 +98,7 @@ await run('ends-late', SHORT_MS, 'error', async () => block());
 it('the lines for BullMQ report a lock that expired, and no job that failed or moved itself', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const { path, lines, lostKeys } = await paste('docs/nodejs.md', 'js', 'function reportLosses');
+  const { path, lines, lostKeys } = await paste('js', 'function reportLosses');
   const file = join(path, 'worker.mjs');
   writeFileSync(file, lines + BULLMQ_JOBS);
   const command = [process.execPath, file, join(ROOT, 'test/peers/package.json'), String(redis.port)];

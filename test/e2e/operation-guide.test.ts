@@ -331,7 +331,7 @@ it('the recipe for tokens makes the first one, adds another, and lets nobody els
   const folder = makeTempDir('tokens');
   undo.push(() => folder.remove());
   const file = join(folder.path, 'tokens');
-  const [first = '', next = '', ...others] = codeBlocks(read('client/deployment.md'), 'sh').filter((text) =>
+  const [first = '', next = '', ...others] = codeBlocks(read('deploy.md'), 'sh').filter((text) =>
     text.includes('/dev/urandom'),
   );
   expect(others).toEqual([]);

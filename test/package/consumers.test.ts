@@ -60,8 +60,8 @@ describe.each([
     expect(await node('..', file)).toBe(DONE);
   });
 
-  it('Jest, on a real server and as docs/client/README.md shows', async () => {
-    const examples = codeBlocks(readMarkdown(ROOT, 'docs/client/README.md'), 'js').filter((text) =>
+  it('Jest, on a real server and as docs/client.md shows', async () => {
+    const examples = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js').filter((text) =>
       text.includes('ioredis-mock'),
     );
     expect(examples).toHaveLength(1);

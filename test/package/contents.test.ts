@@ -18,7 +18,7 @@ it('the package has what its users need, and nothing that lacks its other half',
       'alerts/alert-rules.yml',
       'alerts/starter-rules.yml',
       'alerts/receivers/redis-lock.tmpl',
-      'docs/client/README.md',
+      'docs/client.md',
       'LICENSE',
     ]),
   );

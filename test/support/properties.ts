@@ -7,7 +7,7 @@ const DEFAULT_RUNS = 100;
 /** A counterexample is made smaller for so long at most. */
 const SHRINK_MS = 20_000;
 
-/** So often does a test run its property which asks for `count` runs: more when somebody hunts (docs/contributing.md). */
+/** So often does a test run its property which asks for `count` runs: more when somebody hunts (test/README.md). */
 export function runs(count: number): number {
   return Math.round(count * runsFactor());
 }

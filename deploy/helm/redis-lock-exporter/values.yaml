@@ -48,7 +48,7 @@ clients:
 #     order: { page-on: overruns, team: shop }
 settings: {}
 
-# Several Redis servers or databases (docs/operations/settings.md). An entry has the options of a store, and may name Secrets in
+# Several Redis servers or databases (docs/deploy.md). An entry has the options of a store, and may name Secrets in
 # passwordSecret and sentinelPasswordSecret. `redis` above is the default for all entries.
 #   - { store: jobs, database: 2 }
 #   - store: billing
@@ -125,8 +125,8 @@ detectOtherReleases: true
 shutdownGraceSeconds: 5
 finalScrapeWaitSeconds: 20
 
-# The requests fit 100 locks a second with the trace, and the limit 1,000 a second or 100,000 held locks (docs/capacity.md).
-# Node.js uses at most half of the limit for its heap.
+# The requests fit 100 locks a second with the trace, and the limit 1,000 a second or 100,000 held locks (docs/deploy.md).
+# Node.js uses at most half of the limit for its heap. A CPU limit below the request lowers the request too.
 resources:
   requests:
     cpu: 250m
@@ -211,7 +211,7 @@ dashboards:
   # Such as grafana_folder: Redis locks, if Grafana's sidecar has a folderAnnotation.
   annotations: {}
 
-# A patch that adds an exporter to the pods of an application, in a ConfigMap. docs/client/deployment.md shows how to apply it.
+# A patch that adds an exporter to the pods of an application, in a ConfigMap. docs/kubernetes.md shows how to apply it.
 sidecar:
   enabled: false
   # The container that takes the locks. It posts to unix:/run/redis-lock/locks.sock.

@@ -10,7 +10,7 @@ const NAME = 'stock:1';
 const KEY = `mutex:${NAME}`;
 const LEASE_MS = 30_000;
 
-/** What docs/client/migration.md promises to those who move: in a rolling deployment both exclude each other. */
+/** What docs/reference/migration.md promises to those who move: in a rolling deployment both exclude each other. */
 describe('redis-semaphore and this client on the same key', () => {
   let redis: RedisServer;
 

@@ -33,7 +33,7 @@ async function makeVersion4(redis: RedisServer, retries: Retries): Promise<OldLi
   };
 }
 
-/** What docs/client/migration.md promises to those who move: in a rolling deployment both exclude each other. */
+/** What docs/reference/migration.md promises to those who move: in a rolling deployment both exclude each other. */
 describe.each([
   ['redlock 5', makeVersion5],
   ['redlock 4', makeVersion4],

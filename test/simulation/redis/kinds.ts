@@ -31,7 +31,7 @@ function kindOf({ redis, cache }: World): RedisKind {
   return { ...REDIS_KINDS[redis], ...cache };
 }
 
-/** When the trace should run on the Redis of a world, by the table in docs/trace.md and the traffic alone. */
+/** When the trace should run on the Redis of a world, by the table in docs/security.md and the traffic alone. */
 export function dueTraceOf(world: World): 'always' | 'around expiries' | 'never' {
   const { commandsPerS = 0, pagesPerS = 0, pageBytes = 0, refuses } = kindOf(world);
   if (refuses?.includes('monitor')) return 'never';

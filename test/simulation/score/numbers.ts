@@ -47,7 +47,7 @@ interface Shown {
 
 interface NumberRule {
   readonly metric: string;
-  /** Times of the events that the number is about. None if Redis cannot show it, by docs/operations/metrics.md. */
+  /** Times of the events that the number is about. None if Redis cannot show it, by docs/dashboards.md. */
   events(app: Application, recording: Recording): readonly number[];
   compare(shown: Shown, app: Application, recording: Recording): Comparison | undefined;
 }

@@ -26,18 +26,18 @@ const specs = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
   .toSorted((a, b) => rank(a) - rank(b))
   .filter((spec, at, all) => all.findIndex(({ name }) => name === spec.name) === at);
 
-const reference = readAlertsFile('../docs/reference/alerts.md');
+const index = readAlertsFile('README.md');
 
 function rowsOf(text: string) {
-  return [...text.matchAll(/^\| \[(\w+)\]\([./a-z]*runbooks\/\1\.md\) \| (.+) \| (.+) \| (.+) \|$/gm)].map(
-    ([, alert = '', meaning, pages, step = '']) => ({ alert, meaning, pages, step }),
+  return [...text.matchAll(/^\| \[(\w+)\]\(runbooks\/\1\.md\)( †)? \| (.+) \| (.+) \| (.+) \|$/gm)].map(
+    ([, alert = '', mark, meaning, pages, step = '']) => ({ alert, mark, meaning, pages, step }),
   );
 }
 
 it.each(Object.entries(HEADINGS))(
-  'the reference lists the alerts that need %s, the worst first',
+  'the index lists the alerts that need %s, the worst first',
   (need, heading) => {
-    const section = reference.split(/^### /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
+    const section = index.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
     expect(rowsOf(section).map(({ alert, meaning, pages }) => [alert, meaning, pages])).toEqual(
       specs
         .filter(({ needs }) => needs === need)
@@ -46,15 +46,13 @@ it.each(Object.entries(HEADINGS))(
   },
 );
 
-it('alerts/README.md has the rows of the starter alerts', () => {
+it('the index marks the alerts that are no starter alerts', () => {
   const starters = new Set(
     alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
       .filter(isStarter)
       .map(({ name }) => `RedisLock${name}`),
   );
-  expect(new Set(rowsOf(readAlertsFile('README.md')))).toEqual(
-    new Set(rowsOf(reference).filter(({ alert }) => starters.has(alert))),
-  );
+  expect(new Set(rowsOf(index).flatMap(({ alert, mark }) => (mark ? [] : alert)))).toEqual(starters);
 });
 
 it('no alert that is listed for any library reads a metric that only our client has', () => {
@@ -65,7 +63,7 @@ it('no alert that is listed for any library reads a metric that only our client 
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });
 
-it.each(rowsOf(reference))('the first step of $alert is that of its runbook', ({ alert, step }) => {
+it.each(rowsOf(index))('the first step of $alert is that of its runbook', ({ alert, step }) => {
   const [, first = ''] = readAlertsFile(`runbooks/${alert}.md`).split(/^## /m);
   for (const [, command = ''] of step.matchAll(/`([^`]+)`/g)) expect(first).toContain(command);
 });

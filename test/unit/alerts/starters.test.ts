@@ -8,21 +8,20 @@ const starters = pagesOf('starter-rules.yml');
 const isMissing = (name: string) => !starters.some(({ alert }) => alert === name);
 const alertsIn = (text: string): string[] => text.match(/RedisLock\w+/g) ?? [];
 
-it('the starter rules have every page, except the two that the reference names, which sum up single losses', () => {
+it('the starter rules have every page, except the two that the list of runbooks names, which sum up single losses', () => {
   const missing = new Set(
     pagesOf('alert-rules.yml')
       .map(({ alert }) => alert)
       .filter(isMissing),
   );
   expect([...missing]).toEqual(['RedisLockMassLost', 'RedisLockHoldBeyondLease']);
-  const [, named = ''] =
-    /every alert that pages, except ([^,]+)/.exec(readAlertsFile('../docs/reference/alerts.md')) ?? [];
+  const [, named = ''] = /every alert that pages, except ([^,]+)/.exec(readAlertsFile('README.md')) ?? [];
   expect(alertsIn(named)).toEqual([...missing]);
 });
 
-it('every page in the table "What pages" is a page of the starter rules', () => {
-  const rows = readAlertsFile('../docs/operations/paging.md').match(/^\|.*page\*\*.*/gm) ?? [];
-  const promised = rows.flatMap(alertsIn);
+it('every alert under "What pages" is a page of the starter rules', () => {
+  const [, section = ''] = /^## What pages$(.*?)^## /ms.exec(readAlertsFile('../docs/alerts.md')) ?? [];
+  const promised = alertsIn(section);
   expect(promised).toContain('RedisLockSplitBrain');
   expect(promised.filter(isMissing)).toEqual([]);
 });

@@ -62,7 +62,7 @@ it('every part can be switched on and off', async () => {
 });
 
 it('accepts every values file in the manual', async () => {
-  const examples = ['kubernetes', 'reference/chart', 'client/deployment'].flatMap(examplesOf);
+  const examples = ['kubernetes', 'reference/chart'].flatMap(examplesOf);
   expect(examples).toHaveLength(7);
   const objects = await render(Object.assign({}, ...examples));
   expect(objects.flatMap(schemaFaults)).toEqual([]);

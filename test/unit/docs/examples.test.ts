@@ -5,11 +5,8 @@ import { codeBlocks, compileExample, readMarkdown } from './examples.js';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 describe('examples in the documentation', () => {
-  const blocks = ['docs/client/README.md', 'docs/client/lock-types.md', 'docs/client/migration.md'].flatMap(
-    (path) =>
-      codeBlocks(readMarkdown(ROOT, path), 'ts').map(
-        (text, index) => [`${path} ${index + 1}`, text] as const,
-      ),
+  const blocks = ['docs/client.md', 'docs/reference/lock-types.md'].flatMap((path) =>
+    codeBlocks(readMarkdown(ROOT, path), 'ts').map((text, index) => [`${path} ${index + 1}`, text] as const),
   );
 
   it('exist', () => {

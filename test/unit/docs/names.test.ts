@@ -53,6 +53,7 @@ const OTHERS = [
   '--annotation',
   '--pack-destination',
   '--output',
+  '--env-file',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
@@ -70,13 +71,13 @@ const pages = [
   'README.md',
   'README.zh.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !name.startsWith('reference'))
+    .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`),
 ];
 
 /** The flags and variables in a text that no option has. */
 function strangers(text: string): string[] {
-  const named = text.match(/(?<![\w-])--[a-z][a-z-]*[a-z]/g) ?? [];
+  const named = text.match(/(?<![\w!-])--[a-z][a-z-]*[a-z]/g) ?? [];
   const inCapitals = text.match(/\bREDIS_LOCK_[A-Z_]+/g) ?? [];
   return [
     ...named.filter((flag) => !flags.has(flag) && !OTHERS.includes(flag)),
@@ -86,14 +87,13 @@ function strangers(text: string): string[] {
 
 describe('pages name only options that there are', () => {
   it.each(pages)('%s', (page) => {
-    // Outside its page and its command, a flag of the simulation is a mistake for one of the exporter's.
-    const own = /^docs\/(simulation|contributing)\.md$/.test(page) ? strangers(SIMULATION_HELP) : [];
+    // Outside its command, a flag of the simulation is a mistake for one of the exporter's.
     const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/^npm run simulate .*/gm, (command) =>
       strangers(command)
         .filter((name) => !strangers(SIMULATION_HELP).includes(name))
         .join(' '),
     );
-    expect(strangers(text).filter((name) => !own.includes(name))).toEqual([]);
+    expect(strangers(text)).toEqual([]);
   });
 
   it('a flag or variable that is none is found out', () => {

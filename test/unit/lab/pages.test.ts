@@ -19,8 +19,8 @@ it('the recorded run has every scenario, run to its end', () => {
   expect(recorded.scenarios, REMEDY).toMatchObject(expected);
 });
 
-it('docs/client/experiments.md shows the recorded run', () => {
-  expect(read('docs/client/experiments.md'), REMEDY).toBe(experimentsPage(recorded));
+it('lab/experiments.md shows the recorded run', () => {
+  expect(read('lab/experiments.md'), REMEDY).toBe(experimentsPage(recorded));
 });
 
 it.each(['stock-by-lock', 'stock-by-sql', 'stock-by-script'])(
@@ -31,6 +31,6 @@ it.each(['stock-by-lock', 'stock-by-sql', 'stock-by-script'])(
       const counts = Object.entries(checks?.find(({ what }) => what === condition)?.seen as object);
       return counts.flatMap(([fault, count]) => (count > 0 ? `${count} ${fault}` : [])).join() || 'correct';
     });
-    expect(read('docs/client/do-you-need-a-lock.md')).toContain(`#${name}) | ${cells.join(' | ')} |`);
+    expect(read('lab/README.md')).toContain(`#${name}) | ${cells.join(' | ')} |`);
   },
 );

@@ -118,11 +118,8 @@ describe('resources: in the settings file', () => {
     expect(policiesOf(printed)).toEqual(Object.fromEntries(reading.config.settings.policies));
   });
 
-  it('is read from the example of docs/operations/settings.md without a problem', () => {
-    const page = readFileSync(
-      fileURLToPath(new URL('../../../../docs/operations/settings.md', import.meta.url)),
-      'utf8',
-    );
+  it('is read from the example of docs/alerts.md without a problem', () => {
+    const page = readFileSync(fileURLToPath(new URL('../../../../docs/alerts.md', import.meta.url)), 'utf8');
     const example = codeBlocks(page, 'yaml').find((text) => text.startsWith('resources:')) ?? '';
     expect(policiesOf(example)).toMatchObject({
       'nightly-report': { kind: 'cron', intervalMs: 90_000_000 },
