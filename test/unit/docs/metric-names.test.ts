@@ -10,7 +10,7 @@ const pages = [
   'README.md',
   'README.zh.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !name.startsWith('reference'))
+    .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`),
 ];
 const RECORDED = new RegExp(

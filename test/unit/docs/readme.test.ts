@@ -29,8 +29,8 @@ function figuresIn(markdown: string): string[] {
 const proseOf = (markdown: string) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '');
 const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].map(([, link]) => link);
 
-it('README.md has at most 900 words', () => {
-  expect(english.trim().split(/\s+/).length).toBeLessThanOrEqual(900);
+it('README.md has at most 700 words', () => {
+  expect(english.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
 });
 
 describe('README.zh.md has what README.md has:', () => {
