@@ -55,7 +55,7 @@ export type LateCommand = AfterEnd & {
   readonly isOnlySender?: boolean;
   /** It is a DEL that compared nothing. Default false. */
   readonly isPlainDelete?: boolean;
-  /** The first grant to another since the end. */
+  /** The first grant to another since the end. It has the time of the late command if its own is not known. */
   readonly next: ObservedGrant | undefined;
   /** Only a deposed master has the lock, and the command went to the new one. Default false. */
   readonly isStranded?: boolean;

@@ -177,9 +177,10 @@ function causeOfLoss(late: LateCommand, stall: TimeSpan | undefined, nowMs: numb
   return end.renewals ? 'unknown' : 'slow_work';
 }
 
-function nextHolder({ next }: LateCommand): Partial<ShownFinding> | undefined {
-  const other = next && observedParty(next);
-  return other && { other, others: [other] };
+function nextHolder({ next, serverUs }: LateCommand): Partial<ShownFinding> | undefined {
+  if (next === undefined) return undefined;
+  const other = { ...observedParty(next), grantUs: next.serverUs < serverUs ? next.serverUs : undefined };
+  return { other, others: [other] };
 }
 
 function entryOfLate(

@@ -389,7 +389,7 @@ export class AwaitedHolds {
       awaited.openUntilMs = Math.min(awaited.openUntilMs, clock.monoMs() + RELEASE_WAIT_MS);
     emit(
       'proof' in event
-        ? { ...event, next: awaited.next ?? event.next, ...(isStranded && { isStranded }) }
+        ? { ...event, next: nextHolderOf(awaited.next, event.next), ...(isStranded && { isStranded }) }
         : event,
     );
   }
@@ -465,6 +465,14 @@ function asEviction(event: TraceEvent): TraceEvent {
 /** Early in a stream, an attempt that was refused for an unseen holder looks like a grant. */
 function isGrantSure({ grantedUs = 0, leaseMs = Infinity }: TracedHold, streamSinceUs: number): boolean {
   return grantedUs - streamSinceUs >= leaseMs * 1000;
+}
+
+/** A reading may have found an earlier holder than the stream. Of the same one, only the stream has time and address. */
+function nextHolderOf(
+  read: TracedHold | undefined,
+  streamed: TracedHold | undefined,
+): TracedHold | undefined {
+  return streamed && streamed.owner === read?.owner ? streamed : (read ?? streamed);
 }
 
 function tracedOf({ token: _token, expiresUs: _expiresUs, ...hold }: KnownHold): TracedHold {

@@ -70,6 +70,17 @@ function traced(mode: 'after-expiry' | 'always', ...argv: string[]) {
 }
 
 describe.each(['after-expiry', 'always'] as const)('with --trace %s', (mode) => {
+  it('a next holder whose grant was not seen gets no time, and no hold in the timeline', async () => {
+    const { watch, clock, see, listed, facts, answers } = traced(mode);
+    watch('order:1', redisson(TOKEN, 1000));
+    await clock.advance(1050);
+    see(LAPSED, ...lateRelease({ next: { ...NEXT, grantedUs: undefined } }));
+    expect(listed()).toMatchObject([{ other: { owner: NEXT.owner, grantUs: undefined } }]);
+    expect(facts()['Next holder']).not.toContain('later');
+    const owners = answers.finding(listed()[0]?.id ?? '')?.entries.map(({ owner }) => owner);
+    expect(new Set(owners)).toEqual(new Set([HOLD.owner]));
+  });
+
   it.each(['watch', 'trace'])('a late release is one lost lock, when the %s reports first', async (first) => {
     const { watch, clock, see, total, listed, facts, answers, lines } = traced(mode, '--reveal-keys');
     watch('order:1', redisson(TOKEN, 1000));

@@ -1,0 +1,33 @@
+import { expect, it, vi } from 'vitest';
+import { AwaitedHolds } from '../../../../../exporter/inference/trace/awaited-holds.js';
+import { FakeClock } from '../../../../support/clocks.js';
+
+const key = 'order:1';
+const EXPIRY_US = 5_000_000;
+const holdOf = (owner: string, more = {}) => ({
+  ...{ key, db: 0, resource: 'order', owner, leaseMs: 5000, renewals: 0, expiresUs: EXPIRY_US },
+  ...{ library: undefined, token: undefined, ownerInfo: undefined },
+  ...{ grantedUs: undefined, client: undefined, peakUse: undefined },
+  ...more,
+});
+const GRANT = { grantedUs: EXPIRY_US + 1000, client: '10.0.0.8:5200' };
+
+it.each([
+  ['has the time and address of the stream', holdOf('next', GRANT), GRANT],
+  ['comes before a later holder in the stream', holdOf('later', GRANT), { grantedUs: undefined }],
+  ['needs no grant in the stream', undefined, { grantedUs: undefined }],
+])('the next holder that a reading has found %s', (_, next, expected) => {
+  const emit = vi.fn();
+  const times = { clock: new FakeClock(), windowMs: 150_000, waitForTokenMs: 150_000 };
+  const awaited = new AwaitedHolds({ ...times, emit, onUnfollowed: vi.fn(), onEvicted: vi.fn() });
+  const hold = holdOf('late');
+  awaited.expect(hold, 'lock');
+  awaited.expired({ key, owner: hold.owner, serverUs: EXPIRY_US } as never);
+  awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [holdOf('next')] });
+  const lapse = { by: 'expired', atUs: EXPIRY_US } as const;
+  awaited.take(
+    { kind: 'lost', by: 'release', proof: 'token', isTaken: true, atUs: 2 * EXPIRY_US, hold, lapse, next },
+    { sinceUs: 0, endsBy: undefined },
+  );
+  expect(emit.mock.lastCall).toMatchObject([{ kind: 'lost', next: { owner: 'next', ...expected } }]);
+});
