@@ -29,9 +29,10 @@ export function verifying(tls: RedisTls, checkName: typeof checkServerIdentity):
     const errors = (tls.serverNames ?? [host]).map((name) => checkName(name, certificate));
     const [error] = errors;
     if (error === undefined || errors.includes(undefined)) return undefined;
-    // For an IP address, Node does not say which name such a certificate has.
-    if (!certificate.subjectaltname && !error.message.includes('CN'))
-      error.message += `none; its CN is ${certificate.subject?.CN}`;
+    // For an IP address, Node lists only the certificate's addresses.
+    const { subjectaltname: names, subject } = certificate;
+    if (names && !error.message.includes(names)) error.message += ` (it is for ${names})`;
+    if (!names && !error.message.includes('CN')) error.message += `none; its CN is ${subject?.CN}`;
     return error;
   };
   const allowPartialTrustChain = tls.ca !== undefined;

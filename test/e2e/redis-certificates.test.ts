@@ -126,6 +126,7 @@ describe.each(KINDS)('a %s whose certificate is for another name', (kind) => {
     const log = await start(flags);
     const { error, hint } = JSON.parse(await log.next(/sampling does not work/));
     expect(error).toContain('altnames');
+    expect(error).toContain(NAME);
     expect(hint).toMatch(/--redis-server-name.*pin.*--redis-ca.*cannot be turned off/);
     expect(log.text()).not.toContain(PASSWORD);
   });
