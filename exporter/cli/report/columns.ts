@@ -25,7 +25,7 @@ const WAIT = orBound(
   measuredTime,
 );
 const HOLDS = number('HOLDS', ({ holds }) => holds);
-const GROWTH = percent('GROWTH', ({ growth }) => growth);
+const GROWTH = percent('GROWTH', ({ growth }) => growth && Number(growth.toFixed(3)));
 const HOLD = orBound(
   time('HOLD P99', ({ holdP99Ms }) => holdP99Ms),
   'holdP99AtMostMs',
@@ -95,6 +95,7 @@ export function overviewColumns(
 
 const MEANINGS: Readonly<Record<string, string>> = {
   REFUSED: 'REFUSED calls were turned away at once; FAILED calls gave up or had an error.',
+  GROWTH: 'GROWTH compares the calls in the second half of the period with those in the first.',
   'USED P99': 'USED is the share of the lease.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   EXPIRED: 'EXPIRED locks ended without a release.',
