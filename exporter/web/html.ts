@@ -118,7 +118,7 @@ form{flex-basis:100%}input{flex:1}.pause{margin-left:auto}header{column-gap:.8re
 .list thead{display:none}.list,.list tbody,.sorts thead{display:block;border:0}
 .list.sorts thead tr{padding:.3rem 0;gap:0 .8rem;border-bottom:1px solid var(--line)}.sorts th{padding:.15rem 0;font-size:.75rem}.sorts th:not(.sort){display:none}
 .sorts thead tr::before{content:"Sort by";align-self:center;color:var(--dim);font-size:.75rem}
-.list td.wide{min-width:0}.why{display:inline-block}.why small{display:block;margin:0;max-width:none}
+.list td.wide{min-width:0}.why{display:inline-block;vertical-align:top}.why small{display:block;margin:0;max-width:none}
 .list tr{display:flex;flex-wrap:wrap;gap:.15rem 1rem;padding:.55rem 0;font-size:.88rem}
 .list td{padding:0;text-align:left}
 .list td::before{content:attr(data-title) " ";color:var(--dim);font-size:.75rem}

@@ -19,7 +19,7 @@ const NAMED_RESOURCES = 3;
 /** The uses that excuse a long hold or an expiry. An ordinary lock needs no note. */
 const USE_NOTES: Readonly<Record<Exclude<Use, 'mutex'>, string>> = {
   leader: 'held permanently by a leader',
-  expiring: 'left to expire on purpose',
+  expiring: 'left to expire, not released',
   marker: 'held while a job is queued',
 };
 
@@ -154,7 +154,7 @@ function resourceNames(rows: readonly { readonly resource: string }[]): string {
   );
 }
 
-const OVERRULE = html`<p class="note">A lock that seems to be held long or left to expire on purpose raises no alert for that. If this guess is wrong, give its resource a <code>hold-limit</code> in the settings, or <code>kind: mutex</code> if its keys should be released.</p>`;
+const OVERRULE = html`<p class="note">From recent use, the exporter guesses which locks are meant to be held long or to expire. If it is wrong, give the resource a <code>hold-limit</code> in the settings, or <code>kind: mutex</code> if its keys should be released.</p>`;
 
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
