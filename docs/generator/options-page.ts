@@ -17,7 +17,7 @@ export function optionsPage(): string {
       Object.values(OPTIONS).map(row),
     ),
     '## Policy of resources',
-    `Only in the file, under the key ${code(POLICIES_KEY)}: a map from a resource to these fields. It becomes labels of ${code('redis_lock_resource_info')}, which the alert rules join, so that no rule has to be changed for one lock. A policy of ${code('nightly-report')} also covers the lock whose key is a key prefix and that name. The policy of ${code('"*"')} is for every resource without one of its own; policies are not mixed, so a field that is left out has the default below.`,
+    `Only in the file, under the key ${code(POLICIES_KEY)}: a map from a resource to these fields. It becomes labels of ${code('redis_lock_resource_info')}, which the alert rules join, so that no rule has to be changed for one lock. A policy of ${code('nightly-report')} also covers the lock whose key is a key prefix and that name. The policy of ${code('"*"')} is for every resource without one of its own; except for the team, policies are not mixed, so a field that is left out has the default below.`,
     table(['field', 'range', 'default', 'what it does'], POLICY_ROWS.map(policyRow)),
     '## Actions',
     table(['flag', 'variable', 'what it does'], Object.values(ACTIONS).map(actionRow)),
