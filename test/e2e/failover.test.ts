@@ -89,8 +89,6 @@ describe('a master that dies', () => {
       await stopReplication();
       await take(old, 'lock:stock:finished');
       const release = await take(old);
-      // A scan can list a lock before the watch has read its change, and the end of such a hold is unknown.
-      await untilPinged(old, 3);
       await setup.failover('kill');
       await waitFor(async () => (await findings()).length === 2, { what: 'both findings' });
       expect([await total('lost'), await total('likely_lost')]).toEqual([0, 2]);

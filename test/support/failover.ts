@@ -91,6 +91,8 @@ export async function withSentinel(...flags: string[]) {
   const [old, next] = setup.servers.map(connect) as [Redis, Redis];
   const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
   const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
+  // A failover is recognised only after the watch's first check of the old master.
+  await untilPinged(old, 11);
   const stopReplication = async () => {
     await old.acl('SETUSER', 'default', '-psync', '-sync');
     await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
