@@ -31,6 +31,9 @@ export async function untilPinged(redis: Redis, times: number): Promise<void> {
   await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
 }
 
+/** Waits for the watch's first check of a master, before which no failover is recognised. */
+export const untilChecked = (master: Redis) => untilPinged(master, 11);
+
 /** An exporter that has seen three healthy holds of `stock`. */
 export async function watch(url: string, redis: Client, ...flags: string[]) {
   const exporter = await startExporterProcess([
@@ -91,8 +94,7 @@ export async function withSentinel(...flags: string[]) {
   const [old, next] = setup.servers.map(connect) as [Redis, Redis];
   const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
   const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
-  // A failover is recognised only after the watch's first check of the old master.
-  await untilPinged(old, 11);
+  await untilChecked(old);
   const stopReplication = async () => {
     await old.acl('SETUSER', 'default', '-psync', '-sync');
     await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
