@@ -10,7 +10,7 @@ const NAME = 'stock:1';
 const KEY = `mutex:${NAME}`;
 const LEASE_MS = 30_000;
 
-/** What docs/reference/migration.md promises to those who move: in a rolling deployment both exclude each other. */
+/** Both libraries exclude each other in a rolling deploy, as docs/reference/migration.md promises. */
 describe('redis-semaphore and this client on the same key', () => {
   let redis: RedisServer;
 

@@ -33,7 +33,7 @@ async function makeVersion4(redis: RedisServer, retries: Retries): Promise<OldLi
   };
 }
 
-/** What docs/reference/migration.md promises to those who move: in a rolling deployment both exclude each other. */
+/** Both libraries exclude each other in a rolling deploy, as docs/reference/migration.md promises. */
 describe.each([
   ['redlock 5', makeVersion5],
   ['redlock 4', makeVersion4],
