@@ -20,6 +20,9 @@ export const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** Written when a build began, relative to ROOT: sources that are newer are not in it. */
 export const BUILD_STAMP = join('dist', '.built');
 
+/** An installation is repeated, because one broken download fails all of it. */
+export const INSTALL_ATTEMPTS = 3;
+
 /**
  * The package of each program in Debian, and in Homebrew if that has one.
  * @type {Readonly<Record<string, { apt: string, brew?: string }>>}
@@ -59,8 +62,13 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /**
  * Runs a command and shows what it prints. Ends this process when the command fails, or when a signal comes, which is
  * forwarded first so that the command does not keep running.
+ *
+ * @param {string} command
+ * @param {string[]} args
+ * @param {{ attempts?: number } & Record<string, unknown>} [options] all but `attempts` go to `spawn`
+ * @returns {Promise<void>}
  */
-export function run(command, args, options = {}) {
+export function run(command, args, { attempts = 1, ...options } = {}) {
   return new Promise((resolve) => {
     let stoppedBy;
     const passOn = (signal) => {
@@ -75,8 +83,9 @@ export function run(command, args, options = {}) {
     child.once('exit', (code) => {
       for (const signal of SIGNALS) process.off(signal, passOn);
       if (stoppedBy) process.exit(1);
-      if (code !== 0) fail(`${command} ${args.join(' ')} failed.`);
-      resolve(undefined);
+      if (code === 0) resolve();
+      else if (attempts > 1) resolve(run(command, args, { ...options, attempts: attempts - 1 }));
+      else fail(`${command} ${args.join(' ')} failed.`);
     });
   });
 }
@@ -104,7 +113,7 @@ export async function ensureDependencies(folder = '.') {
   // On standard error, since the output of the command that needs them may be read by a program.
   const stdio = ['inherit', 2, 2];
   if (installedMs < newestMs(join(cwd, 'package-lock.json')))
-    await run('npm', ['ci', '--include=dev', '--ignore-scripts'], { cwd, stdio });
+    await run('npm', ['ci', '--include=dev', '--ignore-scripts'], { cwd, stdio, attempts: INSTALL_ATTEMPTS });
 }
 
 /** Builds when a source is newer than the last build. `args` go to the compiler. */

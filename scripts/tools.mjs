@@ -6,7 +6,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { endWithThisProcess, findProgram } from './setup.mjs';
+import { endWithThisProcess, findProgram, INSTALL_ATTEMPTS } from './setup.mjs';
 
 /**
  * @typedef {object} Tool
@@ -129,9 +129,16 @@ export async function installTool(name) {
 async function install({ commands }, cwd) {
   const [[installer]] = commands;
   if (findProgram(installer) === undefined) throw new Error(`install ${installer}, which fetches it`);
-  rmSync(cwd, { recursive: true, force: true });
-  mkdirSync(cwd, { recursive: true });
-  for (const command of commands) await runInBackground(command, cwd);
+  for (let attempt = 1; ; attempt += 1) {
+    rmSync(cwd, { recursive: true, force: true });
+    mkdirSync(cwd, { recursive: true });
+    try {
+      for (const command of commands) await runInBackground(command, cwd);
+      return;
+    } catch (error) {
+      if (attempt === INSTALL_ATTEMPTS) throw error;
+    }
+  }
 }
 
 /**

@@ -29,7 +29,7 @@ const PACKAGES_FOR = {
 };
 
 /** In a process of its own, because it blocks while it compiles. */
-const INSTALL_SQLITE = "import('./scripts/lab-sqlite.mjs').then(({ ensureSqlite }) => ensureSqlite())";
+const COMPILE_SQLITE = "import('./scripts/lab-sqlite.mjs').then(({ ensureSqlite }) => ensureSqlite())";
 
 /**
  * Installs Debian's programs at once, or ends the process with one line. Everything else is installed in the background,
@@ -73,8 +73,9 @@ async function install(need) {
     const { path, version } = await installTool(need);
     return { env: { [TOOLS[need].variable]: path }, version: `${TOOLS[need].title} ${version}` };
   }
-  if (need === 'lab/sqlite') await runInBackground([process.execPath, '-e', INSTALL_SQLITE], ROOT);
-  else await ensureDependencies(need);
+  // At normal priority, because a download that gets no CPU can time out.
+  await ensureDependencies(need);
+  if (need === 'lab/sqlite') await runInBackground([process.execPath, '-e', COMPILE_SQLITE], ROOT);
   return {};
 }
 

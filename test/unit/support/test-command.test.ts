@@ -1,5 +1,5 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runNodeScript } from '../../support/node-script.js';
@@ -80,6 +80,41 @@ describe('a stage that cannot run is a failure', () => {
     expect(await npmTest(['--stage', 'short'], variables)).toEqual(
       failure('short: CI tests with Redis 7.0, but .*my-redis is version 7.2.4'),
     );
+  });
+});
+
+describe('an installation', () => {
+  /** A line of shell that fails in the first two calls. */
+  const failTwice = () =>
+    `for n in 1 2; do [ -e "${dir.path}/$n" ] || { : > "${dir.path}/$n"; exit 1; }; done`;
+  const installPackages = () => {
+    writeFileSync(join(dir.path, 'package-lock.json'), '{}');
+    const folder = relative(join(TEST_COMMAND, '../..'), dir.path);
+    return runNodeScript(`await ensureDependencies(${JSON.stringify(folder)})`, {
+      'scripts/setup.mjs': 'ensureDependencies',
+    });
+  };
+  beforeEach(() => {
+    vi.stubEnv('PATH', `${dir.path}${delimiter}${process.env.PATH}`);
+    vi.stubEnv('XDG_CACHE_HOME', dir.path);
+  });
+
+  it('of packages survives two broken downloads', () => {
+    program('npm', `${failTwice()}; mkdir node_modules`);
+    installPackages();
+    expect(existsSync(join(dir.path, 'node_modules'))).toBe(true);
+  });
+
+  it('of packages that keeps failing shows the reason', () => {
+    program('npm', 'echo "npm error code E404" >&2; exit 1');
+    expect(installPackages).toThrow(/E404\nnpm ci .* failed/);
+  });
+
+  it('of a tool survives two broken downloads', () => {
+    program('package/bin/valkey-server', 'echo Valkey server v=9.1.0');
+    program('micromamba', `${failTwice()}; cp -R "${dir.path}/package/bin" .`);
+    const script = "console.log((await installTool('valkey')).version)";
+    expect(runNodeScript(script, { 'scripts/tools.mjs': 'installTool' })).toContain('9.1.0');
   });
 });
 
