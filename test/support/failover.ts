@@ -11,7 +11,8 @@ import { waitFor } from './wait-for.js';
 
 export const KEY = 'lock:stock:9';
 export const LEASE_MS = 600_000;
-const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+export const UNLOCK =
+  "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 export const TAKE_AS_REDISSON = `
   if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
     return redis.call('pttl', KEYS[1])
@@ -30,9 +31,6 @@ export async function untilPinged(redis: Redis, times: number): Promise<void> {
   const enough = (await pings()) + times;
   await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
 }
-
-/** Waits for the watch's first check of a master, before which no failover is recognised. */
-export const untilChecked = (master: Redis) => untilPinged(master, 11);
 
 /** An exporter that has seen three healthy holds of `stock`. */
 export async function watch(url: string, redis: Client, ...flags: string[]) {
@@ -94,7 +92,6 @@ export async function withSentinel(...flags: string[]) {
   const [old, next] = setup.servers.map(connect) as [Redis, Redis];
   const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
   const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
-  await untilChecked(old);
   const stopReplication = async () => {
     await old.acl('SETUSER', 'default', '-psync', '-sync');
     await old.call('CLIENT', 'KILL', 'TYPE', 'replica');

@@ -159,18 +159,20 @@ export class NodeWatch {
 
   async #tick(): Promise<void> {
     const { clock, onInternalError, onChange } = this.#options;
-    const nowMs = clock.monoMs();
     const isOtherConnection = this.#connection !== this.#node.redis.connections();
     // The new connection may lead to another server.
     if (isOtherConnection) this.#stop('starting');
+    if (this.#following === undefined && this.#handOver === undefined) {
+      const isWaitOver = this.#whyNot !== 'refused' && clock.monoMs() >= this.#retryMs;
+      if (isWaitOver || (isOtherConnection && this.#whyNot !== 'too_many_changes')) await this.#start();
+    }
+    // A new stream is checked at once, because a failover or a flush is recognised only against an earlier check.
     if (this.#following) {
       const { stream, follower } = this.#following;
+      const nowMs = clock.monoMs();
       follower.applyRelief();
       void stream.tick(follower, nowMs).catch(onInternalError);
       if (follower.isOverLimit(nowMs)) this.#stop('too_many_changes');
-    } else if (this.#handOver === undefined) {
-      const isWaitOver = this.#whyNot !== 'refused' && nowMs >= this.#retryMs;
-      if (isWaitOver || (isOtherConnection && this.#whyNot !== 'too_many_changes')) await this.#start();
     }
     if (!this.#isClosed) onChange();
   }
