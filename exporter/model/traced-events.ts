@@ -77,6 +77,8 @@ export type UnreleasedEvent =
       readonly holder: 'not_seen' | 'unfollowed';
       /** The hold ended in a failover, and the trace did not reach the new master in time. */
       readonly isUntraced?: boolean;
+      /** For a part of the wait no stream was allowed. */
+      readonly wasTraceOff?: boolean;
     });
 
 /** The way in which a resource is locked hides its calls, its losses or its whole holds from the trace. */

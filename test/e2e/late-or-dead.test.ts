@@ -2,13 +2,14 @@ import type { Cluster, Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { aclLine } from '../../exporter/redis/rights.js';
 import { startExporterProcess } from '../support/exporter-process.js';
+import { UNLOCK } from '../support/failover.js';
 import { seededUuid } from '../support/ids.js';
 import { startCluster } from '../support/redis-cluster.js';
 import { startSentinel } from '../support/redis-sentinel.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 
-type Client = Pick<Redis | Cluster, 'set' | 'del' | 'get' | 'disconnect'>;
+type Client = Pick<Redis | Cluster, 'set' | 'eval' | 'get' | 'disconnect'>;
 
 const LOGIN = 'exporter:PASSWORD@';
 /** Long enough that a busy machine seldom hides the expiry. */
@@ -27,8 +28,8 @@ async function allow(servers: readonly RedisServer[]): Promise<void> {
 }
 
 /** An exporter that has seen healthy holds of `stock` by an application that stays connected. */
-async function watch(url: string, application: Client) {
-  const flags = ['--watch-connections', '--reveal-keys', '--first-increment-hold', '0s'];
+async function watch(url: string, application: Client, ...more: string[]) {
+  const flags = ['--watch-connections', '--reveal-keys', '--first-increment-hold', '0s', ...more];
   const exporter = await startExporterProcess(['--redis-url', url.replace('://', `://${LOGIN}`), ...flags]);
   onTestFinished(async () => void (await exporter.process.stop()));
   const total = async (name: string) => (await exporter.value(`redis_lock_${name}_total`)) ?? 0;
@@ -36,8 +37,9 @@ async function watch(url: string, application: Client) {
     what: 'the connections',
   });
   const work = async () => {
-    await application.set('lock:stock:0', seededUuid(), 'PX', 60_000, 'NX');
-    await application.del('lock:stock:0');
+    const token = seededUuid();
+    await application.set('lock:stock:0', token, 'PX', 60_000, 'NX');
+    await application.eval(UNLOCK, 1, 'lock:stock:0', token);
     return total('observed_released');
   };
   await waitFor(async () => (await work()) >= 4 * TRIES, { what: 'releases' });
@@ -61,7 +63,7 @@ async function watch(url: string, application: Client) {
   };
   const late = () => expire(() => application, undefined, /open|closed|unseen/);
   const killed = (holder: () => Client) => expire(holder, async (client) => client.disconnect());
-  return { exporter, total, expire, late, killed };
+  return { exporter, total, work, expire, late, killed };
 }
 
 async function onServer() {
@@ -81,6 +83,23 @@ it('a late holder is an overrun, and a killed one is not', async () => {
   expect(await total('overruns')).toBe(1);
   const page = await fetch(`${exporter.localUrl}/finding/${finding.id}`);
   expect(await page.text()).toContain('by inference the holder was alive');
+});
+
+it('open connections count only once the trace that awaits the token is turned off', async () => {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const admin = server.client();
+  await admin.acl('SETUSER', 'exporter', 'on', '>PASSWORD', '~*', '&*', '+@all');
+  const { late, total, work, exporter } = await watch(server.url, admin, '--trace', 'always');
+  await waitFor(() => exporter.value('redis_lock_tracing', { mode: 'always' }), { what: 'the trace' });
+  await work();
+  expect(await late()).toMatchObject({ connections: 'open', trace: { holder: 'awaited' } });
+  expect(await total('overruns')).toBe(0);
+
+  await admin.acl('SETUSER', 'exporter', '-monitor');
+  for (const [, id = ''] of String(await admin.client('LIST')).matchAll(/^id=(\d+) .* flags=\w*O/gm))
+    await admin.client('KILL', 'ID', id);
+  expect(await waitFor(() => total('overruns'), { what: 'the overrun' })).toBe(1);
 });
 
 it('a pool that closes the connection of a hold leaves its holder unknown', async () => {

@@ -37,7 +37,7 @@ export class LiveHolders {
   readonly #unreleased: UnreleasedHolds;
   /** The id of each waiting hold's process. */
   readonly #waiting: BoundedMap<UnreleasedHold, { readonly run: string } & Pick<Sign, 'isWeak'>>;
-  /** Signs that count if their holder comes back, or turns out to send no token, before the trace's wait is over. */
+  /** Signs that count if, within the trace's wait, their holder comes back or turns out to send no token, or the trace is off. */
   readonly #weakSigns: BoundedMap<UnreleasedHold, Sign>;
   readonly #waitingByRun = new Map<string, Set<UnreleasedHold>>();
 

@@ -150,7 +150,8 @@ export class TracedEnds {
     const { unreleased } = this.#context;
     const { end, holder, serverUs: untilUs } = event;
     const details = hold.details.trace?.holder === 'came_back' ? {} : { trace: { holder, untilUs } };
-    unreleased.add(hold, { ...(event.endedBy === 'expired' && { end }), details, isWaitOver: true });
+    const facts = { wasTraceOff: event.wasTraceOff === true };
+    unreleased.add(hold, { ...(event.endedBy === 'expired' && { end }), facts, details, isWaitOver: true });
     if (event.isUntraced)
       unreleased.add(hold, { end: { ...end, source: 'watch' }, facts: { isUntraced: true } });
   }

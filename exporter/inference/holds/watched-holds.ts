@@ -71,7 +71,8 @@ export class WatchedHolds {
     const hold = events.unreleased.addExpiry(expiry, trace.isFollowed ? 'awaited' : unfollowed);
     const { resource, library } = expiry;
     const isAwaited = trace.isFollowed && canTrace();
-    const awaitsToken = () => isAwaited && reach.knowsTokens({ resource, library });
+    const awaitsToken = () =>
+      isAwaited && !hold.facts.wasTraceOff && reach.knowsTokens({ resource, library });
     this.liveHolders.check(hold, expiry, { connections, awaitsToken });
   }
 

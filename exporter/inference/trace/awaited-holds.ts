@@ -12,6 +12,8 @@ const LAG_MS = 5000;
 const FAILOVER_MS = 45_000;
 /** A holder that has shown up without a release keeps the window open for this long, because a release often follows. */
 const RELEASE_WAIT_MS = 5000;
+/** A stream is missing for these reasons, although one is allowed. */
+const RECONNECTING: readonly UnfollowedReason[] = ['connection', 'starting', 'internal_error'];
 
 /** {@link AwaitedHolds} explains the states. Times are monotonic. */
 interface Awaited {
@@ -31,6 +33,8 @@ interface Awaited {
   gap: UnfollowedReason | undefined;
   /** Its only gaps were changes of the connection or the master, and no longer than such a change takes. */
   isGapBrief?: boolean;
+  /** For a part of the wait no stream was allowed, as on a Redis that is too busy. */
+  wasTraceOff?: boolean;
   /** It is not known to have expired under a holder, so its gap is not counted. */
   isOptional?: boolean;
   /** Redis has evicted it, or may have. A later stream takes that for an expiry. */
@@ -257,8 +261,10 @@ export class AwaitedHolds {
   tick(whyNoStream: UnfollowedReason | undefined): void {
     const { clock, windowMs } = this.#options;
     const nowMs = clock.monoMs();
+    const isTraceOff = whyNoStream !== undefined && !RECONNECTING.includes(whyNoStream);
     for (const awaited of this.#all) {
       const isUnread = awaited.progress === 'unread';
+      awaited.wasTraceOff ||= isTraceOff;
       const isCutOff = awaited.gap === 'connection' && whyNoStream !== 'refused';
       const mayBeFailover = awaited.isGapBrief && isCutOff && !awaited.awaitsNewMaster;
       const isLongUnread =
@@ -367,7 +373,7 @@ export class AwaitedHolds {
   #pass(awaited: Awaited, shown: TraceEvent): void {
     const event = awaited.isEvicted ? asEviction(shown) : shown;
     const { clock, emit, onUnfollowed } = this.#options;
-    const { sent, gap, hold, isStranded } = awaited;
+    const { sent, gap, hold, isStranded, wasTraceOff } = awaited;
     if (event.kind === 'silent') awaited.openUntilMs = Number.NEGATIVE_INFINITY;
     if (isStranded && !('proof' in event && event.proof === 'token')) return;
     if (event.kind === 'silent' || event.kind === 'unfollowed') {
@@ -377,7 +383,7 @@ export class AwaitedHolds {
       const isExcused =
         awaited.isOptional || (awaited.isGapBrief && (gap !== 'moved' || awaited.progress !== 'unread'));
       if (gap && !sent.has('lost') && !isExcused) onUnfollowed(gap, hold.resource);
-      emit(gap ? { ...event, kind: 'unfollowed' } : event);
+      emit(gap ? { ...event, kind: 'unfollowed', ...(wasTraceOff && { wasTraceOff }) } : event);
       return;
     }
     if (event.kind === 'lapsed' || event.kind === 'lost') {

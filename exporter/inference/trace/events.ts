@@ -162,6 +162,8 @@ export type TraceEvent = { readonly atUs: number } & (
       readonly hiddenBy?: BlindSpot;
       /** It ended in a failover, and no stream came to be on the new master. */
       readonly isUntraced?: boolean;
+      /** For a part of the wait no stream was allowed. */
+      readonly wasTraceOff?: boolean;
     }
   // `command`: the name of the command that caused it.
   | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })

@@ -85,7 +85,9 @@ export function emitTraced(
       const { hold, lapse } = event;
       const holder = event.kind === 'silent' ? 'not_seen' : 'unfollowed';
       const untraced = event.kind === 'unfollowed' && event.isUntraced && { isUntraced: true };
-      if (lapse) emit({ kind: 'wait_ended', holder, ...untraced, ...afterEnd(hold, lapse, atUs, origin) });
+      const off = event.kind === 'unfollowed' && event.wasTraceOff && { wasTraceOff: true };
+      if (lapse)
+        emit({ kind: 'wait_ended', holder, ...untraced, ...off, ...afterEnd(hold, lapse, atUs, origin) });
       else emit({ kind: 'unwatched', hasEnded: false, ...observationOf(hold, atUs, origin) });
       break;
     }

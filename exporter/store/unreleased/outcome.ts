@@ -40,6 +40,8 @@ export interface HoldFacts {
   readonly hasLateToken?: boolean;
   /** It is a mutex, and nobody but its holder can have sent that command. */
   readonly isOnlySender?: boolean;
+  /** The trace was off for a part of its wait, so it may have missed a late command. */
+  readonly wasTraceOff?: boolean;
   /** Redis's clock at a time after the expiry at which its holder's process was alive. */
   readonly aliveUs?: number;
   /** The application has posted its loss. */

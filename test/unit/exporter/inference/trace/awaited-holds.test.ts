@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { AwaitedHolds } from '../../../../../exporter/inference/trace/awaited-holds.js';
 import { FakeClock } from '../../../../support/clocks.js';
 
@@ -12,17 +12,22 @@ const holdOf = (owner: string, more = {}) => ({
 });
 const GRANT = { grantedUs: EXPIRY_US + 1000, client: '10.0.0.8:5200' };
 
+function awaitHolder() {
+  const [emit, clock] = [vi.fn(), new FakeClock()];
+  const times = { clock, windowMs: 150_000, waitForTokenMs: 150_000 };
+  const awaited = new AwaitedHolds({ ...times, emit, onUnfollowed: vi.fn(), onEvicted: vi.fn() });
+  const hold = holdOf('late');
+  awaited.expect(hold, 'lock');
+  awaited.expired({ key, owner: hold.owner, serverUs: EXPIRY_US } as never);
+  return { awaited, hold, emit, clock };
+}
+
 it.each([
   ['has the time and address of the stream', holdOf('next', GRANT), GRANT],
   ['comes before a later holder in the stream', holdOf('later', GRANT), { grantedUs: undefined }],
   ['needs no grant in the stream', undefined, { grantedUs: undefined }],
 ])('the next holder that a reading has found %s', (_, next, expected) => {
-  const emit = vi.fn();
-  const times = { clock: new FakeClock(), windowMs: 150_000, waitForTokenMs: 150_000 };
-  const awaited = new AwaitedHolds({ ...times, emit, onUnfollowed: vi.fn(), onEvicted: vi.fn() });
-  const hold = holdOf('late');
-  awaited.expect(hold, 'lock');
-  awaited.expired({ key, owner: hold.owner, serverUs: EXPIRY_US } as never);
+  const { awaited, hold, emit } = awaitHolder();
   awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [holdOf('next')] });
   const lapse = { by: 'expired', atUs: EXPIRY_US } as const;
   awaited.take(
@@ -30,4 +35,33 @@ it.each([
     { sinceUs: 0, endsBy: undefined },
   );
   expect(emit.mock.lastCall).toMatchObject([{ kind: 'lost', next: { owner: 'next', ...expected } }]);
+});
+
+describe.each([
+  ['no stream follows', false],
+  ['another stream follows', true],
+])('a wait whose stream ends, where %s,', (_, reopens) => {
+  it.each([
+    ['over_budget', 'over_budget', true],
+    ['time_share', 'time_share', true],
+    ['low_memory', 'low_memory', true],
+    ['overloaded', 'overloaded', true],
+    ['connection', 'refused', true],
+    ['connection', 'connection', undefined],
+    ['connection', 'starting', undefined],
+    ['over_budget', undefined, undefined],
+    ['short_wait', undefined, undefined],
+  ] as const)('by %s and then %s, has wasTraceOff %s', async (endsBy, whyNoStream, wasTraceOff) => {
+    const { awaited, emit, clock } = awaitHolder();
+    const read = () => awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [] });
+    read();
+    awaited.interrupt(endsBy);
+    awaited.tick(whyNoStream);
+    if (reopens) read();
+    await clock.advance(160_000);
+    awaited.tick(undefined);
+    expect(emit.mock.calls.map(([last]) => [last.kind, last.wasTraceOff])).toEqual([
+      ['unfollowed', wasTraceOff],
+    ]);
+  });
 });
