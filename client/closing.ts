@@ -65,7 +65,7 @@ async function endClient(context: ClientContext, timeoutMs: number): Promise<voi
 
 function warnOfRunningWork({ warnings }: ClientContext, count: number): void {
   const message =
-    `The lock client was closed while the work of ${count} locks was running. It keeps these locks, because releasing ` +
+    `The lock client was closed while work was running under ${count} of its locks. It keeps these locks, because releasing ` +
     'them would let two holders work at once. Raise workMs so that close() waits longer';
   warnings.give('closed_at_work', { code: 'closed_at_work', message });
 }
