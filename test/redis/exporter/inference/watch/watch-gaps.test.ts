@@ -97,17 +97,21 @@ describe.each(['tracking with REDIRECT', 'tracking over RESP3', 'notifications']
     expect(seen.counts.released).toBe(1);
   });
 
-  it('a lock that was released while the listener was cut has not expired, and a sweep follows', async () => {
-    const { seen, view } = await watch(way);
+  it.each([
+    ['counts within its lease', { agedMs: 0, released: 1 }],
+    ['is no expiry if its lease has passed since', { agedMs: LONG_MS, released: 0 }],
+  ])('a release while the listener was cut %s, and a sweep follows', async (_, { agedMs, released }) => {
+    const { seen, view, isChecked } = await watch(way);
     await grant(seen, 'one');
+    await isChecked();
+    // The lock is aged before the cut, because the next stream reads it at once.
+    Object.assign(view.get('lock:a') ?? {}, {
+      lastSeen: { monoMs: performance.now(), serverUs: (Date.now() - agedMs) * 1000 },
+    });
     await redis.multi().call('CLIENT', 'KILL', 'TYPE', 'pubsub').del('lock:a').exec();
     await waitFor(() => seen.sweeps === 1, { what: 'the sweep' });
-    // As if its lease had passed meanwhile.
-    Object.assign(view.get('lock:a') ?? {}, {
-      lastSeen: { monoMs: 0, serverUs: (Date.now() - LONG_MS) * 1000 },
-    });
     await grant(seen, 'two');
-    expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
+    expect(await countsOf(seen)).toMatchObject({ released, expired: 0 });
   });
 
   it('a watch that stops leaves no lock behind whose end nobody would see', async () => {
