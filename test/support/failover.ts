@@ -32,6 +32,9 @@ export async function untilPinged(redis: Redis, times: number): Promise<void> {
   await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
 }
 
+/** Waits for a regular check of a master, because a failover in the watch's first second can be missed. */
+export const untilChecked = (master: Redis) => untilPinged(master, 11);
+
 /** An exporter that has seen three healthy holds of `stock`. */
 export async function watch(url: string, redis: Client, ...flags: string[]) {
   const exporter = await startExporterProcess([
@@ -92,6 +95,7 @@ export async function withSentinel(...flags: string[]) {
   const [old, next] = setup.servers.map(connect) as [Redis, Redis];
   const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
   const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
+  await untilChecked(old);
   const stopReplication = async () => {
     await old.acl('SETUSER', 'default', '-psync', '-sync');
     await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
