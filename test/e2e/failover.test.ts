@@ -12,7 +12,6 @@ import {
   PAGES,
   redisson,
   TAKE_AS_REDISSON,
-  untilChecked,
   untilPinged,
   watch,
   withSentinel,
@@ -278,7 +277,6 @@ it('a planned failover of a cluster under load loses nothing', async () => {
     `redis+cluster://${master.host}:${master.port}`,
     application,
   );
-  await untilChecked(connect(master));
   const releases = [];
   for (let n = 0; n < 10; n += 1) releases.push(await take(application, `lock:stock:${n}`));
   const admin = connect(replica);
@@ -315,7 +313,6 @@ async function behindAddress(nextArgs: (old: RedisServer) => string[], ...flags:
     admin,
     ...flags,
   );
-  await untilChecked(admin);
   const move = () => {
     master = next;
   };

@@ -1,3 +1,4 @@
+import { connect as connectTcp } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { onTestFinished } from 'vitest';
@@ -25,15 +26,30 @@ export type Client = Pick<Redis, 'set' | 'eval' | 'del'>;
 
 export const connect = (server: RedisServer) => server.client().on('error', () => {});
 
-/** The watch pings ten times between two checks of the server. */
+/** Counts the pings of all clients: the watch's, and those of any Sentinels. */
 export async function untilPinged(redis: Redis, times: number): Promise<void> {
   const pings = async () => new Info(await redis.info('commandstats')).calls('ping');
   const enough = (await pings()) + times;
   await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
 }
 
-/** Waits for a regular check of a master, because a failover in the watch's first second can be missed. */
-export const untilChecked = (master: Redis) => untilPinged(master, 11);
+/**
+ * Waits until the watch knows that it has heard all changes up to now, which takes an answered ping. Only `MONITOR`
+ * tells its pings from those of the Sentinels.
+ */
+async function untilHeard(redis: Redis): Promise<void> {
+  const address = / addr=(\S+).* name=redis-lock-exporter-watch/.exec(
+    String(await redis.client('LIST')),
+  )?.[1];
+  let commands = '';
+  const monitor = connectTcp(Number(redis.options.port), redis.options.host).on('data', (chunk) => {
+    commands += String(chunk).toLowerCase();
+  });
+  monitor.write('MONITOR\r\n');
+  await waitFor(() => commands.split(`${address}] "ping"`).length > 2, {
+    what: 'two pings of the watch',
+  }).finally(() => monitor.destroy());
+}
 
 /** An exporter that has seen three healthy holds of `stock`. */
 export async function watch(url: string, redis: Client, ...flags: string[]) {
@@ -83,7 +99,7 @@ export async function watch(url: string, redis: Client, ...flags: string[]) {
   /** Waits until the exporter has seen the open holds outlast the healthy ones. */
   const outlastHealthy = async (server: Redis) => {
     await sleep(healthyMs);
-    await untilPinged(server, 3);
+    await untilHeard(server);
   };
   return { exporter, get, total, counted, granted, take, findings, found, outlastHealthy };
 }
@@ -95,7 +111,6 @@ export async function withSentinel(...flags: string[]) {
   const [old, next] = setup.servers.map(connect) as [Redis, Redis];
   const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
   const watched = await watch(`redis+sentinel://${hosts}/${setup.masterName}`, old, ...flags);
-  await untilChecked(old);
   const stopReplication = async () => {
     await old.acl('SETUSER', 'default', '-psync', '-sync');
     await old.call('CLIENT', 'KILL', 'TYPE', 'replica');
