@@ -80,7 +80,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: durations.massLostKeep,
       scope: 'store',
-      expr: `count by (${STORE}) (\n  ${increases(SINGLE_LOSSES, massWindow)} > 0\n) >= ${limits.massLostResources}`,
+      expr: `count by (${STORE}) (\n  ${increases(SINGLE_LOSSES, massWindow)} > 0\n  unless\n  ${indent(policy('page="false"', policyWindow))}\n) >= ${limits.massLostResources}`,
       summary: 'Many Redis locks were lost at once: a failover, a flush or an eviction',
       says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(massWindow)}. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.`,
       seenBy: SINGLE_LOSSES,

@@ -17,6 +17,10 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
         values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockMassLost
@@ -53,27 +57,6 @@ tests:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 111m
         exp_samples: []
-  - name: "fires: a resource with an ordinary policy"
-    interval: 1m
-    input_series:
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", detected_by="renew"}
-        values: 0x69 1x80
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", detected_by="renew"}
-        values: 0x69 1x80
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", detected_by="renew"}
-        values: 0x69 1x80
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", detected_by="renew"}
-        values: 0x69 1x80
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
-        values: 0x69 1x80
-      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
-        values: 1x150
-    promql_expr_test:
-      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
-        eval_time: 70m
-        exp_samples:
-          - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
-            value: 1
   - name: "silent: a restart long after"
     interval: 1m
     input_series:
@@ -87,6 +70,10 @@ tests:
         values: 0x69 1x44 0x35
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
         values: 0x69 1x44 0x35
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 116m
@@ -110,6 +97,10 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
         values: 0x69 1x80
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 70m
@@ -129,6 +120,10 @@ tests:
         values: "0x150"
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
         values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 60m
@@ -168,6 +163,49 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", detected_by="renew"}
         values: 0x69 1x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: five resources, of which one must not page"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", detected_by="renew"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", detected_by="renew"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", detected_by="renew"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", detected_by="renew"}
+        values: 0x69 1x80
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
+        values: 0x69 1x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 60m

@@ -259,6 +259,8 @@ groups:
           (
             count by (cluster, namespace, job, store) (
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+              unless
+              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
             ) >= 5
           )
           * on (cluster, namespace, job, store) group_left (team)
@@ -270,6 +272,8 @@ groups:
           (
             count by (cluster, namespace, job, store) (
               sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+              unless
+              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
             ) >= 5
           )
         keep_firing_for: 35m

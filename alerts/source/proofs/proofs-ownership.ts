@@ -208,7 +208,7 @@ function massLost(): Proof {
   return {
     alert: 'MassLost',
     why: 'Five resources of one store within five minutes; four are still five pages or fewer.',
-    lines: resources(5).map((name) => lost(name)),
+    lines: [...resources(5).map((name) => lost(name)), policyLine({}, 'r1'), policyLine(NO_PAGE, 'order')],
     notYet: ONSET - 1,
     firesAt: ONSET,
     stillAt: ONSET + 37,
@@ -219,6 +219,10 @@ function massLost(): Proof {
     seenBy: 'exporter 10.0.0.1:9722',
     silent: {
       'four resources': resources(4).map((name) => lost(name)),
+      'five resources, of which one must not page': [
+        ...resources(5).map((name) => lost(name)),
+        policyLine(NO_PAGE, 'r5'),
+      ],
       'five losses of one resource': [lost('r1', once(5))],
       'five resources, one after the other': resources(5).map((name, n) =>
         lost(name, once(1, ONSET + 6 * n)),

@@ -413,12 +413,16 @@ groups:
               (
                 count by (cluster, namespace, job, store) (
                   sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) >= 5
               )
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
                   sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) >= 5
               )[35m:30s])
             )
@@ -434,12 +438,16 @@ groups:
               (
                 count by (cluster, namespace, job, store) (
                   sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) >= 5
               )
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
                   sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) >= 5
               )[35m:30s])
             )
