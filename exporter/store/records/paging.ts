@@ -86,8 +86,8 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   if (muted) return no('settings', muted);
   if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
   if (sources.includes('client')) return yes('its lock client reports losses');
-  if (facts.policy.kind === 'cron') return no('settings', 'set kind: mutex if its holders should release it');
   const token = facts.lateHolders?.byCommand;
+  if (facts.policy.kind === 'cron') return judgeCron(token);
   if (token?.pages === 'yes') return token;
   const liveness = judgeOverruns(record, facts);
   if (liveness.pages === 'yes') return liveness;
@@ -103,6 +103,13 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   return pagesOnExpiries(record, facts)
     ? { ...liveness, text: `only three expiries in 15 minutes do; ${liveness.text}` }
     : liveness;
+}
+
+/** No trace starts for an expiry that is meant, but one that runs anyway proves a loss. */
+function judgeCron(token: Evidence | undefined): Evidence {
+  const advice = 'set kind: mutex if its holders should release it';
+  if (token === undefined || token.pages === 'no') return no('settings', advice);
+  return { ...no('settings', `only if a running trace sees a late token; ${advice}`), pages: 'at_times' };
 }
 
 function judgeOverruns(record: ResourceRecord, facts: PagingFacts): Evidence {

@@ -73,7 +73,13 @@ it.each<[string, Case, string, RegExp]>([
   ['locks that no pattern selects', unselected(true), 'no not_selected', /--key-pattern/],
   ['such locks of no known library', unselected(false), 'no settings', /--key-pattern/],
   ['page: false', { ...traced(), policy: { ...POLICY, page: false } }, 'no settings', /page: false/],
-  ['a cron job', { ...traced(), policy: { ...POLICY, kind: 'cron' } }, 'no settings', /kind: mutex/],
+  ['a cron job', { policy: { ...POLICY, kind: 'cron' } }, 'no settings', /kind: mutex/],
+  [
+    'a traced cron job',
+    { ...traced(), policy: { ...POLICY, kind: 'cron' } },
+    'at_times settings',
+    /late token.*kind: mutex/,
+  ],
   ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no needs_trace', /^only three/],
   ['a lock client', { record: { sources: ['client'] }, isListed: false }, 'yes ok', /reports/],
   [
