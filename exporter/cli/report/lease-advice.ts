@@ -218,7 +218,7 @@ function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNu
     return { words: 'no suggestion: locks of this kind expire by design, and a longer lease may skip a run' };
   if (expired < MANY_EXPIRIES * (holds ?? 0)) return undefined;
   return action(
-    'many locks expired: unless that is by design, release them, or lengthen the lease and review again',
+    'locks expired: unless that is by design, release them, or lengthen the lease and review again',
   );
 }
 

@@ -65,5 +65,5 @@ it('of 200 resources shows the most used, and those that need attention', () => 
   expect(lines.length).toBeLessThanOrEqual(40);
   expect(lines).toContainEqual(expect.stringMatching(/^r150 /));
   expect(lines).toContain('Not shown: 184 less used resources. --csv lists all.');
-  expect(lines[lines.indexOf('Lease advice') + 1]).toMatch(/^ {2}r150: many locks expired/);
+  expect(lines[lines.indexOf('Lease advice') + 1]).toMatch(/^ {2}r150: locks expired/);
 });
