@@ -29,7 +29,7 @@ export class ClientNames {
   readonly #cache = new Map<string, KeyNames>();
 
   constructor(settings: Settings, found?: FoundSelection) {
-    // A sidecar searches nothing, but must agree with the exporter beside Redis, which does.
+    // A sidecar searches nothing, but takes the names of an exporter beside Redis that does.
     const discover = discovers(settings) || settings.sampleMode === 'held';
     this.#settings = settings;
     this.#selection = new LiveSelection({ ...selectionOf(settings), discover }, found);
