@@ -122,8 +122,8 @@ describe('resources: in the settings file', () => {
     const page = readFileSync(fileURLToPath(new URL('../../../../docs/alerts.md', import.meta.url)), 'utf8');
     const example = codeBlocks(page, 'yaml').find((text) => text.startsWith('resources:')) ?? '';
     expect(policiesOf(example)).toMatchObject({
-      'nightly-report': { kind: 'cron', intervalMs: 90_000_000 },
-      'bull-mail': { events: 'none' },
+      'nightly-report': { kind: 'cron', intervalMs: 86_400_000 },
+      mail: { events: 'none' },
     });
   });
 
