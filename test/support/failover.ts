@@ -1,11 +1,12 @@
-import { connect as connectTcp } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { onTestFinished } from 'vitest';
 import { lockId, ownerDigest } from '../../contract/lock-id.js';
+import type { HostPort } from '../../exporter/redis/connection-options.js';
 import { Info } from '../../exporter/redis/info.js';
 import { startExporterProcess } from './exporter-process.js';
 import { seededUuid } from './ids.js';
+import { LiveMonitor } from './live-monitor.js';
 import { startSentinel } from './redis-sentinel.js';
 import type { RedisServer } from './redis-server.js';
 import { waitFor } from './wait-for.js';
@@ -30,7 +31,7 @@ export const connect = (server: RedisServer) => server.client().on('error', () =
 export async function untilPinged(redis: Redis, times: number): Promise<void> {
   const pings = async () => new Info(await redis.info('commandstats')).calls('ping');
   const enough = (await pings()) + times;
-  await waitFor(async () => (await pings()) > enough, { what: 'the pings of the watch' });
+  await waitFor(async () => (await pings()) > enough, { what: 'the pings' });
 }
 
 /**
@@ -41,14 +42,9 @@ async function untilHeard(redis: Redis): Promise<void> {
   const address = / addr=(\S+).* name=redis-lock-exporter-watch/.exec(
     String(await redis.client('LIST')),
   )?.[1];
-  let commands = '';
-  const monitor = connectTcp(Number(redis.options.port), redis.options.host).on('data', (chunk) => {
-    commands += String(chunk).toLowerCase();
-  });
-  monitor.write('MONITOR\r\n');
-  await waitFor(() => commands.split(`${address}] "ping"`).length > 2, {
-    what: 'two pings of the watch',
-  }).finally(() => monitor.destroy());
+  const monitor = await LiveMonitor.open(redis.options as HostPort);
+  await waitFor(() => monitor.count(`${address}] "ping"`) >= 2, { what: 'two pings of the watch' });
+  await monitor.close(redis);
 }
 
 /** An exporter that has seen three healthy holds of `stock`. */
