@@ -1,5 +1,6 @@
 import { withoutSecrets } from '../../contract/hide-secrets.js';
 import { type ListenAddress, writeListenAddress } from '../../contract/listen-address.js';
+import { parseTokens } from '../../contract/token-file.js';
 import { orProblem, readOptionFile } from '../config/given.js';
 import type { Settings } from '../config/settings.js';
 import { readWebConfig } from '../config/web.js';
@@ -174,7 +175,7 @@ function readAccess(settings: Settings, readFile: ReadFile): ExporterAccess {
     read('--web-password-file', settings.webPasswordFile)?.replace(/[\r\n]+$/, '') ??
     settings.webPassword?.reveal();
   const access = {
-    token: read('--token-file', settings.tokenFile)?.split('\n')[0]?.trim(),
+    token: parseTokens(read('--token-file', settings.tokenFile) ?? '')[0],
     login: user === undefined ? undefined : `${user}:${password}`,
     ca: read('--ca-file', settings.caFile),
     cert: read('--client-cert-file', settings.clientCertFile),

@@ -1,5 +1,6 @@
 import { createSecureContext } from 'node:tls';
 import { writeListenAddress } from '../../contract/listen-address.js';
+import { parseTokens } from '../../contract/token-file.js';
 import type { ReadFile } from '../model/read-file.js';
 import { orProblem, readOptionFile, type Sources } from './given.js';
 import { isLocalOnly, isSamePort } from './listen-address.js';
@@ -39,6 +40,8 @@ export function checkSettings(
     if (type.form === 'file' && typeof path === 'string' && option !== 'webConfigFile')
       files[option] = orProblem(problems, sources[option].subject, () => readOptionFile(path, readFile));
   }
+  if (files.tokenFile !== undefined && parseTokens(files.tokenFile).length === 0)
+    addProblem('tokenFile', 'has only comments: add a line with a token that does not begin with #');
   checkCertificates(['redisCa', 'redisCert', 'redisKey'], files, sources, addProblem);
   checkCertificates(['caFile', 'clientCertFile', 'clientKeyFile'], files, sources, addProblem);
   return problems;

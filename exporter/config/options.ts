@@ -250,7 +250,7 @@ export const LISTENER_OPTIONS = {
     description:
       'File with bearer tokens, one a line: any of them opens the local listener. Read again while running, so ' +
       'that tokens can be changed one after the other. A missing or empty file changes nothing: to revoke a token, ' +
-      'write another.',
+      'write another, or comment it out. # starts a comment, at the beginning of a line or after a space.',
   }),
   webConfigFile: option('--web.config.file', path(), {
     count: 'optional',

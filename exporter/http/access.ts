@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Clock } from '../../contract/clock.js';
+import { parseTokens } from '../../contract/token-file.js';
 import type { Logins } from './logins.js';
 import { RequestRefused } from './refusals.js';
 
@@ -135,8 +136,8 @@ function digestOf(text: string): Buffer {
 const READ_EVERY_MS = 2000;
 
 /**
- * Gives the tokens of a file, one a line, read again now and then. A file that cannot be read, or holds none, leaves
- * the last tokens in force.
+ * Gives the tokens of a file, one a line, read again now and then. A file that cannot be read, or is empty, leaves
+ * the last tokens in force. A file with only comments revokes them, because somebody has commented them out.
  */
 export function createTokenSource(
   path: string,
@@ -150,9 +151,8 @@ export function createTokenSource(
     readAtMs = clock.monoMs();
     // A file that is being replaced must not lock clients out, which would drop events. To revoke, write other tokens.
     try {
-      const lines = readFile(path).split('\n');
-      const fresh = lines.map((line) => line.trim()).filter((line) => line !== '');
-      if (fresh.length > 0) tokens = fresh;
+      const text = readFile(path);
+      if (text.trim() !== '') tokens = parseTokens(text);
     } catch {
       // The last tokens stay in force.
     }

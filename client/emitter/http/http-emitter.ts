@@ -38,7 +38,10 @@ export interface HttpEmitterOptions {
   readonly app: string;
   /** Name of this process, 1 to 64 characters. Default: host name and process id. */
   readonly instance?: string;
-  /** The secret of the exporter's `--token-file`. A function is called before each attempt. Never shown anywhere. */
+  /**
+   * A token of the exporter's `--token-file`, or the text of that file, whose first token is sent. A function is called
+   * before each attempt. Never shown anywhere.
+   */
   readonly token?: Token;
   /** A web user of the exporter, instead of `token`. A web user may also read, so prefer a token. */
   readonly login?: EmitterLogin;

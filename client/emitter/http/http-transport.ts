@@ -3,6 +3,7 @@ import https from 'node:https';
 import type { SecureContext } from 'node:tls';
 import type { Clock } from '../../../contract/clock.js';
 import { explainTlsFailure } from '../../../contract/tls-hint.js';
+import { parseTokens } from '../../../contract/token-file.js';
 import { MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
 import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
@@ -126,8 +127,8 @@ export class HttpTransport implements PostPort {
         const password = typeof login.password === 'string' ? login.password : login.password();
         return Buffer.from(`${login.user}:${password.replace(/[\r\n]+$/, '')}`).toString('base64');
       }
-      // A file's trailing line break is not part of the token, and is not allowed in a header.
-      return (typeof token === 'string' ? token : token()).trim();
+      // Applications often pass the whole text of the exporter's token file.
+      return parseTokens(typeof token === 'string' ? token : token())[0] ?? '';
     } catch {
       throw new Error(
         login

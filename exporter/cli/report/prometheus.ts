@@ -1,4 +1,5 @@
 import querystring from 'node:querystring';
+import { parseTokens } from '../../../contract/token-file.js';
 import { orProblem } from '../../config/given.js';
 import { InvalidValue } from '../../config/values.js';
 import type { ReadFile } from '../../model/read-file.js';
@@ -216,10 +217,7 @@ function onlyLine(path: string, readFile: ReadFile): string {
   } catch (error) {
     throw new InvalidValue(`names a file that cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }
-  const [line, ...more] = text
-    .split(/[\r\n]/)
-    .map((one) => one.trim())
-    .filter((one) => one !== '' && !one.startsWith('#'));
+  const [line, ...more] = parseTokens(text);
   if (line === undefined) throw new InvalidValue('names an empty file');
   if (more.length > 0)
     throw new InvalidValue('names a file with several lines; it must have one value on one line');

@@ -349,6 +349,15 @@ describe('redis-lock-exporter timeline', () => {
     expect(out.match(/^\d\d:.* aaaaaaaa/gm)).toHaveLength(3);
   });
 
+  it('sends the first token of a file with comments', async () => {
+    const { asked } = await runWith(
+      [LOCK, '--token-file', 'token'],
+      good,
+      () => '# managed\rnew # shop\rold',
+    );
+    expect(asked).toMatchObject([{ token: 'new' }]);
+  });
+
   it('takes another exporter and a token', async () => {
     const argv = [LOCK, '--exporter', 'unix:/run/locks.sock', '--token-file', 'token'];
     const { asked, status, out } = await runWith(argv, good);

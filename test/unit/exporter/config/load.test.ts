@@ -196,6 +196,7 @@ describe('problems', () => {
     [['--redis-ca', 'ca.pem'], 'needs a --redis-url with rediss://'],
     [['--redis-cert', 'ca.pem'], 'needs a --redis-url with rediss://'],
     [['--token-file', 'none'], '--token-file names no file that exists (ENOENT): give the path of a file'],
+    [['--token-file', 'comments'], '--token-file has only comments'],
     [['--token-file', 'blank'], '"blank" is empty'],
     [['--config', 'none'], 'none cannot be read (ENOENT)'],
     [['foo'], '"foo" belongs to no flag'],
@@ -208,7 +209,7 @@ describe('problems', () => {
     const found = problems({
       argv,
       env: {},
-      files: { blank: '\n', 'ca.pem': '-----BEGIN CERTIFICATE-----' },
+      files: { blank: '\n', comments: '# Ansible managed\n', 'ca.pem': '-----BEGIN CERTIFICATE-----' },
     });
     expect(found).toEqual([expect.stringContaining(problem)]);
   });

@@ -429,6 +429,14 @@ describe('events that the exporter does not take', () => {
     expect(channel.stats()).toMatchObject({ emitted: 1, dropped: { refused: 1 }, queued: 0 });
   });
 
+  it('sends the first token of a whole token file', async () => {
+    const exporter = await startExporter();
+    const { channel } = open({ url: exporter.url, token: '\ufeff# Ansible managed\rnew # shop\rold\r' });
+    channel.emit(pending(1, true));
+    await exporter.until(() => exporter.accepted.length === 1);
+    expect(exporter.batches[0]?.headers.authorization).toBe('Bearer new');
+  });
+
   it('takes up a rotated token without losing an event, and shows no token', async () => {
     const exporter = await startExporter();
     let token = 'old-secret\n';
@@ -457,7 +465,7 @@ describe('events that the exporter does not take', () => {
         throw new Error('cannot read /run/hunter2');
       },
     ],
-    ['holds a line break', () => 'hunter2\nx'],
+    ['holds a control character', () => 'hunter2\0x'],
   ])('survives a token that %s, and does not show it', async (_, token) => {
     const exporter = await startExporter();
     const { channel, warnings } = open({ url: exporter.url, token });
