@@ -37,7 +37,8 @@ export function vote<Reply, Yes extends Reply>(
       if (yes.size >= needed) resolve({ isYes: true, replies: new Map(yes) });
       else if (no.length > masters.length - needed || (isTie && isComplete)) refuse();
       else if (isComplete) reject(errors.at(-1));
-      else if (isTie) tieBreak ??= clock.setTimer(refuse, tieBreakMs);
+      // The sockets are read once more, because this process may have been the slow one.
+      else if (isTie) tieBreak ??= clock.setTimer(() => setImmediate(refuse), tieBreakMs);
     };
     const askOne = async (master: LockConnection): Promise<void> => {
       // ioredis might queue the command, and send it long after the call has ended.

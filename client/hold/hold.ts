@@ -157,7 +157,9 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   onDue(nowMs: number): void {
-    this.checkDeadline(nowMs);
+    // After a stall, the answer to a renewal may wait in the socket, which Node reads after its timers.
+    if (this.#renewals?.isInFlight) setImmediate(() => this.checkDeadline(this.now()));
+    else this.checkDeadline(nowMs);
   }
 
   /** Reports the loss if the local deadline has passed. The timer, the caller or the watchdog may detect it first. */

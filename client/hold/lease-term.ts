@@ -24,7 +24,8 @@ export class LeaseTerm {
   renewals = 0;
   /** Largest share of a lease that was used before its extension was confirmed, or before the work settled. */
   peakUse = 0;
-  readonly #maxHoldEndMs: number;
+  /** End of the longest hold allowed. */
+  maxHoldEndMs: number;
   /** How far the wall clock was ahead of the monotonic one when the lease was last confirmed. */
   #offsetMs: number;
 
@@ -34,18 +35,18 @@ export class LeaseTerm {
     this.longestLeaseMs = leaseMs;
     this.confirmedMs = sentMs;
     this.leaseEndMs = sentMs + leaseMs;
-    this.#maxHoldEndMs = sentMs + maxHoldMs;
+    this.maxHoldEndMs = sentMs + maxHoldMs;
     this.#offsetMs = offsetMs;
   }
 
   /** End of the lease, or of the longest hold allowed, whichever is earlier. */
   get endMs(): number {
-    return Math.min(this.leaseEndMs, this.#maxHoldEndMs);
+    return Math.min(this.leaseEndMs, this.maxHoldEndMs);
   }
 
   /** Whether the longest hold allowed ends no later than the lease. */
   get endsByMaxHold(): boolean {
-    return this.#maxHoldEndMs <= this.leaseEndMs;
+    return this.maxHoldEndMs <= this.leaseEndMs;
   }
 
   /**
@@ -71,7 +72,8 @@ export class LeaseTerm {
   /** Redis confirmed an extension at `receivedMs`. */
   extend(leaseMs: number, { sentMs, offsetMs }: SendTime, receivedMs: number): void {
     this.#offsetMs = offsetMs;
-    this.recordUse(receivedMs);
+    // The answer may be read late, but it proves that the lease had not ended.
+    this.recordUse(Math.min(receivedMs, this.confirmedMs + this.leaseMs));
     this.renewals += 1;
     this.leaseMs = leaseMs;
     this.confirmedMs = sentMs;

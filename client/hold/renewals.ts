@@ -39,6 +39,10 @@ export class Renewals implements DeadlineItem {
     this.#isWatching = hold.grant.plan.watchdog;
   }
 
+  get isInFlight(): boolean {
+    return this.#renewal?.isOver === false;
+  }
+
   /** Renews once, after any renewal in flight. Never rejects. */
   async renew(leaseMs: number): Promise<RenewResult> {
     while (this.#renewal?.isOver === false) await this.#renewal.result;
@@ -66,8 +70,7 @@ export class Renewals implements DeadlineItem {
   onDue(nowMs: number): void {
     if (this.#renewal?.isOver === false) this.#renewal.dropIfDead();
     if (!this.#isWatching) return;
-    const isFree = this.#renewal?.isOver !== false;
-    if (isFree) void this.#renewAsPlanned(nowMs);
+    if (!this.isInFlight) void this.#renewAsPlanned(nowMs);
     if (this.#isWatching) this.#context.deadlines.set(this, nowMs + this.#retryMs);
   }
 
@@ -168,10 +171,16 @@ class Renewal implements CommandHandler<RenewReply> {
   onAnswer(answer: Answer<RenewReply>): void {
     // Report the failure before the loss that it may explain.
     if (!answer.ok && this.#hold.isHeld) this.#report(failedResult(answer.failure));
-    this.#hold.checkDeadline(answer.receivedMs);
+    if (!this.#isStillValid(answer)) this.#hold.checkDeadline(answer.receivedMs);
     if (!this.#hold.isHeld) this.#end({ outcome: 'ended' });
     else if (answer.ok) this.#answered(answer);
     else this.#end(failedResult(answer.failure));
+  }
+
+  /** Whether the answer proves that the lock was held throughout and still is, even if the old lease has passed. */
+  #isStillValid(answer: Answer<RenewReply>): boolean {
+    if (!answer.ok || answer.reply.word !== 'renewed') return false;
+    return answer.receivedMs < Math.min(answer.sentMs + this.#plan.leaseMs, this.#hold.term.maxHoldEndMs);
   }
 
   /** An answer that arrives after the renewal was given up is still valid. */

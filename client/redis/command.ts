@@ -57,6 +57,12 @@ export interface CommandContext {
   readonly commandTimeoutMs: number;
 }
 
+/**
+ * The limit passes in steps, each timed from the end of the previous one. So a stall of this process uses up only one, and
+ * Redis gets time for what could not be sent meanwhile: a handshake, the text of a script, the second round of a Redlock.
+ */
+const LIMIT_STEPS = 4;
+
 /** `waiting` (for the connection) → `sent` → `over`; `over` at the answer, at the limit, or when abandoned. */
 type CommandState = 'waiting' | 'sent' | 'over';
 
@@ -71,6 +77,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   readonly #handler: CommandHandler<Reply>;
   readonly #limitMs: number;
   #state: CommandState = 'waiting';
+  #stepsLeft = LIMIT_STEPS;
   #sentMs: number;
   #offsetMs = 0;
   #sentOn: RedisRun | undefined;
@@ -86,7 +93,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     const isOpen = context.gate.isOpen;
     // Send first, so that the bookkeeping overlaps with the round trip.
     if (isOpen) this.#sendNow(this.#sentMs);
-    context.deadlines.set(this, this.#sentMs + limitMs);
+    context.deadlines.set(this, this.#sentMs + limitMs / LIMIT_STEPS);
     if (!isOpen) context.gate.wait(this);
   }
 
@@ -140,7 +147,15 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   }
 
   onDue(nowMs: number): void {
-    this.#settle(this.#failed(this.#unanswered(this.#limitMs), nowMs));
+    this.#stepsLeft -= 1;
+    if (this.#stepsLeft > 0) this.#context.deadlines.set(this, nowMs + this.#limitMs / LIMIT_STEPS);
+    // Node runs timers before it reads sockets, where the answer may wait already.
+    else setImmediate(() => this.#timeOut());
+  }
+
+  #timeOut(): void {
+    if (this.#state === 'over') return;
+    this.#settle(this.#failed(this.#unanswered(this.#limitMs), this.#context.clock.monoMs()));
   }
 
   #unanswered(waitedMs: number): RedisFailure {

@@ -5,6 +5,7 @@ import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/constants.js';
+import { DEAD_SOCKET_TIMEOUTS, readBeforeTimeouts } from './connection-limits.js';
 import { allowNaming } from './connection-naming.js';
 import { ReconnectPace } from './reconnect-pace.js';
 
@@ -79,8 +80,6 @@ export interface ClusterConnectionOptions extends CommonConnectionOptions {
 type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 
 const DEFAULT_CONNECT_TIMEOUT_MS = 2000;
-/** Command time-outs without any byte from Redis after which a socket with waiting commands is given up. */
-const DEAD_SOCKET_TIMEOUTS = 3;
 /** Events of ioredis that carry an error: of the connection, of a node of a Cluster, of a Sentinel. */
 const ERROR_EVENTS = ['error', 'node error', 'sentinelError'] as const;
 
@@ -97,6 +96,7 @@ export function createLockConnection(
   const pace = new ReconnectPace();
   const connection = 'cluster' in options ? connectCluster(options, pace) : connectRedis(options, pace);
   ReconnectPace.set(connection, pace);
+  readBeforeTimeouts(connection);
   if (options.connectionName === undefined) allowNaming(connection);
   // Registered first, so that the application's listeners also get the error without secrets.
   for (const event of ERROR_EVENTS) connection.on(event, hideSecrets);
@@ -190,7 +190,6 @@ function nodeOptions(options: CommonConnectionOptions) {
     connectTimeout: connectTimeoutMs,
     // The check sends INFO, which some services lack and a narrow ACL refuses. A loading server says so in its replies.
     enableReadyCheck: false,
-    // A command timeout does not close a dead socket, which would otherwise stay in use for minutes.
     socketTimeout: commandTimeoutMs * DEAD_SOCKET_TIMEOUTS,
     // Resent once after a reconnect, which the owner token makes harmless; then it fails, so that nothing is resent late.
     autoResendUnfulfilledCommands: true,

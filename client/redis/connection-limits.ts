@@ -1,0 +1,54 @@
+import type { Cluster, Command, Redis } from 'ioredis';
+
+/** Command time-outs without any byte from Redis after which a socket with waiting commands is given up. */
+export const DEAD_SOCKET_TIMEOUTS = 3;
+
+/**
+ * Makes `commandTimeout` and `socketTimeout` read the socket before they give up. Node runs timers before it reads, so
+ * after a stall of the event loop ioredis's own timers would discard answers that have long arrived. ioredis has no option
+ * for this. If a later version stops calling the two methods that are replaced here, its own timers apply again.
+ */
+export function readBeforeTimeouts(connection: Redis | Cluster): void {
+  if ('nodes' in connection) connection.on('+node', replaceTimers).nodes().forEach(replaceTimers);
+  else replaceTimers(connection);
+}
+
+function replaceTimers(redis: Redis): void {
+  const send = redis.sendCommand;
+  redis.sendCommand = (command, stream) => {
+    // A command that is sent again keeps its timer.
+    if (!Object.hasOwn(command, 'setTimeout')) command.setTimeout = timerOf(command, redis);
+    return send.call(redis, command, stream);
+  };
+  Object.assign(redis, { setSocketTimeout: () => {} });
+}
+
+function timerOf(command: Command, redis: Redis): Command['setTimeout'] {
+  let timer: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    clearTimeout(timer);
+    timer = undefined;
+  };
+  return (limitMs) => {
+    if (timer !== undefined) return;
+    command.promise.then(stop, stop);
+    timer = afterReading(limitMs, () => {
+      if (timer === undefined) return;
+      command.reject(new Error('Command timed out'));
+      closeIfSilent(redis, limitMs * (DEAD_SOCKET_TIMEOUTS - 1));
+    });
+  };
+}
+
+/** A command time-out does not close a dead socket, which would otherwise stay in use for minutes. */
+function closeIfSilent({ stream, commandQueue }: Redis, silenceMs: number): void {
+  if (commandQueue.length === 0) return;
+  const { bytesRead } = stream;
+  afterReading(silenceMs, () => {
+    if (stream.bytesRead === bytesRead) stream.destroy(new Error('Socket timeout: Redis sends no data'));
+  }).unref();
+}
+
+function afterReading(delayMs: number, callback: () => void): NodeJS.Timeout {
+  return setTimeout(() => setImmediate(callback), delayMs);
+}
