@@ -77,7 +77,7 @@ async function payShared(context: JobContext): Promise<void> {
   });
 }
 
-/** A write that its store refuses when it has taken a higher fence: the highest is kept beside the data. */
+/** A write that its store refuses after a higher fence. It depends on no read, which would have to claim the fence first. */
 async function writeFenced(context: JobContext, lease: Lease): Promise<void> {
   const fence = lease.fence ?? 0;
   const seen = Number(await context.store.eval(WRITE_FENCED, 1, 'demo:payments', fence));

@@ -9,7 +9,8 @@ export const scenario: Scenario = {
   title: 'The fence refuses the late write of a paused process',
   story: `A checks its lock, and is then stopped by SIGSTOP, together with its watchdog. Its lease of 15 s ends, and B
     gets the lock and writes to SQLite. A resumes and writes too. The update demands a higher fence than the last one, so it
-    refuses A: 41 after 42, except that real fences have 16 digits.`,
+    refuses A: 41 after 42, except that real fences have 16 digits. That is enough only because B's write depends on no
+    read: see [fence-at-read](#fence-at-read).`,
   needs: ['sqlite'],
 
   async run(lab) {

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { loadScenarios } from '../../../lab/command/catalogue.js';
 import { experimentsPage } from '../../../lab/command/experiments-page.js';
 import type { LabResult } from '../../../lab/harness/result.js';
+import { CLAIMED_AT_READ } from '../../../lab/scenarios/storage/fence-at-read.js';
 
 const REMEDY = 'run: npm run lab -- --write-docs';
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
@@ -21,6 +22,10 @@ it('the recorded run has every scenario, run to its end', () => {
 
 it('lab/experiments.md shows the recorded run', () => {
   expect(read('lab/experiments.md'), REMEDY).toBe(experimentsPage(recorded));
+});
+
+it('the guide teaches the fenced statements that the lab runs', () => {
+  for (const sql of Object.values(CLAIMED_AT_READ)) expect(read('docs/client.md')).toContain(`'${sql}'`);
 });
 
 it.each(['stock-by-lock', 'stock-by-sql', 'stock-by-script'])(
