@@ -31,6 +31,8 @@ export interface ClientContext extends CommandContext {
   /** Undefined when load shedding is off. */
   readonly shedding: LoadShedding | undefined;
   readonly fenceTtlMs: number;
+  /** True if the user set `fenceTtlMs`. A release then does not shorten the life of the fence key. */
+  readonly isFenceTtlFixed: boolean;
   readonly traceId: () => string | undefined;
   readonly queue: Required<QueueOptions>;
   /** Detaches the client from its connections, so that its leases no longer affect their reconnect delay. */

@@ -7,6 +7,7 @@ import type {
   RedisReason,
   TimeoutReason,
 } from '../contract/wire/outcomes.js';
+import { scriptCauseOf } from './redis/redis-errors.js';
 import type { AcquireFailure, FailureFacts, ReleaseResult } from './results.js';
 
 /** How a lock is named in an error: its resource and its lock id, never its key. */
@@ -29,7 +30,8 @@ export class AcquireError extends RedisLockError {
   constructor(id: ErrorId, detail: string, label: LockLabel, failure: AcquireFailure) {
     const own = 'heldBy' in failure && failure.heldBy ? OWN_LOCK[failure.heldBy] : undefined;
     const text = `${own?.detail ?? detail} (resource ${label.resource}, lock ${label.lock})`;
-    super(id, text, { ...causeOf(failure), ...(own && { remedy: own.remedy }) });
+    const remedy = failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : own?.remedy;
+    super(id, text, { ...causeOf(failure), ...(remedy && { remedy }) });
     this.outcome = failure.outcome;
     this.reason = failure.outcome === 'contended' ? undefined : failure.reason;
     this.redisCode = 'redisCode' in failure ? failure.redisCode : undefined;
@@ -98,7 +100,11 @@ export class AcquireUnknownError extends AcquireError {
   declare readonly reason: RedisReason;
 
   constructor(label: LockLabel, failure: AcquireFailure & { outcome: 'unknown' }) {
-    super('acquire_unknown', `The answer to the acquire was lost: ${wordOf(failure)}`, label, failure);
+    const detail =
+      failure.reason === 'script'
+        ? `The lock script failed in Redis: ${scriptCauseOf(failure.cause) ?? 'it ended with an error'}`
+        : `The answer to the acquire was lost: ${wordOf(failure)}`;
+    super('acquire_unknown', detail, label, failure);
   }
 }
 
@@ -200,15 +206,19 @@ export function acquireError(label: LockLabel, failure: AcquireFailure): Acquire
   }
 }
 
-/** Prefers Redis's error code to the uninformative reason `other`. */
-function wordOf({ reason, redisCode }: FailureFacts): string {
-  return reason === 'other' && redisCode !== undefined ? redisCode : reason;
+/** Prefers Redis's error code to the uninformative reason `other`, and adds why a script failed. */
+function wordOf({ reason, redisCode, cause }: FailureFacts): string {
+  const word = reason === 'other' && redisCode !== undefined ? redisCode : reason;
+  const why = scriptCauseOf(cause);
+  return why === undefined ? word : `${word}, because ${why}`;
 }
 
 function causeOf(failure: AcquireFailure): { cause?: unknown } {
   return 'cause' in failure && failure.cause !== undefined ? { cause: failure.cause } : {};
 }
 
+const SCRIPT_REMEDY =
+  'Do not start the work. See error.cause for the message of Redis. A clean-up was started, because the script may have written.';
 const FOREIGN_KEY =
   'The key, or its fence key, holds something other than a lock: choose one that nobody else uses';
 const NO_EXPIRY = ': its key has no expiry, so it stays until somebody deletes it';

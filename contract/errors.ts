@@ -35,7 +35,7 @@ export const ERRORS = {
   },
   acquire_unknown: {
     meaning:
-      'It is not known whether Redis granted the lock: the reply was lost. A clean-up for this call’s token was started.',
+      'It is not known whether Redis granted the lock: the reply was lost, or the script failed part way. A clean-up for this call’s token was started.',
     remedy: 'Do not start the work. Try again; an orphaned key expires with its lease.',
   },
   client_closed: {

@@ -5,6 +5,11 @@ export interface LockArgs {
   fenceKey: string | Buffer | null;
   /** The owner token of this hold. Never empty, never shared, never reused. */
   token: string;
+  /**
+   * `auto`: the fence key stays long only after a grant that was not released, see `fence-life.lua`. `last`: the same, for a
+   * renewal that counts as the release. Undefined: it stays for `fenceTtlMs`.
+   */
+  fenceLife?: 'auto' | 'last' | undefined;
   /** Present for the forms of locks that have their own script. */
   form?: FormArgs;
 }

@@ -6,16 +6,20 @@ import { TEXTS } from './texts.js';
 export const BINDINGS = {
   acquire: {
     source: TEXTS.acquire,
-    argv: ({ token, leaseMs, fenceTtlMs }: AcquireArgs) => [token, String(leaseMs), String(fenceTtlMs)],
+    argv: ({ token, leaseMs, fenceTtlMs, fenceLife }: AcquireArgs) => [
+      token,
+      String(leaseMs),
+      fenceLife ?? String(fenceTtlMs),
+    ],
     decode: decodeAcquire,
   },
   renew: {
-    source: TEXTS.own + TEXTS.renew,
-    argv: ({ token, leaseMs }: RenewArgs) => [token, String(leaseMs)],
+    source: TEXTS.own + TEXTS['fence-life'] + TEXTS.renew,
+    argv: ({ token, leaseMs, fenceLife }: RenewArgs) => [token, String(leaseMs), fenceLife ?? 'fixed'],
     decode: decodeRenew,
   },
   release: {
-    source: TEXTS.own + TEXTS.release,
+    source: releaseSource('true'),
     argv: ({ token }: LockArgs) => [token],
     decode: decodeRelease,
   },
@@ -25,6 +29,16 @@ export const BINDINGS = {
     decode: decodeCheck,
   },
 };
+
+/** The text of the release. @param isAuto Lua expression that says whether it shortens the life of the fence key */
+export function releaseSource(isAuto: string): string {
+  return `${TEXTS.own}${TEXTS['fence-life']}local is_auto = ${isAuto}\n${TEXTS.release}`;
+}
+
+/** True if a release must leave the fence key alone. */
+export function hasFixedFence({ fenceKey, fenceLife }: LockArgs): boolean {
+  return fenceKey !== null && fenceLife === undefined;
+}
 
 /** KEYS of every script: lock [, fence]. */
 export function keysOf({ key, fenceKey }: LockArgs): (string | Buffer)[] {

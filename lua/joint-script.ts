@@ -1,6 +1,6 @@
 import type { RedisLockError } from '../contract/errors.js';
 import type { AcquireArgs, LockArgs } from './arguments.js';
-import { BINDINGS } from './bindings.js';
+import { BINDINGS, hasFixedFence, releaseSource } from './bindings.js';
 import { nameScript, runScript, type ScriptArgument, type ScriptConnection } from './connection.js';
 import { badReply } from './decode.js';
 import type { AcquireReply, ReleaseReply } from './replies.js';
@@ -23,7 +23,8 @@ const ERROR_MARK = '-';
  * ARGV[1] is the plan, a letter for each step: `A` acquire or `R` release with a fence key, `a` or `r` without. `T`
  * says that from here on tokens have as many bytes as the next argument says, `L` that acquires have the next two as
  * leaseMs and fenceTtlMs. ARGV[2] has all tokens, one after another. The keys of the calls follow one another. Most
- * calls of a command differ in key and token only, and each argument costs both sides a good part of a lock.
+ * calls of a command differ in key and token only, and each argument costs both sides a good part of a lock. The last
+ * argument is `auto` if the releases shorten the life of their fence keys.
  *
  * The answer is one text with a line for each call: what the script answered, or `-` and the error that stopped it. An
  * error of one call, such as the refused SET of a full server, never touches the others; only READONLY fails the whole
@@ -33,8 +34,9 @@ const ERROR_MARK = '-';
 const SOURCE = `local function acquire(KEYS, ARGV)
 ${BINDINGS.acquire.source}
 end
+local are_releases_auto = ARGV[#ARGV] == 'auto'
 local function release(KEYS, ARGV)
-${BINDINGS.release.source}
+${releaseSource('are_releases_auto')}
 end
 local plan, tokens = ARGV[1], ARGV[2]
 local sub = string.sub
@@ -63,6 +65,8 @@ for at = 1, #plan do
       if type(reply) ~= 'table' then reply = { err = string.match(reply, '%u%u%u+ .*') or ('ERR ' .. reply) } end
       -- A replica has written nothing. As an answer of its own this makes the connection find the master again.
       if string.find(reply.err, '^READONLY') then return reply end
+      -- Redis names the script in the error of a lone call. The client then knows that it may have written.
+      reply.err = reply.err .. ' (in a script)'
     end
     if type(reply) == 'table' then reply = '${ERROR_MARK}' .. string.gsub(reply.err, '%c', ' ') end
     replies[#replies + 1] = reply
@@ -93,7 +97,8 @@ function keysOfAll(calls: readonly JointCall[]): (string | Buffer)[] {
 function argvOfAll(calls: readonly JointCall[]): ScriptArgument[] {
   let plan = '';
   let tokens = '';
-  let [tokenBytes, leaseMs, fenceTtlMs] = [0, 0, 0];
+  let [tokenBytes, leaseMs] = [0, 0];
+  let fenceTtl: ScriptArgument = 0;
   const argv: ScriptArgument[] = [plan, tokens];
   for (const call of calls) {
     const { token, fenceKey } = call.args;
@@ -109,15 +114,17 @@ function argvOfAll(calls: readonly JointCall[]): ScriptArgument[] {
       continue;
     }
     const { args } = call;
-    if (args.leaseMs !== leaseMs || args.fenceTtlMs !== fenceTtlMs) {
+    const ttl = args.fenceLife ?? args.fenceTtlMs;
+    if (args.leaseMs !== leaseMs || ttl !== fenceTtl) {
       plan += 'L';
-      argv.push(args.leaseMs, args.fenceTtlMs);
-      ({ leaseMs, fenceTtlMs } = args);
+      argv.push(args.leaseMs, ttl);
+      [leaseMs, fenceTtl] = [args.leaseMs, ttl];
     }
     plan += fenceKey === null ? 'a' : 'A';
   }
   argv[0] = plan;
   argv[1] = tokens;
+  argv.push(calls.some(({ args }) => hasFixedFence(args)) ? 'fixed' : 'auto');
   return argv;
 }
 

@@ -19,8 +19,11 @@ local LARGEST_INTEGER = '9007199254740991'
 
 if token == '' then return 'bad_argument token' end
 
-local time = redis.call('TIME')
-local server_us = time[1] .. string.sub('000000', #time[2] + 1) .. time[2]
+local time = redis.pcall('TIME')
+if time.err then return { err = time.err .. ' (TIME in a script)' } end
+-- Dragonfly gives integers, where Redis gives texts.
+local micros = time[2] .. ''
+local server_us = time[1] .. string.sub('000000', #micros + 1) .. micros
 if #server_us ~= 16 then server_us = string.format('%010d%06d', time[1], time[2]) end
 
 local holder = redis.pcall('GET', lock)

@@ -1,5 +1,5 @@
 import type { AcquireArgs, LockArgs, RenewArgs } from './arguments.js';
-import { BINDINGS, keysOf } from './bindings.js';
+import { BINDINGS, hasFixedFence, keysOf, releaseSource } from './bindings.js';
 import { nameScript, runScript, type ScriptArgument, type ScriptConnection } from './connection.js';
 import { FORM_SCRIPTS, type Operation } from './forms/form-scripts.js';
 import { type JointCall, type JointReply, makeJointScript } from './joint-script.js';
@@ -31,10 +31,12 @@ export interface LockScripts {
 
 /** Makes the calls of all scripts. Hashes their texts: call it once, at start. */
 export function loadLockScripts(): LockScripts {
+  const release = bind(BINDINGS.release, FORM_SCRIPTS.release);
+  const releaseFixed = bind({ ...BINDINGS.release, source: releaseSource('false') }, FORM_SCRIPTS.release);
   return {
     acquire: bind(BINDINGS.acquire, FORM_SCRIPTS.acquire),
     renew: bind(BINDINGS.renew, FORM_SCRIPTS.renew),
-    release: bind(BINDINGS.release, FORM_SCRIPTS.release),
+    release: (connection, args) => (hasFixedFence(args) ? releaseFixed : release)(connection, args),
     check: bind(BINDINGS.check, FORM_SCRIPTS.check),
     together: makeJointScript(),
   };

@@ -11,6 +11,7 @@ function read(name: string): string {
 export const TEXTS = {
   acquire: read('acquire'),
   own: read('own'),
+  'fence-life': read('fence-life'),
   renew: read('renew'),
   release: read('release'),
   check: read('check'),
@@ -19,6 +20,7 @@ export const TEXTS = {
   'exporter/query': read('exporter/query'),
   'exporter/free': read('exporter/free'),
   'forms/holders': read('forms/holders'),
+  'forms/fence-life': read('forms/fence-life'),
   'forms/queue': read('forms/queue'),
   'forms/operations': read('forms/operations'),
 };

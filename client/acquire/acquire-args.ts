@@ -5,6 +5,9 @@ import type { ClientContext } from '../client-context.js';
 import type { LockName } from '../events/lock-name.js';
 import type { AcquirePlan } from '../options/options.js';
 
+/** Forms whose fence key always stays long, because readers share it over time, and a master may miss a grant. */
+const LONG_FENCES: ReadonlySet<AcquirePlan['form']> = new Set(['read', 'write', 'redlock'] as const);
+
 /** Arguments for the scripts of one hold, with a new token. */
 export function acquireArgs(context: ClientContext, name: LockName, plan: AcquirePlan): AcquireArgs {
   const { fenceTtlMs, queue } = context;
@@ -14,6 +17,7 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
     token: context.tokens.next(),
     leaseMs: plan.leaseMs,
     fenceTtlMs,
+    fenceLife: plan.fence && !context.isFenceTtlFixed && !LONG_FENCES.has(plan.form) ? 'auto' : undefined,
   };
   if (plan.form === undefined) return args;
   args.token += tokenSuffix(plan.form, plan.ownerDigest);

@@ -144,8 +144,8 @@ class Renewal implements CommandHandler<RenewReply> {
     this.#sent = { nowMs, leftMs, redisRun: this.#context.redisRuns.current };
     // A renewal that shortens the lease may take effect as soon as it is sent, even without an answer.
     this.#hold.mayEndAt(nowMs + leaseMs);
-    const { key, fenceKey, token, form } = this.#hold.grant.args;
-    this.#context.sender.renew({ key, fenceKey, token, leaseMs, ...(form && { form }) }, command);
+    const { key, fenceKey, token, fenceLife, form } = this.#hold.grant.args;
+    this.#context.sender.renew({ key, fenceKey, token, leaseMs, fenceLife, ...(form && { form }) }, command);
   }
 
   /** Fails the renewal as a lost answer if its connection has closed, because ioredis may never settle the command. */

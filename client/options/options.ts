@@ -21,7 +21,7 @@ import { checkMs, invalidOption, show } from './option-checks.js';
 
 /** `maxHoldMs` by default, in leases. */
 export const DEFAULT_MAX_HOLD_LEASES = 10;
-/** How long a fence key outlives its last grant by default, in ms. */
+/** How long a fence key outlives a grant that was not released, by default, in ms. */
 export const DEFAULT_FENCE_TTL_MS = 3_600_000;
 
 /** How long `close()` waits for each of its steps by default. */
@@ -99,7 +99,10 @@ export interface LockClientOptions {
    * Redis lost is found later. Shorter: more unknown outcomes. An answer slower than the lease is never a grant.
    */
   commandTimeoutMs?: number;
-  /** How long a fence key stays in Redis's memory after its last grant: 1 ms to 366 days. Default 1 h. */
+  /**
+   * How long a fence key stays in Redis's memory after its last grant: 1 ms to 366 days. Default 1 h. Unless you set it, the
+   * key of a plain, reentrant, fair or multi lock stays only 20 s once all its grants were released.
+   */
   fenceTtlMs?: number;
   /** Refuse locks at once (`aborted`, `shed`) while recent holds of their resource come close to the lease. Default: off. */
   shedding?: SheddingOptions;
@@ -231,6 +234,7 @@ export function checkLease(value: unknown): number {
 export function checkClientLimits(options: LockClientOptions): {
   commandTimeoutMs: number;
   fenceTtlMs: number;
+  isFenceTtlFixed: boolean;
 } {
   const { commandTimeoutMs = DEFAULT_COMMAND_TIMEOUT_MS, fenceTtlMs = DEFAULT_FENCE_TTL_MS } = options;
   checkMs('fenceTtlMs', fenceTtlMs, 1, MAX_FENCE_TTL_MS);
@@ -239,6 +243,7 @@ export function checkClientLimits(options: LockClientOptions): {
   return {
     commandTimeoutMs: checkMs('commandTimeoutMs', commandTimeoutMs, 1, MAX_COMMAND_TIMEOUT_MS),
     fenceTtlMs,
+    isFenceTtlFixed: options.fenceTtlMs !== undefined,
   };
 }
 

@@ -28,6 +28,24 @@ const NEVER_WRITTEN = /enableOfflineQueue options is false/;
 const CONNECTION_TEXT =
   /connection is closed|connection close|enableOfflineQueue|max retries per request|cluster redirections|slots cache|startup nodes|sentinels|socket|connect|cluster is|disconnect|subscriber mode/i;
 
+/** The lock scripts add this to the error of TIME, which is their first command. */
+const TIME_REFUSED = /\(TIME in a script\)/;
+
+/** Causes of a script's error, in the order in which they are tried. */
+const SCRIPT_CAUSES: readonly (readonly [RegExp, string])[] = [
+  [TIME_REFUSED, 'the server refuses TIME inside a script, which every lock needs'],
+  [/not allowed from script/i, 'the server refuses one of the commands inside the script'],
+  [/unknown .*command called from/i, 'the server does not know one of the commands inside the script'],
+  [/script killed/i, 'SCRIPT KILL ended the script'],
+  [/user_script:\s?\d+: (attempt to|bad argument)/, 'Lua raised an error'],
+];
+
+/** Says why a script failed, if the cause is a known one. Never quotes the server, whose text may contain a key. */
+export function scriptCauseOf(cause: unknown): string | undefined {
+  if (!(cause instanceof Error)) return undefined;
+  return SCRIPT_CAUSES.find(([pattern]) => pattern.test(cause.message))?.[1];
+}
+
 /** The failure when a lock key or fence key has another type. */
 export const WRONG_TYPE: RedisFailure = { reason: 'wrong_type', notDone: true, cause: undefined };
 
@@ -80,7 +98,8 @@ function explainOwn(error: RedisLockError, cause: unknown): RedisFailure {
 function explainReply(message: string, cause: unknown): RedisFailure {
   const reason = reasonOfReply(message);
   const redisCode = codeOfReply(message);
-  return { reason, notDone: reason !== 'script', cause, ...(redisCode === undefined ? {} : { redisCode }) };
+  const notDone = reason !== 'script' || TIME_REFUSED.test(message);
+  return { reason, notDone, cause, ...(redisCode === undefined ? {} : { redisCode }) };
 }
 
 /** ioredis gave up: the command may be written already, or still be in one of its queues. */

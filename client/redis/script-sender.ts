@@ -71,7 +71,7 @@ export class ScriptSender {
       this.#gather({ script: 'release', args }, caller);
       return;
     }
-    const rest = { ...args, leaseMs: Math.ceil(restMs) };
+    const rest: RenewArgs = { ...args, leaseMs: Math.ceil(restMs), fenceLife: args.fenceLife && 'last' };
     this.#sendNow(caller, () => this.#scripts.renew(this.#redis, rest).then(asRelease));
   }
 

@@ -10,7 +10,13 @@ export type Operation<Args, Reply> = (
   form: FormArgs,
 ) => Promise<Reply>;
 
-const SCRIPT = nameScript(TEXTS['forms/holders'] + TEXTS['forms/queue'] + TEXTS['forms/operations']);
+const SCRIPT = nameScript(
+  TEXTS['forms/holders'] +
+    TEXTS['fence-life'] +
+    TEXTS['forms/fence-life'] +
+    TEXTS['forms/queue'] +
+    TEXTS['forms/operations'],
+);
 
 /** The operations of operations.lua. They resolve and reject as those of the plain lock do. */
 export const FORM_SCRIPTS = {
@@ -25,8 +31,17 @@ function bind<Args extends LockArgs & { leaseMs?: number; fence?: number }, Repl
   operation: string,
   decode: (reply: unknown) => Reply,
 ): Operation<Args, Reply> {
-  return (connection, { key, token, leaseMs = 0, fence = 0 }, form) => {
-    const argv = [operation, token, leaseMs, form.fenceTtlMs, form.waiterTimeoutMs, form.maxWaiters, fence];
+  return (connection, { key, token, leaseMs = 0, fence = 0, fenceLife }, form) => {
+    const argv = [
+      operation,
+      token,
+      leaseMs,
+      form.fenceTtlMs,
+      form.waiterTimeoutMs,
+      form.maxWaiters,
+      fence,
+      fenceLife ?? 'fixed',
+    ];
     return runScript(connection, SCRIPT, [key, ...form.helperKeys], argv, decode);
   };
 }

@@ -1,4 +1,4 @@
--- Holders and fence of a reentrant, fair, read/write or Redlock lock. First part of one script, before queue.lua and operations.lua.
+-- Holders and fence of a reentrant, fair, read/write or Redlock lock. First part of one script, which ends with operations.lua.
 --
 -- A lock with one holder is a string, as a plain lock is. Readers, or the entries of a reentrant owner, are a sorted set: each
 -- has its own token, scored by the end of its lease. Unlike a counter, a set stays right when a command arrives twice or a holder dies.
@@ -17,7 +17,8 @@ local token, lease_ms, fence_ttl_ms = ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[
 local LARGEST_INTEGER = 9007199254740991
 local SHARED = { read = true, reentrant = true }
 
-local time = call('TIME')
+local time = redis.pcall('TIME')
+if time.err then return { err = time.err .. ' (TIME in a script)' } end
 local now_us = time[1] * 1000000 + time[2]
 local now_ms = math.floor(now_us / 1000)
 
@@ -67,14 +68,18 @@ local function set_lease()
   if SHARED[form] then
     call('ZADD', lock, digits(now_ms + lease_ms), token)
     expire_with_last_holder()
-    -- Holders who join later need the same fence.
-    keep(fence_key, lease_ms + fence_ttl_ms)
-    keep(sharers_key, lease_ms + fence_ttl_ms)
   elseif is_own then
     call('PEXPIRE', lock, digits(lease_ms))
   else
     call('SET', lock, token, 'PX', digits(lease_ms))
   end
+end
+
+-- Holders who join later need the same fence.
+local function keep_shared_fence()
+  if not SHARED[form] then return end
+  keep(fence_key, lease_ms + fence_ttl_ms)
+  keep(sharers_key, lease_ms + fence_ttl_ms)
 end
 
 -- Reads the lock's latest grant. A value that no grant can have written counts as absent.

@@ -34,19 +34,36 @@ local function acquire()
     if waiter_timeout_ms == 0 then return reply('held', left_ms()) end
     return reply('queued', left_ms(), wait_in_queue())
   end
+  local life = read_fence_life()
   local fence = grant_fence()
   set_lease()
+  if life then hold_fence(life, life.unreleased + 1) else keep_shared_fence() end
   if is_queued then leave_queue(token) end
   return reply('granted', fence, holders())
 end
 
+local function renew()
+  local life = read_fence_life()
+  set_lease()
+  if not life then
+    keep_shared_fence()
+  elseif fence_life == 'last' then
+    release_fence(life)
+  else
+    hold_fence(life, math.max(1, life.unreleased))
+  end
+  return reply('renewed')
+end
+
 local function release()
+  local life = read_fence_life()
   if own_end_ms then
     call('ZREM', lock, token)
     expire_with_last_holder()
   else
     call('DEL', lock)
   end
+  if life then release_fence(life) end
   return reply('released')
 end
 
@@ -58,9 +75,6 @@ if not is_own then
   return reply(is_stolen and 'stolen' or 'expired', latest_fence, latest_grant_us)
 end
 if operation == 'release' then return release() end
-if operation == 'renew' then
-  set_lease()
-  return reply('renewed')
-end
+if operation == 'renew' then return renew() end
 if operation == 'confirm' then store_fence(tonumber(ARGV[7])) end
 return reply('held', left_ms())

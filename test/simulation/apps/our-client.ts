@@ -17,32 +17,62 @@ import type { Caller, Locker, Recipe } from './recipe.js';
 
 const NO_HOLD_LIMIT_MS = 1e10;
 
-/** The twins cover locks with a fence, on a clock that never goes back. */
+/** As in fence-life.lua. */
+const [LONG_MS, SHORT_MS] = [3_600_000, 20_000];
+
+/** The twins cover locks with a fence of the default life, on a clock that never goes back. */
 const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
-  const [token = '', leaseMs = '', fenceTtlMs = ''] = args;
+  const [token = '', leaseMs = ''] = args;
   const nowUs = callTime(call);
   if (call('GET', key) !== null) return `held ${nowUs} ${call('PTTL', key)}`;
-  call('GET', fence);
-  call('SET', fence, `${nowUs} ${nowUs}`, 'PX', fenceTtlMs);
+  const leftMs = call('GET', fence) === null ? 0 : Number(call('PTTL', fence));
+  const inheritedMs = leftMs > SHORT_MS ? Math.min(leftMs, LONG_MS) : 0;
+  call('SET', fence, `${nowUs} ${nowUs}`, 'PX', String(Number(leaseMs) + LONG_MS + inheritedMs));
   call('SET', key, token, 'PX', leaseMs);
   return `granted ${nowUs} ${nowUs}`;
 });
 
-function ownScript(source: string, act: (call: ScriptCall, key: string, args: Words) => string) {
+interface OwnLock {
+  readonly key: string;
+  readonly fence: string;
+  readonly nowUs: number;
+}
+
+function lifeAfterRelease(call: ScriptCall, { fence, nowUs }: OwnLock, inheritedMs: number): number {
+  const heldMs = (nowUs - Number(String(call('GET', fence)).split(' ')[1])) / 1000;
+  return Math.round(Math.max(inheritedMs - heldMs, SHORT_MS));
+}
+
+function ownScript(source: string, act: (call: ScriptCall, lock: OwnLock, args: Words) => string) {
   return modelScript(source, (call, [key = '', fence = ''], args): Reply => {
     const nowUs = callTime(call);
     const holder = call('GET', key);
-    if (holder === args[0]) return `${act(call, key, args)} ${nowUs}`;
+    if (holder === args[0]) return `${act(call, { key, fence, nowUs: Number(nowUs) }, args)} ${nowUs}`;
     return `${holder === null ? 'expired' : 'stolen'} ${nowUs} ${call('GET', fence) ?? '- -'}`;
   });
 }
 
-const RENEW = ownScript(BINDINGS.renew.source, (call, key, [, leaseMs = '']) => {
+const RENEW = ownScript(BINDINGS.renew.source, (call, lock, [, leaseMs = '', fenceLife]) => {
+  const { key, fence } = lock;
+  const extraMs = Number(call('PTTL', fence)) - LONG_MS;
+  if (extraMs > 0) {
+    const inheritedMs = Math.max(0, extraMs - Number(call('PTTL', key)));
+    const lifeMs =
+      fenceLife === 'last'
+        ? lifeAfterRelease(call, lock, inheritedMs)
+        : Number(leaseMs) + LONG_MS + inheritedMs;
+    call('PEXPIRE', fence, String(lifeMs));
+  }
   call('PEXPIRE', key, leaseMs);
   return 'renewed';
 });
 
-const RELEASE = ownScript(BINDINGS.release.source, (call, key) => {
+const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
+  const { key, fence } = lock;
+  const extraMs = Number(call('PTTL', fence)) - LONG_MS;
+  const lifeMs =
+    extraMs > SHORT_MS ? lifeAfterRelease(call, lock, extraMs - Number(call('PTTL', key))) : SHORT_MS;
+  if (extraMs > 0) call('PEXPIRE', fence, String(lifeMs));
   call('DEL', key);
   return 'released';
 });

@@ -27,6 +27,7 @@ const step = {
   names: [],
 };
 const named = new Map<unknown, string>([
+  ['fixed', 'fenceLife'],
   ...Object.entries(times).map(([name, value]) => [String(value), name] as const),
   ...Object.entries(step).map(([name, value]) => [String(value), name] as const),
 ]);
@@ -85,12 +86,12 @@ const TEXTS = new Map(
   }),
 );
 const readFile = (name: string) => TEXTS.get(`${name}.lua`);
-/** The shared part that comes before a script. */
-const BEGINNINGS: Readonly<Record<string, string>> = {
+/** The shared parts that come before a script. */
+const BEGINNINGS: Readonly<Record<string, string | string[]>> = {
   step: 'readings',
   query: 'readings',
-  renew: 'own',
-  release: 'own',
+  renew: ['own', 'fence-life'],
+  release: ['own', 'fence-life'],
   check: 'own',
 };
 const read = (name: string) => [BEGINNINGS[name] ?? [], name].flat().map(readFile).join('');
@@ -102,7 +103,7 @@ const bind = (name: string): Binding => {
 
 describe('a script’s header, body and binding agree', () => {
   const files = [...TEXTS.keys()].filter(
-    (file) => !Object.values(BEGINNINGS).includes(file.replace('.lua', '')),
+    (file) => !Object.values(BEGINNINGS).flat().includes(file.replace('.lua', '')),
   );
 
   it('for as many scripts as there are bindings', () => {

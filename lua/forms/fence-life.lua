@@ -1,0 +1,46 @@
+-- Applies ../fence-life.lua to a fair or reentrant lock.
+--
+-- Any caller removes the expired entries of a reentrant lock, so the set cannot show whether all were released. The sharers key
+-- counts them: it outlives the fence key by ENTRY_MS for each entry that was granted and not released.
+--
+-- ARGV[8] fenceLife: as for renew.lua
+
+local fence_life = ARGV[8]
+local ENTRY_MS = 1000
+
+local function lock_left_ms() return math.max(0, call('PTTL', lock)) end
+
+-- Call it before the lease changes. Returns nil if the life is fixed, by this client or by one that shares the hold.
+local function read_fence_life()
+  if fence_life ~= 'auto' and fence_life ~= 'last' then return nil end
+  local left = call('PTTL', fence_key)
+  if holder and left > LONG_MS then
+    local unreleased = SHARED[form] and math.floor((call('PTTL', sharers_key) - left) / ENTRY_MS + 0.5) or 1
+    if unreleased < 1 then return nil end
+    return { unreleased = unreleased, inherited_ms = math.max(0, left - LONG_MS - lock_left_ms()) }
+  end
+  -- The inherited life counts from the grant of the fence, which is in the past for an entry that joins.
+  local held_ms = holder and math.max(0, now_us - (latest_grant_us or now_us)) / 1000 or 0
+  return { unreleased = 0, inherited_ms = left > SHORT_MS and math.min(left, LONG_MS) + held_ms or 0 }
+end
+
+local function expire_fence(life_ms, unreleased)
+  call('PEXPIRE', fence_key, digits(life_ms))
+  if SHARED[form] then call('PEXPIRE', sharers_key, digits(life_ms + unreleased * ENTRY_MS)) end
+end
+
+local function hold_fence(life, unreleased)
+  local ahead_ms = (next_fence() - now_us) / 1000
+  expire_fence(lock_left_ms() + LONG_MS + math.max(life.inherited_ms, ahead_ms), unreleased)
+end
+
+local function release_fence(life)
+  -- A release with holdAtLeastMs may arrive twice.
+  if life.unreleased == 0 then return end
+  if life.unreleased > 1 then return hold_fence(life, life.unreleased - 1) end
+  local life_ms = life_after_release(fence_key, life.inherited_ms, now_us)
+  -- Entries that were not counted may still need the fence.
+  local has_others = SHARED[form] and call('ZCARD', lock) > (fence_life == 'last' and 1 or 0)
+  expire_fence(has_others and math.max(life_ms, lock_left_ms() + SHORT_MS) or life_ms, 0)
+end
+
