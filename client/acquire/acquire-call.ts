@@ -20,9 +20,9 @@ import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { acquireArgs } from './acquire-args.js';
 import { acquireFields } from './acquire-event.js';
 import { enclosingHolds } from './enclosing-holds.js';
-import { CallTimes, grantUs } from './grant-times.js';
+import { CallTimes, grantUs, REPLY_GRACE_MS } from './grant-times.js';
 import { queuedPauseCapMs } from './queue.js';
-import { fullJitterMs } from './retry.js';
+import { firstWaiterCapMs, fullJitterMs } from './retry.js';
 import type { Waiter } from './waiting-lines.js';
 
 /** `new` → `asking` ⇄ `pausing` → `over`. */
@@ -108,15 +108,18 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     else this.#ask(nowMs);
   }
 
-  askNow(nowMs: number): void {
+  onReleased(nowMs: number): void {
     if (this.#state === 'asking') this.#mustAskAgain = true;
     if (this.#state !== 'pausing') return;
     this.#context.deadlines.cancel(this);
     this.onDue(nowMs);
   }
 
-  askAt(atMs: number): void {
-    if (this.#state === 'pausing') this.#pauseUntil(atMs);
+  onFirst(): void {
+    if (this.#state !== 'pausing') return;
+    const nowMs = this.#context.clock.monoMs();
+    if (this.#mustCoolDown(nowMs) || this.#context.lines.othersHoldMs(this.#name.lock, nowMs) !== undefined)
+      this.#pauseUntil(Math.min(this.dueMs, this.#nextAttemptMs(nowMs)));
   }
 
   send(command: Command<AcquireReply>): void {
@@ -185,6 +188,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       return;
     }
     this.#mustCleanUp = false;
+    const { turns } = this.#context.lines;
+    if (this.#plan.form === 'reentrant' && (reply.holders ?? 1) > 1) turns.reentered(this.#name.lock);
+    else if (this.#takesTurns()) turns.granted(this.#name.lock, sent.sentMs, this.#plan.leaseMs);
     this.#hold(reply, sent, { serverUs: reply.serverUs, receivedMs, redisRun });
   }
 
@@ -215,9 +221,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     this.#resolve({ outcome: 'acquired', lease: new Lease(this.#context, hold) }, this.#name);
   }
 
-  #contended(reply: Held, { receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
+  #contended(reply: Held, { sentMs, receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
+    if (this.#takesTurns()) this.#context.lines.refused(this.#name.lock, reply, sentMs);
     // A position in the queue is released like a grant, and so are the grants of a minority of masters.
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (position)
@@ -266,26 +273,45 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       this.#context.cleanUp.start(this.#args);
       this.#args = acquireArgs(this.#context, this.#name, this.#plan);
     }
-    if (when === 'now') this.#ask(nowMs);
+    if (when === 'now' && !this.#mustCoolDown(nowMs)) this.#ask(nowMs);
     else this.#pause(nowMs);
   }
 
   #pause(nowMs: number): void {
     this.#state = 'pausing';
     this.#context.lines.join(this.#name.lock, this);
-    const { retryBaseMs } = this.#plan;
-    const capMs = this.#isCallersLock() ? Math.min(this.#retryCapMs, OWN_LOCK_WAIT_MS) : this.#retryCapMs;
-    this.#pauseUntil(nowMs + fullJitterMs(this.#attempts, retryBaseMs, capMs, this.#context.random));
+    this.#pauseUntil(this.#nextAttemptMs(nowMs));
+  }
+
+  #nextAttemptMs(nowMs: number): number {
+    const { lines, random } = this.#context;
+    const { lock } = this.#name;
+    const { retryBaseMs, waitMs } = this.#plan;
+    let capMs = this.#isCallersLock() ? Math.min(this.#retryCapMs, OWN_LOCK_WAIT_MS) : this.#retryCapMs;
+    const fromMs = this.#mustCoolDown(nowMs) ? lines.turns.cooldownEndMs(lock) : nowMs;
+    if (lines.first(lock) === this) {
+      if (fromMs > nowMs) return fromMs;
+      const holdMs = lines.othersHoldMs(lock, nowMs);
+      if (holdMs !== undefined)
+        capMs = firstWaiterCapMs(holdMs, (nowMs - this.#times.startMs) / waitMs, retryBaseMs, capMs);
+    }
+    return fromMs + fullJitterMs(this.#attempts, retryBaseMs, capMs, random);
   }
 
   #pauseUntil(dueMs: number): void {
     this.#context.deadlines.set(this, Math.min(dueMs, this.#times.waitEndMs, this.#times.latestGrantMs));
   }
 
-  /** The last attempt ignores the cooldown. A queue in Redis is fair without one. */
+  /** A queue in Redis is fair without turns. */
+  #takesTurns(): boolean {
+    return this.#plan.waitMs > 0 && !isQueued(this.#plan.form);
+  }
+
+  /** The last attempt ignores the cooldown, and so does a call that might miss its deadline because of it. */
   #mustCoolDown(nowMs: number): boolean {
-    if (isQueued(this.#plan.form)) return false;
-    return nowMs < this.#times.waitEndMs && this.#context.lines.isCoolingDown(this.#name.lock, nowMs);
+    if (!this.#takesTurns() || nowMs >= this.#times.waitEndMs) return false;
+    const endMs = this.#context.lines.turns.cooldownEndMs(this.#name.lock);
+    return nowMs < endMs && !this.#times.isTooLate(endMs + REPLY_GRACE_MS);
   }
 
   #finish(failure: AcquireFailure, stamp?: ServerStamp): void {

@@ -29,3 +29,19 @@ export function fullJitterMs(attempt: number, baseMs: number, capMs: number, ran
   const exponent = Math.min(Math.max(attempt - 1, 0), MAX_EXPONENT);
   return safeRandom(random) * Math.min(capMs, baseMs * 2 ** exponent);
 }
+
+const PAUSES_PER_HOLD = 5;
+/** With the default cap this gives one cooldown, so the waiter asks at least once while the lock is left free. */
+const SHORT_HOLD_CAP_SHARE = 0.1;
+const SPEED_UP_AT_WAIT_END = 4;
+
+/**
+ * Longest pause of a client's first waiter while the lock changes hands elsewhere. It shrinks during the wait, because
+ * backoff alone would give the lock to the newest waiters.
+ * @param waitedShare the part of `waitMs` that has passed, from 0 to 1
+ */
+export function firstWaiterCapMs(holdMs: number, waitedShare: number, baseMs: number, capMs: number): number {
+  const atStartMs = Math.max(holdMs / PAUSES_PER_HOLD, capMs * SHORT_HOLD_CAP_SHARE);
+  const speedUp = 1 + (SPEED_UP_AT_WAIT_END - 1) * waitedShare;
+  return Math.min(capMs, Math.max(baseMs, atStartMs / speedUp));
+}

@@ -1,58 +1,76 @@
-/** How long a client may keep handing a lock from one of its waiters to the next, in ms. */
-export const MAX_HANDOVER_MS = 500;
-/** How long the client then leaves the lock free, so that other processes can get it, in ms. */
-export const COOLDOWN_MS = 50;
+import type { Held } from '../../lua/replies.js';
+import { Turns } from './turns.js';
+
+/** Two readings of one expiry differ by up to this, because Redis rounds the time left. */
+const EXPIRY_TOLERANCE_MS = 3;
 
 export interface Waiter {
-  /** Makes the next attempt now. */
-  askNow(nowMs: number): void;
-  /** Schedules the next attempt. */
-  askAt(atMs: number): void;
+  /** The client has released the lock, and this waiter is the first in line. */
+  onReleased(nowMs: number): void;
+  /** The waiter in front has left the line. */
+  onFirst(): void;
 }
 
 interface Line {
   /** In the order in which they began to wait. */
   readonly waiters: Set<Waiter>;
-  /** First handover since the last cooldown. */
-  sinceMs: number | undefined;
-  cooldownEndMs: number;
+  /** The lock's expiry on Redis's clock, and when it was first seen. Another expiry means a new holder or a renewal. */
+  expiry?: { readonly serverMs: number; readonly seenMs: number };
+  /** How long the previous expiry was seen. */
+  previousHoldMs?: number;
 }
 
 /** One client's waiters for each lock. Without this, a waiter would notice a free lock only after its random backoff. */
 export class WaitingLines {
+  readonly turns = new Turns();
   readonly #byLock = new Map<string, Line>();
 
   /** Safe to repeat; the waiter keeps its position. @param lock the lock id */
   join(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
     if (line) line.waiters.add(waiter);
-    else this.#byLock.set(lock, { waiters: new Set([waiter]), sinceMs: undefined, cooldownEndMs: 0 });
+    else this.#byLock.set(lock, { waiters: new Set([waiter]) });
   }
 
   /** Safe for a waiter that never joined. */
   leave(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
-    if (line?.waiters.delete(waiter) && line.waiters.size === 0) this.#byLock.delete(lock);
+    if (line === undefined) return;
+    const wasFirst = this.first(lock) === waiter;
+    line.waiters.delete(waiter);
+    if (line.waiters.size === 0) this.#byLock.delete(lock);
+    else if (wasFirst) this.first(lock)?.onFirst();
   }
 
-  /** Whether the lock is currently left to other processes. */
-  isCoolingDown(lock: string, nowMs: number): boolean {
-    if (this.#byLock.size === 0) return false;
-    return nowMs < (this.#byLock.get(lock)?.cooldownEndMs ?? 0);
+  /** The longest waiter. */
+  first(lock: string): Waiter | undefined {
+    return this.#byLock.get(lock)?.waiters.values().next().value;
+  }
+
+  /** Learns from a refused attempt how often the lock changes hands. */
+  refused(lock: string, { serverUs, leftMs }: Held, sentMs: number): void {
+    this.turns.refused(lock, sentMs);
+    const line = this.#byLock.get(lock);
+    if (line === undefined || leftMs === null) return;
+    const serverMs = serverUs / 1000 + leftMs;
+    if (line.expiry !== undefined) {
+      if (Math.abs(serverMs - line.expiry.serverMs) <= EXPIRY_TOLERANCE_MS) return;
+      line.previousHoldMs = sentMs - line.expiry.seenMs;
+    }
+    line.expiry = { serverMs, seenMs: sentMs };
+  }
+
+  /** Estimated length of other processes' holds. Undefined until the lock changes hands, and while this client holds it. */
+  othersHoldMs(lock: string, nowMs: number): number | undefined {
+    const line = this.#byLock.get(lock);
+    if (line?.expiry === undefined || line.previousHoldMs === undefined) return undefined;
+    if (this.turns.isOwnAt(lock, nowMs)) return undefined;
+    return Math.max(line.previousHoldMs, nowMs - line.expiry.seenMs);
   }
 
   /** Call right after sending a release, so that the next waiter's attempt reaches Redis directly behind it. */
   released(lock: string, nowMs: number): void {
-    const line = this.#byLock.get(lock);
-    if (line === undefined) return;
-    const [next] = line.waiters;
-    line.sinceMs ??= nowMs;
-    if (nowMs - line.sinceMs < MAX_HANDOVER_MS) {
-      next?.askNow(nowMs);
-      return;
-    }
-    line.sinceMs = undefined;
-    line.cooldownEndMs = nowMs + COOLDOWN_MS;
-    next?.askAt(line.cooldownEndMs);
+    this.turns.released(lock, nowMs);
+    this.first(lock)?.onReleased(nowMs);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { COOLDOWN_MS, MAX_HANDOVER_MS } from '../../../../client/acquire/waiting-lines.js';
+import { COOLDOWN_MS, MAX_HANDOVER_MS } from '../../../../client/acquire/turns.js';
 import { makeBench } from '../lock-bench.js';
 
 const WAITING = { leaseMs: 10_000, waitMs: 60_000 } as const;
