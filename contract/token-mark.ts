@@ -12,3 +12,16 @@ export function reportsEvents(value: string): 'yes' | 'no' | 'unknown' {
   if (value.startsWith(REPORTING_MARK)) return 'yes';
   return UNMARKED.test(value) ? 'unknown' : 'no';
 }
+
+/**
+ * First characters of the 24 in the token of a lock with `holdAtLeastMs`. They replace random ones, because older
+ * exporters recognise a token by its length.
+ */
+export const MINIMUM_HOLD_MARK = 'min-';
+
+const WITH_MINIMUM_HOLD = new RegExp(`^(?:${REPORTING_MARK})?${MINIMUM_HOLD_MARK}[\\w-]{20}(?:$|\\.)`);
+
+/** Whether the holder of this token may release its lock by setting an expiry. */
+export function hasMinimumHold(token: string): boolean {
+  return WITH_MINIMUM_HOLD.test(token);
+}

@@ -1,4 +1,5 @@
 import { isQueued, tokenSuffix } from '../../contract/forms.js';
+import { MINIMUM_HOLD_MARK } from '../../contract/token-mark.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import { helperKeys } from '../../lua/forms/helper-keys.js';
 import type { ClientContext } from '../client-context.js';
@@ -14,7 +15,7 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
   const args: AcquireArgs = {
     key: name.key,
     fenceKey: plan.fence ? name.fenceKey : null,
-    token: context.tokens.next(),
+    token: context.tokens.next(plan.holdAtLeastMs > 0 ? MINIMUM_HOLD_MARK : ''),
     leaseMs: plan.leaseMs,
     fenceTtlMs,
     fenceLife: plan.fence && !context.isFenceTtlFixed && !LONG_FENCES.has(plan.form) ? 'auto' : undefined,

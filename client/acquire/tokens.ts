@@ -20,10 +20,12 @@ export class TokenSource {
     this.#fill = fill;
   }
 
-  next(): string {
+  /** @param prefix replaces the first random characters, each of which has 6 bits */
+  next(prefix = ''): string {
     if (this.#offset >= this.#pool.length) this.#draw();
     const end = this.#offset + TOKEN_BYTES;
-    const token = this.#mark + this.#pool.toString('base64url', this.#offset, end);
+    const token =
+      this.#mark + prefix + this.#pool.toString('base64url', this.#offset, end).slice(prefix.length);
     this.#offset = end;
     return token;
   }

@@ -1,4 +1,5 @@
 import { ownerDigest } from '../../contract/lock-id.js';
+import { hasMinimumHold } from '../../contract/token-mark.js';
 import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { OwnerInfo } from '../model/events.js';
 import type { Holder } from './holders.js';
@@ -20,6 +21,8 @@ export interface LockFacts {
   readonly isExclusiveHash?: boolean;
   /** Whether a client reports events about this lock. */
   readonly reports: RecognisedLock['reports'];
+  /** Our lock client took it with `holdAtLeastMs`. Default false. */
+  readonly hasMinimumHold?: boolean;
   readonly companions: readonly Companion[];
   /** See {@link RecognisedLock}. */
   readonly isTooLarge: boolean;
@@ -89,6 +92,7 @@ export class LockReader {
         companions: lock.library?.companions ?? [],
         isTooLarge: false,
         ...(isExclusiveHash && { isExclusiveHash }),
+        ...(holders.some(({ token }) => hasMinimumHold(token)) && { hasMinimumHold: true }),
       }),
       ...end,
     };
@@ -107,7 +111,7 @@ export class LockReader {
   #intern(facts: LockFacts): LockFacts {
     const { library, holders, owner, reports } = facts;
     if (owner !== undefined || holders !== 1) return facts;
-    const name = `${library} ${reports}`;
+    const name = `${library} ${reports} ${facts.hasMinimumHold}`;
     const shared = this.#plainFacts.get(name);
     if (shared === undefined) this.#plainFacts.set(name, facts);
     return shared ?? facts;

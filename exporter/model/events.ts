@@ -72,6 +72,8 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly shortenedToMs?: number;
   /** Of our lock client: the watch is sure that `holdAtLeastMs` did not set this expiry. Default false. */
   readonly isLeaseCertain?: boolean;
+  /** Its token shows `holdAtLeastMs`, and a release may have set this expiry. Default false. */
+  readonly mayBeMinimumHold?: boolean;
   /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
   readonly isUnseen?: boolean;
   /** It stands for an eviction that Redis has named. Default false. */

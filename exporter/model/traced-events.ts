@@ -45,6 +45,8 @@ export interface AfterEnd extends ObservedEnd {
   readonly isOverwritten?: boolean;
   /** The same hold, measured up to its end. */
   readonly end: ExpiredEvent;
+  /** Our lock client took it with `holdAtLeastMs`. Default false. */
+  readonly hasMinimumHold?: boolean;
 }
 
 /** A command of a holder whose lock was gone. */

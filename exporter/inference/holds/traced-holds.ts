@@ -73,17 +73,16 @@ export class TracedHolds {
   /** Applies the end of a hold of our lock client, unless its report explains that end. */
   #endOfClient(event: TracedEvent & UnreleasedEvent): void {
     const { state } = this.#context;
-    const { marked, unreleased } = this.#context.events;
+    const { marked } = this.#context.events;
     const { hearing, hasClient } = state.coverage.of(event.resource);
     const reported = marked.reportedOf(event);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
     // Only one grant of a resource is checked at a time, so a rare client that is not heard may have gone unnoticed.
     if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !hearing.isUnheard)
       state.reports.await(hearing, event.owner, state.clock.monoMs());
-    // The client always sends its token. Only the watch can tell an expiry from the end of `holdAtLeastMs`.
+    // The client always sends its token.
     const isRemoved = event.endedBy === 'removed' && reported === 'nothing' && !hasClient;
-    const isWatched = unreleased.countedOf(state.lockOf(event.key), event.owner) !== undefined;
-    const counts = 'proof' in event ? event.proof === 'token' : isRemoved || isWatched;
+    const counts = 'proof' in event ? event.proof === 'token' : isRemoved || this.#isWatched(event);
     if (counts) this.#count({ ...marked.asReported(event), end: marked.asReported(event.end) });
   }
 
@@ -95,7 +94,14 @@ export class TracedHolds {
       if (event.proof === 'token') reach.lostWithToken(event.resource);
       else reach.tokenless(event.resource);
     }
-    this.ends.apply(event);
+    const mayBeRelease = event.hasMinimumHold && event.endedBy === 'expired' && !('proof' in event);
+    if (!mayBeRelease || this.#isWatched(event)) this.ends.apply(event);
+  }
+
+  /** Whether this end is known already. Only the watch can tell an expiry from the end of `holdAtLeastMs`. */
+  #isWatched({ key, owner }: UnreleasedEvent): boolean {
+    const { state, events } = this.#context;
+    return events.unreleased.countedOf(state.lockOf(key), owner) !== undefined;
   }
 
   #countCall(call: CallEvent): void {

@@ -54,6 +54,8 @@ export interface TracedHold extends TracedKey, Marked {
   readonly renewals: number;
   /** Largest share of a lease that passed before the next renewal or this event. Above 1 for a late holder. */
   readonly peakUse: number | undefined;
+  /** Our lock client took it with `holdAtLeastMs`. Default false. */
+  readonly hasMinimumHold?: true | undefined;
 }
 
 export interface Marked {

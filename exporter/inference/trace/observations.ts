@@ -197,6 +197,7 @@ function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOr
     endedBy: lapse.by === 'expired' ? 'expired' : 'removed',
     ...(lapse.by === 'evicted' && { isEvicted: true }),
     ...(lapse.by === 'replaced' && { isOverwritten: true }),
+    ...(hold.hasMinimumHold && { hasMinimumHold: true }),
     end: { kind: 'expired', mayBeRelease: false, ...measure(hold, lapse.atUs, origin), peakUse },
     ...measure(hold, atUs, origin),
   } as const;

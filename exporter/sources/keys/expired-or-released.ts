@@ -142,5 +142,18 @@ export function mayBeRelease({ facts, hold }: KnownKey): boolean {
 
 /** Whether our lock client has last set the expiry without prolonging it, which is its release with `holdAtLeastMs`. */
 export function mayBeKept({ facts, hold }: KnownKey): boolean {
-  return facts.reports === 'yes' && hold?.shortenedToMs !== undefined;
+  return isOfOurClient(facts) && hold?.shortenedToMs !== undefined;
+}
+
+/**
+ * Whether a lock with `holdAtLeastMs` may have been released although its key is there. Such a release need not change the
+ * expiry, and may come before the key is first read.
+ */
+export function mayBeMinimumHold({ facts, hold }: KnownKey): boolean {
+  return facts.hasMinimumHold === true && !hold?.isLeaseCertain;
+}
+
+/** Whether the token has one of the marks of our lock client. */
+export function isOfOurClient(facts: KnownKey['facts']): boolean {
+  return facts.reports === 'yes' || facts.hasMinimumHold === true;
 }

@@ -8,7 +8,14 @@ import {
   type TimeSpan,
 } from '../../model/events.js';
 import { disturbedBy } from './disturbances.js';
-import { type ChangeTime, isLate, mayBeKept, mayBeRelease } from './expired-or-released.js';
+import {
+  type ChangeTime,
+  isLate,
+  isOfOurClient,
+  mayBeKept,
+  mayBeMinimumHold,
+  mayBeRelease,
+} from './expired-or-released.js';
 import { expiryMonoMs, type KnownKey, type ReadingTime } from './known-key.js';
 
 /** Receives each lock event that the exporter derives from the periodic SCAN or from change notifications. */
@@ -63,7 +70,7 @@ export class HoldFollower {
     const state = isLate(time) || (key.facts.staysAfterRelease && time.writes > 1) ? 'joined' : 'granted';
     const lastWrite = writeSpanOf(time);
     key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, lastWrite, offset, renewals: 0, peakUse: 0 };
-    if (key.facts.reports === 'yes') key.hold.isLeaseCertain = time.writes === 1 && !isLate(time);
+    if (isOfOurClient(key.facts)) key.hold.isLeaseCertain = time.writes === 1 && !isLate(time);
     const last = this.#lastOwners.get(key.name);
     this.#lastOwners.delete(key.name);
     const isHandover = last !== undefined && last !== key.owner;
@@ -100,8 +107,7 @@ export class HoldFollower {
     hold.lastWrite = writeSpanOf(time);
     hold.offset = time.offset;
     hold.renewals += 1;
-    if (key.facts.reports === 'yes')
-      hold.isLeaseCertain = (expiryMonoMs(key) ?? 0) - expiredMs > MIN_RENEWED_SHARE * leaseMs;
+    if (isOfOurClient(key.facts)) hold.isLeaseCertain = isCertainRenewal(key, expiredMs);
     if (hold.shortenedToMs !== undefined) hold.shortenedToMs = undefined;
     this.#emit({
       kind: 'renew',
@@ -129,6 +135,8 @@ export class HoldFollower {
   /** Reports a release or expiry seen through a change notification. */
   ended(key: KnownKey, how: HoldEnd, time: ChangeTime): void {
     const disturbance = how === 'expired' ? disturbedBy(key, time.disturbances) : undefined;
+    // One write is the expiry. Another may be a release just before it.
+    if (key.facts.hasMinimumHold && time.writes > 1) this.mayBeRewritten(key);
     this.#emitEnd(key, how, watchedEnd(key, how, time), disturbance);
     key.hold = undefined;
     if (this.#lastOwners.size >= MAX_LAST_OWNERS) this.#lastOwners.clear();
@@ -189,7 +197,13 @@ export class HoldFollower {
    */
   mayHaveExpired(key: KnownKey, openMs: number, disturbedBy?: Disturbance): void {
     const expiresMs = expiryMonoMs(key);
-    if (expiresMs === null || key.facts.staysAfterRelease || key.facts.holders > 1) {
+    if (
+      expiresMs === null ||
+      key.facts.staysAfterRelease ||
+      key.facts.holders > 1 ||
+      mayBeKept(key) ||
+      mayBeMinimumHold(key)
+    ) {
       this.vanished(key);
       return;
     }
@@ -207,7 +221,7 @@ export class HoldFollower {
   dropped(key: KnownKey, why: DropCause, openMs: number): void {
     // Some libraries leave the key in Redis after a release. Then the lost key may have had no holder, so report an
     // unknown end instead of a loss.
-    if (key.hold?.state === 'released' || mayBeRelease(key) || mayBeKept(key)) {
+    if (key.hold?.state === 'released' || mayBeRelease(key) || mayBeKept(key) || mayBeMinimumHold(key)) {
       this.vanished(key);
       return;
     }
@@ -228,11 +242,20 @@ export class HoldFollower {
         mayBeRelease: mayBeRelease(key) || mayBeKept(key),
         lastWrite: key.hold?.lastWrite,
         ...(key.hold?.isLeaseCertain && { isLeaseCertain: true }),
+        ...(mayBeMinimumHold(key) && { mayBeMinimumHold: true }),
         ...(key.hold?.shortenedToMs !== undefined && { shortenedToMs: key.hold.shortenedToMs }),
         disturbedBy,
         ...end,
       });
   }
+}
+
+/** Whether the write that moved the expiry from `expiredMs` was no release with `holdAtLeastMs`. */
+function isCertainRenewal(key: KnownKey, expiredMs: number): boolean {
+  const marginMs = MIN_RENEWED_SHARE * key.longestLeftMs;
+  // The release of a busy process can move the expiry further, but sets only the rest of the minimum time.
+  if (key.facts.hasMinimumHold && (key.leftMs ?? 0) < key.longestLeftMs - marginMs) return false;
+  return (expiryMonoMs(key) ?? 0) - expiredMs > marginMs;
 }
 
 function watchedEnd(key: KnownKey, how: HoldEnd, time: ChangeTime): ObservedEnd {

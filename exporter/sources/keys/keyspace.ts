@@ -8,6 +8,7 @@ import { disturbedBy } from './disturbances.js';
 import {
   type ChangeTime,
   hadExpired,
+  isOfOurClient,
   isRewritten,
   wasBrief,
   whyEnded,
@@ -436,7 +437,7 @@ export class KeyspaceView {
     if (updateKey(key, { isFollowed: true, ...reading }) === 'renewals')
       this.#follower.renewed(key, time, expiresMs);
     else if (isRenewal(expiryUs(key), beforeUs)) this.#follower.shortened(key);
-    else if ((time.mayBeForeign || key.facts.reports === 'yes') && time.writes > 0)
+    else if ((time.mayBeForeign || isOfOurClient(key.facts)) && time.writes > 0)
       this.#follower.mayBeRewritten(key);
   }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Clock } from '../../../contract/clock.js';
 import { UNREAD } from '../../libraries/lock-reader.js';
 import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
-import { mayBeKept } from './expired-or-released.js';
+import { mayBeKept, mayBeMinimumHold } from './expired-or-released.js';
 import type { InterruptedHold, Interruption } from './interruption.js';
 import { hasCompanionExpiry, type KnownKey, newKey, type ReadingTime } from './known-key.js';
 
@@ -50,7 +50,8 @@ type Clocks = Pick<Clock, 'monoMs' | 'wallMs'>;
 export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks): SavedHold | undefined {
   const { name, owner, type, facts, leftMs, hold } = key;
   const { data, heardMs } = interruption;
-  const isPlain = !mayBeKept(key) && !facts.staysAfterRelease && !hasCompanionExpiry(key);
+  const isPlain =
+    !mayBeKept(key) && !mayBeMinimumHold(key) && !facts.staysAfterRelease && !hasCompanionExpiry(key);
   if (!isPlain || owner === null || leftMs === null || !data || name.length > MAX_KEPT_KEY_BYTES)
     return undefined;
   const wallOf = (monoMs: number) => Math.round(clock.wallMs() - clock.monoMs() + monoMs);

@@ -54,16 +54,19 @@ export class MarkedHolds {
     followed.done?.();
   }
 
-  /** Whether a release with `holdAtLeastMs` may have set this expiry before the watch could read the key. */
+  /** Whether a release with `holdAtLeastMs` may have set this expiry. */
   mayBeMinimumHold({
     reports,
     source,
     isLeaseCertain,
+    mayBeMinimumHold,
     isUnseen,
     resource,
     leaseMs,
     owner,
   }: ExpiredEvent): boolean {
+    if (mayBeMinimumHold) return true;
+    // The tokens of older clients do not show `holdAtLeastMs`.
     if (reports !== 'yes' || source === 'trace' || isLeaseCertain || isUnseen) return false;
     const isUsual = this.#state.coverage.of(resource).isUsualLease(leaseMs);
     return !isUsual && this.#state.reports.of(owner) === 'nothing';

@@ -1,6 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { REPLY_GRACE_MS } from '../../../client/index.js';
+import { hasMinimumHold } from '../../../contract/token-mark.js';
 import { makeBench, notingTokens } from './lock-bench.js';
 
 function reply(text: string): Error {
@@ -262,6 +263,15 @@ test('a key in a buffer is the one that was given, whatever becomes of the buffe
   });
   expect((await Promise.all(results)).map(({ outcome }) => outcome)).toEqual(Array(3).fill('acquired'));
   expect(server.commands).toEqual(['acquire lock:0', 'acquire lock:1', 'acquire lock:2']);
+});
+
+test('a token shows holdAtLeastMs, in the shape that older exporters know', async () => {
+  const tokens: string[] = [];
+  const { grant } = makeBench({ wrapScripts: notingTokens(tokens) });
+  await grant('lock:a', { leaseMs: 1000 });
+  await grant('lock:b', { leaseMs: 1000, holdAtLeastMs: 500 });
+  expect(tokens.map(hasMinimumHold)).toEqual([false, true]);
+  expect(tokens[1]).toMatch(/^(rle~)?[A-Za-z0-9_-]{24}$/);
 });
 
 test('each call has its own token, kept across its resends', async () => {

@@ -1,3 +1,4 @@
+import { hasMinimumHold } from '../../../../contract/token-mark.js';
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { copyOf } from '../../../model/cached.js';
@@ -533,5 +534,6 @@ export function describe({ db, key, group }: Lock, hold: InferredHold): TracedHo
     renewals,
     peakUse,
     isMarked: hold.isMarked || undefined,
+    hasMinimumHold: hasMinimumHold(hold.token ?? '') || undefined,
   };
 }
