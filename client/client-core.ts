@@ -20,6 +20,12 @@ import { HoldRegistry } from './hold/hold-registry.js';
 import type { AcquireResult, Lease } from './hold/lease.js';
 import { SleepWatch } from './hold/sleep-watch.js';
 import { adviseOnConnection } from './options/connection-advice.js';
+import {
+  ACQUIRE_OPTIONS,
+  CLIENT_OPTIONS,
+  CLOSE_OPTIONS,
+  REENTRANT_OPTIONS,
+} from './options/known-options.js';
 import { adviseOnLease } from './options/lease-advice.js';
 import { invalidOption } from './options/option-checks.js';
 import {
@@ -34,6 +40,7 @@ import {
   type LockKey,
   planAcquire,
 } from './options/options.js';
+import { warnOfUnknownOptions } from './options/unknown-options.js';
 import { CleanUp } from './redis/clean-up.js';
 import { nameAfter } from './redis/connection-naming.js';
 import { checkConnection, databaseOf, keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
@@ -44,7 +51,7 @@ import { Roster } from './roster.js';
 import { DeadlineQueue } from './scheduling/deadline-queue.js';
 import { LoopDelay } from './scheduling/loop-delay.js';
 import type { LockTracer } from './tracing/tracer.js';
-import { Warnings, warnThroughNode } from './warnings.js';
+import { type LockWarning, Warnings, warnThroughNode } from './warnings.js';
 
 /** Counters of one lock client. */
 export interface LockClientStats {
@@ -69,6 +76,7 @@ export class ClientCore {
   readonly tracer: LockTracer | undefined;
   readonly #names: LockNames;
   readonly #defaults: AcquireDefaults;
+  readonly #warnOnce = (warning: LockWarning): void => this.context.warnings.give(warning.message, warning);
   #isClosed = false;
   #closing: Promise<void> | undefined;
 
@@ -90,6 +98,7 @@ export class ClientCore {
       },
     );
     this.context = makeContext(options, store, servers);
+    warnOfUnknownOptions(options, CLIENT_OPTIONS, 'the lock client', this.#warnOnce);
     for (const connection of servers.connections) {
       adviseOnConnection(connection, this.context.warnings);
       nameAfter(connection, options.emitter?.sender);
@@ -97,6 +106,8 @@ export class ClientCore {
   }
 
   plan(options: AcquireOptions | undefined, form?: LockForm): AcquirePlan {
+    const known = form === 'reentrant' ? REENTRANT_OPTIONS : ACQUIRE_OPTIONS;
+    warnOfUnknownOptions(options, known, 'this lock', this.#warnOnce);
     return planAcquire(options, this.#defaults, form);
   }
 
@@ -133,6 +144,7 @@ export class ClientCore {
 
   close(options: CloseOptions): Promise<void> {
     const limits = checkCloseOptions(options);
+    warnOfUnknownOptions(options, CLOSE_OPTIONS, 'close()', this.#warnOnce);
     // Set first, because a listener called during closing may try to acquire a lock.
     this.#isClosed = true;
     this.#closing ??= closeClient(this.context, limits);

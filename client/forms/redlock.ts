@@ -24,10 +24,10 @@ export class Redlock extends Locks implements AsyncDisposable {
 
   /** @throws RedisLockError `invalid_option`, `invalid_resource_rule` */
   constructor(options: RedlockOptions) {
-    const { clock = systemClock(), scripts = loadLockScripts() } = options;
-    const masters = new Masters(options.masters);
+    const { masters: connections, clock = systemClock(), scripts = loadLockScripts(), ...rest } = options;
+    const masters = new Masters(connections);
     const core = new ClientCore(
-      { ...options, clock, redis: masters, scripts: new MajorityScripts(masters, scripts, clock) },
+      { ...rest, clock, redis: masters, scripts: new MajorityScripts(masters, scripts, clock) },
       { connections: masters.all, onEnd: () => masters.stop() },
     );
     super(scriptedForm(core, 'redlock'));

@@ -10,6 +10,8 @@ interface Settings {
   readonly reconnectOnError?: unknown;
   readonly retryStrategy?: unknown;
   readonly clusterRetryStrategy?: unknown;
+  readonly enableAutoPipelining?: unknown;
+  readonly autoPipeliningIgnoredCommands?: unknown;
   readonly role?: unknown;
   readonly redisOptions?: Settings;
 }
@@ -46,7 +48,18 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     role === 'slave'
       ? 'The connection asks Sentinel for a replica, which refuses every lock. Set role to "master".'
       : undefined,
+  cluster_auto_pipelining: (_, { isCluster, options }) =>
+    isCluster && misroutesScripts(options as Settings)
+      ? 'The Cluster has enableAutoPipelining on: an older ioredis then groups scripts without regard to their keys, so that concurrent locks fail. Upgrade to ioredis 5.11.1 or later, or set autoPipeliningIgnoredCommands to ["eval", "evalsha"].'
+      : undefined,
 };
+
+/** ioredis does not name its version, so the corrected ones are recognised by an option that came with 5.11.1. */
+function misroutesScripts(settings: Settings): boolean {
+  if (!settings.enableAutoPipelining || 'clusterNodeRetryStrategy' in settings) return false;
+  const ignored = settings.autoPipeliningIgnoredCommands;
+  return !(Array.isArray(ignored) && ignored.includes('eval') && ignored.includes('evalsha'));
+}
 
 /**
  * Warns of each setting of a connection that is unsafe for locks, once per setting. A connection made by

@@ -5,6 +5,8 @@ import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/constants.js';
+import { type KnownOptions, warnOfUnknownOptions } from '../options/unknown-options.js';
+import { warnThroughNode } from '../warnings.js';
 import { DEAD_SOCKET_TIMEOUTS, readBeforeTimeouts } from './connection-limits.js';
 import { allowNaming } from './connection-naming.js';
 import { ReconnectPace } from './reconnect-pace.js';
@@ -79,6 +81,31 @@ export interface ClusterConnectionOptions extends CommonConnectionOptions {
 /** Replies keep their plain shapes, whatever the protocol. */
 type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 
+const KNOWN_OPTIONS: KnownOptions<
+  ServerConnectionOptions & SentinelConnectionOptions & ClusterConnectionOptions
+> = {
+  url: true,
+  host: true,
+  port: true,
+  path: true,
+  db: true,
+  username: true,
+  password: true,
+  tls: true,
+  keyPrefix: true,
+  connectionName: true,
+  commandTimeoutMs: true,
+  connectTimeoutMs: true,
+  lazyConnect: true,
+  onError: true,
+  sentinels: true,
+  masterName: true,
+  sentinelUsername: true,
+  sentinelPassword: true,
+  sentinelTls: true,
+  cluster: true,
+};
+
 const DEFAULT_CONNECT_TIMEOUT_MS = 2000;
 /** Events of ioredis that carry an error: of the connection, of a node of a Cluster, of a Sentinel. */
 const ERROR_EVENTS = ['error', 'node error', 'sentinelError'] as const;
@@ -93,6 +120,7 @@ export function createLockConnection(options?: ServerConnectionOptions | Sentine
 export function createLockConnection(
   options: ServerConnectionOptions | SentinelConnectionOptions | ClusterConnectionOptions = {},
 ): Redis | Cluster {
+  warnOfUnknownOptions(options, KNOWN_OPTIONS, 'createLockConnection', warnThroughNode);
   const pace = new ReconnectPace();
   const connection = 'cluster' in options ? connectCluster(options, pace) : connectRedis(options, pace);
   ReconnectPace.set(connection, pace);

@@ -4,6 +4,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { type Clock, type Random, systemClock } from '../../../contract/clock.js';
 import { RedisLockError } from '../../../contract/errors.js';
 import { plainTextPattern } from '../../../contract/text.js';
+import { type KnownOptions, warnOfUnknownOptions } from '../../options/unknown-options.js';
 import { Warnings, warnThroughNode } from '../../warnings.js';
 import { type Emitter, type EmitterSource, REPEAT_WARNING_MS } from '../emitter.js';
 import { flushAtExit, forgetAtExit } from './exit-flush.js';
@@ -76,6 +77,22 @@ export interface ShardedEmitterOptions extends Omit<HttpEmitterOptions, 'url' | 
   readonly url: string | readonly string[];
 }
 
+const KNOWN_OPTIONS: KnownOptions<HttpEmitterOptions> = {
+  url: true,
+  socketPath: true,
+  app: true,
+  instance: true,
+  token: true,
+  login: true,
+  tls: true,
+  queueLimit: true,
+  requestTimeoutMs: true,
+  exitFlushMs: true,
+  clock: true,
+  random: true,
+  onWarning: true,
+};
+
 /** An emitter whose channels report their event counts. */
 export interface HttpEmitter extends Emitter {
   open(source: EmitterSource): HttpEventChannel;
@@ -106,6 +123,10 @@ export function createHttpEmitter(options: HttpEmitterOptions | ShardedEmitterOp
   if (queueLimit !== undefined) checkWhole('queueLimit', queueLimit, 1, MAX_QUEUE_LIMIT);
   checkWhole('requestTimeoutMs', requestTimeoutMs, 1, MAX_TIME_MS);
   checkWhole('exitFlushMs', exitFlushMs, 0, MAX_TIME_MS);
+  const once = new Warnings(onWarning, clock);
+  warnOfUnknownOptions(options, KNOWN_OPTIONS, 'createHttpEmitter', ({ message }) =>
+    once.give(message, message),
+  );
   const shards = addresses.map((address): OpenChannel => {
     // For each shard, so that a warning about one shard does not suppress the same warning about another.
     const warnings = new Warnings(onWarning, clock, REPEAT_WARNING_MS);
