@@ -55,7 +55,7 @@ import { type LockWarning, Warnings, warnThroughNode } from './warnings.js';
 
 /** Counters of one lock client. */
 export interface LockClientStats {
-  /** Locks held now, including those whose release is in flight. */
+  /** Locks held now, including those whose release is in flight, and lost ones until they are released or forgotten. */
   readonly held: number;
   readonly acquiring: number;
   /** Pending clean-ups, and clean-ups dropped because there were too many. */

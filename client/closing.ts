@@ -26,11 +26,14 @@ export async function closeClient(context: ClientContext, limits: Required<Close
   try {
     cleanUp.removeLimit();
     for (const call of calls.list()) call.close();
+    for (const hold of holds.list()) hold.forgetAtExpiry();
     const allReleased = holds.whenEmpty().then(() => cleanUp.whenDone());
     if (workMs > 0) await withinTime(allReleased, workMs, clock);
     const left = holds.list();
     const idle = left.filter(({ grant, isSettled }) => isSettled || !grant.plan.isScoped);
     for (const hold of idle) hold.notifyClosing();
+    // After the signals, because a caller that releases on its signal has stopped its work.
+    warnOfFreedLeases(context, idle.filter(({ isHeld }) => isHeld).length);
     const releases = forEachLimited(idle, RELEASES_AT_ONCE, (hold) => hold.release());
     await withinTime(releases, timeoutMs, clock);
     if (idle.length === left.length) {
@@ -61,6 +64,14 @@ async function endClient(context: ClientContext, timeoutMs: number): Promise<voi
   detach();
   // A release in flight has to know whether its connection broke.
   void holds.whenEmpty().then(() => leaveConnection(redis));
+}
+
+function warnOfFreedLeases({ warnings }: ClientContext, count: number): void {
+  if (count === 0) return;
+  const message =
+    `The closing lock client released ${count} of its leases that their callers still had. Work that ignores lease.signal goes on ` +
+    'beside the next holder. Release leases before close(), raise workMs, or use withLock, whose locks close() keeps';
+  warnings.give('closed_with_leases', { code: 'closed_with_leases', message });
 }
 
 function warnOfRunningWork({ warnings }: ClientContext, count: number): void {

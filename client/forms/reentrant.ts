@@ -31,12 +31,14 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
       );
       if (outer === undefined)
         return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
+      const outerLeftMs = Math.floor(outer.lease.remainingMs());
       // Otherwise an inner entry would report a loss while its owner still has the lock.
       return {
         ...plan,
         ownerDigest: outer.plan.ownerDigest,
-        leaseMs: Math.max(plan.leaseMs, Math.floor(outer.lease.remainingMs())),
-        maxHoldMs: options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outer.plan.maxHoldMs),
+        leaseMs: Math.max(plan.leaseMs, outerLeftMs),
+        maxHoldMs: options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outer.plan.maxHoldMs, outerLeftMs),
+        isMaxHoldSet: plan.isMaxHoldSet || outer.plan.isMaxHoldSet,
         watchdog: plan.watchdog || outer.plan.watchdog,
       };
     },

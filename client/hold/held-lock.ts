@@ -52,6 +52,7 @@ export interface HeldLock extends RosterMember {
   checkDeadline(nowMs: number): void;
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void;
   reportLoss(found: FoundLoss): void;
+  forgetAtExpiry(): void;
   notifyClosing(): void;
   ended(): void;
 }

@@ -4,7 +4,7 @@ import { NOT_LISTED, Roster } from '../roster.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { HeldLock } from './held-lock.js';
 
-/** One client's holds, for heartbeats. A hold stays until its release is reported, even if it is lost. */
+/** One client's holds, for heartbeats. A hold stays until its release is reported or it is forgotten, even if it is lost. */
 export class HoldRegistry {
   readonly #holds = new Roster<HeldLock>();
   readonly #onSooner: () => void;

@@ -12,6 +12,7 @@ import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
 import { NOT_LISTED } from '../roster.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import type { FoundLoss, Grant, HeldLock } from './held-lock.js';
+import { warnOfDefaultMaxHold, warnOfUnreleased } from './hold-warnings.js';
 import { LeaseTerm } from './lease-term.js';
 import { runCheck } from './pre-commit-check.js';
 import { releaseHold } from './release.js';
@@ -19,6 +20,9 @@ import { Renewals } from './renewals.js';
 
 /** Pause between two checks of a hold in doubt when Redis does not answer, in ms. */
 const RETRY_CHECK_MS = 500;
+
+/** How long after the end of its lease the client waits for the release of a lost hold outside `withLock`, in ms. */
+export const FORGET_AFTER_MS = 10_000;
 
 type HoldState = 'held' | 'lost' | 'settling' | 'ended';
 
@@ -33,6 +37,9 @@ type HoldState = 'held' | 'lost' | 'settling' | 'ended';
  *
  * The states follow in this order, and only `lost` can be skipped. If the machine may have slept through the end of the
  * lease, a hold is *in doubt*: still `held`, but not valid until Redis has confirmed it.
+ *
+ * Outside `withLock`, a lost hold may never be released. It is *forgotten* soon after its lease: only its `Lease` still refers
+ * to it, and can release it.
  */
 export class Hold implements DeadlineItem, HeldLock {
   dueMs = 0;
@@ -43,6 +50,7 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly #context: ClientContext;
   readonly serverClock = new ServerClock();
   #state: HoldState = 'held';
+  #forgetAfterMs = FORGET_AFTER_MS;
   #loss: LeaseLostError | undefined;
   #controller: AbortController | undefined;
   #renewals: Renewals | undefined;
@@ -53,7 +61,8 @@ export class Hold implements DeadlineItem, HeldLock {
     const { plan, time } = grant;
     this.#context = context;
     this.grant = grant;
-    this.term = new LeaseTerm(grant, plan.leaseMs, plan.maxHoldMs);
+    const isLimited = plan.watchdog || plan.isMaxHoldSet;
+    this.term = new LeaseTerm(grant, plan.leaseMs, isLimited ? plan.maxHoldMs : Number.POSITIVE_INFINITY);
     this.serverClock.add(time);
     if (plan.watchdog) this.#renewals = new Renewals(context, this);
   }
@@ -157,8 +166,9 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   onDue(nowMs: number): void {
+    if (this.#state === 'lost') this.#forgetWhenDue(nowMs);
     // After a stall, the answer to a renewal may wait in the socket, which Node reads after its timers.
-    if (this.#renewals?.isInFlight) setImmediate(() => this.checkDeadline(this.now()));
+    else if (this.#renewals?.isInFlight) setImmediate(() => this.checkDeadline(this.now()));
     else this.checkDeadline(nowMs);
   }
 
@@ -175,6 +185,33 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#stopTimers(nowMs);
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
+    if (by === 'max_hold' && !this.grant.plan.isMaxHoldSet)
+      warnOfDefaultMaxHold(this, this.#context.warnings);
+    // By the timer, because a caller that finds its loss is about to release, and the registry may be iterating.
+    if (this.#mayBeForgotten)
+      this.#context.deadlines.set(this, Math.max(nowMs, this.term.leaseEndMs) + this.#forgetAfterMs);
+  }
+
+  /** For a closing client, which does not wait for the release of an expired lease. */
+  forgetAtExpiry(): void {
+    this.#forgetAfterMs = 0;
+    this.#forgetWhenDue(this.now());
+  }
+
+  get #mayBeForgotten(): boolean {
+    return this.#state === 'lost' && !this.grant.plan.isScoped;
+  }
+
+  #forgetWhenDue(nowMs: number): void {
+    if (!this.#mayBeForgotten) return;
+    const { deadlines, holds, warnings } = this.#context;
+    if (nowMs < this.term.leaseEndMs) {
+      deadlines.set(this, this.term.leaseEndMs);
+      return;
+    }
+    deadlines.cancel(this);
+    holds.delete(this);
+    if (this.#loss?.by === 'deadline' && !this.grant.plan.watchdog) warnOfUnreleased(this, warnings);
   }
 
   /** Renews once, after any renewal in flight. Never rejects. */
@@ -226,6 +263,8 @@ export class Hold implements DeadlineItem, HeldLock {
 
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
     this.#state = 'settling';
+    // A closing client must wait for the answer, also if it had forgotten the hold.
+    if (this.rosterIndex === NOT_LISTED) this.#context.holds.add(this);
     this.term.recordUse(nowMs);
     const result = releaseHold(this.#context, this, nowMs);
     if (nowMs >= this.keepUntilMs) this.#context.lines.released(this.identity.name.lock, nowMs);

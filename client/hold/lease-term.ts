@@ -80,6 +80,11 @@ export class LeaseTerm {
     this.leaseEndMs = sentMs + leaseMs;
   }
 
+  /** Moves the end of the longest hold to `endMs`, if that is later. */
+  allowUntil(endMs: number): void {
+    this.maxHoldEndMs = Math.max(this.maxHoldEndMs, endMs);
+  }
+
   /** Records that Redis may end the lease as early as `endMs`. @returns whether this shortened the lease */
   mayEndAt(endMs: number): boolean {
     if (endMs >= this.leaseEndMs) return false;

@@ -171,10 +171,18 @@ class Renewal implements CommandHandler<RenewReply> {
   onAnswer(answer: Answer<RenewReply>): void {
     // Report the failure before the loss that it may explain.
     if (!answer.ok && this.#hold.isHeld) this.#report(failedResult(answer.failure));
+    this.#liftDefaultLimit(answer);
     if (!this.#isStillValid(answer)) this.#hold.checkDeadline(answer.receivedMs);
     if (!this.#hold.isHeld) this.#end({ outcome: 'ended' });
     else if (answer.ok) this.#answered(answer);
     else this.#end(failedResult(answer.failure));
+  }
+
+  /** A lease that the caller asked for, and Redis confirmed, outranks a `maxHoldMs` that nobody set. */
+  #liftDefaultLimit(answer: Answer<RenewReply>): void {
+    if (this.#plan.plannedMs !== undefined || this.#hold.grant.plan.isMaxHoldSet) return;
+    if (answer.ok && answer.reply.word === 'renewed')
+      this.#hold.term.allowUntil(answer.sentMs + this.#plan.leaseMs);
   }
 
   /** Whether the answer proves that the lock was held throughout and still is, even if the old lease has passed. */

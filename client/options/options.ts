@@ -63,7 +63,10 @@ export interface AcquireOptions {
    * that several servers start by their own clocks. The release then sets the key's expiry instead of deleting it.
    */
   holdAtLeastMs?: number;
-  /** Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as lost. */
+  /**
+   * Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as lost.
+   * The default limits only the watchdog: a lease that `renew()` has confirmed lasts.
+   */
   maxHoldMs?: number;
   /** Ask for a fencing number. Default true. Costs a second key for each lock, and about 3 µs of Redis's time for each grant. */
   fence?: boolean;
@@ -147,6 +150,8 @@ export interface AcquirePlan {
   readonly watchdog: boolean;
   readonly holdAtLeastMs: number;
   readonly maxHoldMs: number;
+  /** False for the default, which limits only the watchdog. */
+  readonly isMaxHoldSet: boolean;
   readonly fence: boolean;
   readonly workTimeoutMs: number | undefined;
   readonly deadline: Date | number | undefined;
@@ -205,6 +210,7 @@ export function planAcquire(
       1,
       MAX_DURATION_MS,
     ),
+    isMaxHoldSet: pick(options.maxHoldMs, defaults.maxHoldMs) !== undefined,
     fence: checkFlag('fence', pick(options.fence, defaults.fence, true)),
     workTimeoutMs: checkOptionalMs('workTimeoutMs', pick(options.workTimeoutMs, defaults.workTimeoutMs)),
     deadline: checkDeadline(options.deadline),

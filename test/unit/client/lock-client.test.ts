@@ -320,7 +320,7 @@ test('a lease that nobody gave back is given back by closing, and its signal sto
   for (const { signal } of [lease, read]) expect(signal.reason).toMatchObject({ id: 'client_closed' });
   expect([lease.isValid(), lease.loss]).toEqual([false, undefined]);
   expect(server.leftMs('lock:a')).toBeUndefined();
-  expect(warnings).toEqual([]);
+  expect(warnings.map(({ code }) => code)).toEqual(['closed_with_leases']);
 });
 
 test.each([{ workMs: -1 }, { timeoutMs: Number.NaN }, 10_000 as never])('closing refuses %o', (options) => {

@@ -1,0 +1,91 @@
+import { describe, expect, test } from 'vitest';
+import { FORGET_AFTER_MS } from '../../../../client/hold/hold.js';
+import { makeBench } from '../lock-bench.js';
+
+const KEY = 'lock:stock:1';
+
+describe('a maxHoldMs that nobody set', () => {
+  test.each([
+    [false, 'deadline'],
+    [true, 'max_hold'],
+  ])('does not cut a confirmed renewal short: watchdog %s', async (watchdog, by) => {
+    const { grant, clock } = makeBench();
+    const lease = await grant(KEY, { leaseMs: 100, watchdog });
+    expect(await lease.renew(3000)).toEqual({ outcome: 'renewed', remainingMs: 3000 });
+    await clock.advance(2999);
+    expect(lease.isValid()).toBe(true);
+    await clock.advance(1);
+    expect(lease.loss?.by).toBe(by);
+  });
+
+  test('lets a caller renew as often as it likes', async () => {
+    const { grant, clock, warnings } = makeBench();
+    const lease = await grant(KEY, { leaseMs: 100 });
+    for (let round = 0; round < 30; round += 1) {
+      await clock.advance(50);
+      expect(await lease.renew()).toEqual({ outcome: 'renewed', remainingMs: 100 });
+    }
+    expect(warnings).toEqual([]);
+  });
+
+  test('ends the watchdog, with one warning', async () => {
+    const { grant, clock, warnings } = makeBench({ defaults: { leaseMs: 100, watchdog: true } });
+    const leases = [await grant(KEY, {}), await grant('lock:stock:2', {})];
+    await clock.advance(1000);
+    expect(leases.map(({ loss }) => loss?.by)).toEqual(['max_hold', 'max_hold']);
+    expect(warnings).toEqual([{ code: 'default_max_hold', message: expect.stringContaining('maxHoldMs') }]);
+  });
+});
+
+test('a maxHoldMs in the defaults limits renewals, without a warning', async () => {
+  const { grant, clock, warnings } = makeBench({ defaults: { maxHoldMs: 1000 } });
+  const lease = await grant(KEY, { leaseMs: 100 });
+  expect(await lease.renew(3000)).toEqual({ outcome: 'renewed', remainingMs: 1000 });
+  await clock.advance(1000);
+  expect([lease.loss?.by, warnings]).toEqual(['max_hold', []]);
+});
+
+describe('leases that are left to expire', () => {
+  test('are forgotten with one warning, and still give their proof', async () => {
+    const { grant, client, clock, server, log, warnings } = makeBench();
+    const [lease] = [await grant(), await grant('lock:mail:1')];
+    await clock.advance(1000 + FORGET_AFTER_MS + 100);
+    expect([client.stats.held, clock.pendingTimers]).toEqual([0, 0]);
+    expect(warnings).toEqual([
+      { code: 'lease_not_released', message: expect.stringContaining('holdAtLeastMs') },
+    ]);
+    server.steal(KEY);
+    expect(await lease.release()).toEqual({ outcome: 'stolen', latestFence: server.lastFence });
+    expect(log.last('release')).toMatchObject({ lost: true, latestFence: server.lastFence });
+    expect(client.stats.held).toBe(0);
+  });
+
+  test.each([500, 1000])('delay close() only until they end, if it comes after %i ms', async (afterMs) => {
+    const { grant, client, clock, log } = makeBench();
+    await grant();
+    await clock.advance(afterMs);
+    const closing = client.close({ workMs: 60_000 });
+    await clock.advance(1000 - afterMs);
+    expect(log.closedWithin).toBeDefined();
+    await closing;
+    expect(log.story).toEqual(['acquire acquired', 'lost by deadline']);
+  });
+
+  test('do not include running work, or a lease that is released after a long pause', async () => {
+    const { grant, client, clock, warnings } = makeBench();
+    void client.withLock('lock:job:1', { leaseMs: 1000 }, () => new Promise(() => {}));
+    const lease = await grant();
+    clock.stall(60_000);
+    await clock.settle();
+    await lease.release();
+    await clock.advance(FORGET_AFTER_MS);
+    expect([client.stats.held, warnings]).toEqual([1, []]);
+  });
+});
+
+test('close() warns when it frees a lease that its caller still has', async () => {
+  const { grant, client, warnings } = makeBench();
+  await grant();
+  await client.close({ workMs: 0 });
+  expect(warnings.map(({ code }) => code)).toEqual(['closed_with_leases']);
+});
