@@ -19,5 +19,6 @@ export function acquireFields(
     leaseMs: plan.leaseMs,
     watchdog: plan.watchdog,
   } as EventFields;
+  if (plan.isPartial && outcome === 'acquired') Object.assign(fields, { isPartial: true });
   return traceId === undefined ? fields : Object.assign(fields, { traceId });
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { acquireFields } from '../acquire/acquire-event.js';
 import type { ClientCore } from '../client-core.js';
 import type { LockName } from '../events/lock-name.js';
 import type { AcquireResult, Lease } from '../hold/lease.js';
@@ -48,16 +49,18 @@ async function takeAll(
   plan: AcquirePlan,
 ): Promise<Parameters<OnResult<MultiLease>>> {
   const { clock } = core.context;
-  const waitEndMs = clock.monoMs() + plan.waitMs;
+  const startMs = clock.monoMs();
+  const lastOfResource = new Set(new Map(names.map((name) => [resourceGroupOf(name), name])).values());
   const leases: Lease[] = [];
   const set = new MultiLease(leases);
   const stopRenewing = plan.watchdog ? undefined : keepRenewed(set, plan.leaseMs, clock);
   for (const name of names) {
-    const waitMs = Math.max(0, waitEndMs - clock.monoMs());
+    // Never 0 for a waiting call, whose failure would otherwise count as a harmless try.
+    const waitMs = Math.max(Math.min(1, plan.waitMs), plan.waitMs - (clock.monoMs() - startMs));
     // `maxHoldMs` of the set counts from its last grant.
     const maxHoldMs = plan.maxHoldMs + (name === names.at(-1) ? 0 : waitMs);
     const result = await new Promise<AcquireResult>((resolve) =>
-      core.take(name, { ...plan, waitMs, maxHoldMs }, resolve),
+      core.take(name, { ...plan, waitMs, maxHoldMs, isPartial: !lastOfResource.has(name) }, resolve),
     );
     if (result.outcome !== 'acquired') {
       stopRenewing?.();
@@ -72,8 +75,23 @@ async function takeAll(
   await Promise.all(aged.map((lease) => lease.renew()));
   const lost = names.find((_, at) => leases[at]?.loss !== undefined);
   if (lost === undefined) return [{ outcome: 'acquired', lease: set }, names[0]];
+  const failure = { outcome: 'timeout', reason: 'slow_reply' } as const;
+  const fields = acquireFields(plan, failure.outcome, clock.monoMs() - startMs, 0, undefined);
+  core.context.events.emit({ name: lost, form: plan.form }, Object.assign(fields, failure));
   await set.release();
-  return [{ outcome: 'timeout', reason: 'slow_reply' }, lost];
+  return [failure, lost];
+}
+
+/**
+ * Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids: a resource
+ * whose grants counted under another name would show nothing but failures.
+ */
+function resourceGroupOf({ resource, batchKey, key }: LockName): string {
+  if (batchKey?.guessedResource === undefined) return resource;
+  const words = String(key).split(/[^\p{L}\d]/u);
+  return words
+    .map((word) => (/^[\da-f]{4,}$|^\d|\d\D/i.test(word) ? '*' : word.replace(/\d+/, '*')))
+    .join(' ');
 }
 
 /** Renews the set's locks until the returned function is called. */

@@ -163,6 +163,8 @@ export interface AcquirePlan {
   readonly form: LockForm | undefined;
   /** Names the owner of a reentrant lock. */
   readonly ownerDigest?: string | undefined;
+  /** One key of a `multi` that has a further key of the same resource. */
+  readonly isPartial?: boolean;
   readonly observer?: SubjectObserver | undefined;
 }
 

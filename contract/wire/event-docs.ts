@@ -10,7 +10,8 @@ export interface EventDoc {
 export const EVENT_DOCS: Record<EventKind, EventDoc> = {
   acquire: {
     tells: 'One call to acquire a lock, all its attempts together.',
-    emitted: 'Once per call, when its outcome is known.',
+    emitted:
+      'Once per call, when its outcome is known. A call for several locks has one for each key that it asked for.',
     notEmitted: 'For a call refused for its arguments, and for the clean-up after an unknown outcome.',
   },
   renew: {

@@ -124,6 +124,10 @@ const acquireEvent = z.discriminatedUnion('outcome', [
     outcome: outcome('acquired'),
     owner: holdCommon.owner,
     fence: holdCommon.fence,
+    isPartial: z
+      .boolean()
+      .optional()
+      .describe('The call goes on to another key of this resource, so this grant does not count as a call'),
     keyBase64: field.keyBase64
       .optional()
       .describe(

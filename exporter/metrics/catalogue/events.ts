@@ -60,7 +60,11 @@ export const EVENT_FAMILIES = {
     labels: [...RESOURCE, 'mode'],
     seeds: [['try'], ['wait']],
     help: 'Calls to acquire a lock, whatever their outcome. All attempts of one call together count once. Traced calls have mode="unknown", and are absent where a library’s calls cannot be told from its retries.',
-    on: { acquire: ({ mode }, series) => series.get(mode).inc() },
+    on: {
+      acquire: (event, series) => {
+        if (!('isPartial' in event && event.isPartial)) series.get(event.mode).inc();
+      },
+    },
     tracedSeeds: [[TRACED_MODE]],
   },
   acquire_failures_total: {

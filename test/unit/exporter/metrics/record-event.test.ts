@@ -62,6 +62,11 @@ const CASES: Case[] = [
     moves: { ...WAIT_CALL, ...WAITED, last_acquired_timestamp_seconds: 1_704_067_200 },
   },
   {
+    name: 'a grant on the way to further keys: no call',
+    event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner, isPartial: true },
+    moves: { ...WAITED, last_acquired_timestamp_seconds: 1_704_067_200 },
+  },
+  {
     name: 'a grant after three attempts: two retries',
     event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner, attempts: 3 },
     moves: {
