@@ -13,7 +13,7 @@ import type { Warnings } from './warnings.js';
 
 /** A pending acquire call. */
 export interface OpenCall extends RosterMember {
-  /** Ends the call because the client closes. */
+  /** Ends the call because the client closes, unless running work enters its own lock again. */
   close(): void;
 }
 

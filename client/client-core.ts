@@ -17,7 +17,7 @@ import { noEmitter } from './emitter/emitter.js';
 import { EventSink } from './events/event-sink.js';
 import { type LockName, LockNames } from './events/lock-name.js';
 import { HoldRegistry } from './hold/hold-registry.js';
-import type { AcquireResult, Lease } from './hold/lease.js';
+import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
 import { SleepWatch } from './hold/sleep-watch.js';
 import { adviseOnConnection } from './options/connection-advice.js';
 import {
@@ -120,14 +120,14 @@ export class ClientCore {
     adviseOnLease(plan, name, this.context.warnings);
     const call = new AcquireCall(this.context, name, plan, onResult);
     if (this.#isClosed) call.close();
-    else call.start();
+    call.start();
   }
 
   /** Runs the work of a `withLock`, so that calls within it know which locks their caller holds. */
-  runInside<Result>(leases: readonly Lease[], plan: AcquirePlan, work: () => Result): Result {
+  runInside<Result>(leases: readonly Lease[], work: () => Result): Result {
     const { redis } = this.context;
     return runInside(
-      leases.map((lease) => ({ redis, lock: this.nameOf(lease.key).lock, plan, lease })),
+      leases.map((lease) => ({ redis, hold: holdOf(lease) })),
       work,
     );
   }

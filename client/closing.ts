@@ -1,4 +1,5 @@
 import type { ClientContext } from './client-context.js';
+import type { HeldLock } from './hold/held-lock.js';
 import type { CloseOptions } from './options/options.js';
 import { leaveConnection } from './redis/shared-connection.js';
 import { forEachLimited } from './scheduling/for-each-limited.js';
@@ -30,22 +31,34 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     const allReleased = holds.whenEmpty().then(() => cleanUp.whenDone());
     if (workMs > 0) await withinTime(allReleased, workMs, clock);
     const left = holds.list();
-    const idle = left.filter(({ grant, isSettled }) => isSettled || !grant.plan.isScoped);
+    const idle = left.filter((hold) => !isAtWork(hold, context));
     for (const hold of idle) hold.notifyClosing();
     // After the signals, because a caller that releases on its signal has stopped its work.
     warnOfFreedLeases(context, idle.filter(({ isHeld }) => isHeld).length);
     const releases = forEachLimited(idle, RELEASES_AT_ONCE, (hold) => hold.release());
     await withinTime(releases, timeoutMs, clock);
-    if (idle.length === left.length) {
+    // An entry that was in flight may have started its work meanwhile.
+    const running = Math.max(
+      left.length - idle.length,
+      holds.list().filter((hold) => isAtWork(hold, context)).length,
+    );
+    if (running === 0) {
       await endClient(context, timeoutMs);
       return;
     }
-    warnOfRunningWork(context, left.length - idle.length);
+    warnOfRunningWork(context, running);
     await withinTime(events.flush(timeoutMs), timeoutMs + EMITTER_GRACE_MS, clock);
     void endAfterWork(context, timeoutMs);
   } finally {
     clearInterval(alive);
   }
+}
+
+/** Whether a hold belongs to a running `withLock`, or is a further entry of its owner. */
+function isAtWork({ isSettled, identity, grant: { plan } }: HeldLock, { holds }: ClientContext): boolean {
+  if (isSettled) return false;
+  if (plan.isScoped || plan.ownerDigest === undefined) return plan.isScoped;
+  return holds.entriesOf(identity.name.lock, plan.ownerDigest).some(({ grant }) => grant.plan.isScoped);
 }
 
 async function endAfterWork(context: ClientContext, timeoutMs: number): Promise<void> {

@@ -60,8 +60,9 @@ export class LockClient extends Locks implements AsyncDisposable {
 
   /**
    * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until all
-   * locks are released, and flushes the events. Work of `withLock` that is still running then keeps its lock and is still
-   * reported; other leases are released, and their signals abort. Repeated calls share one promise, which never rejects.
+   * locks are released, and flushes the events. Work of `withLock` that is still running then keeps its lock, may
+   * enter a reentrant lock again, and is still reported. Other leases are released with a warning, and their signals abort.
+   * Repeated calls share one promise, which never rejects.
    * The connection stays open.
    * @throws RedisLockError `invalid_option`
    */

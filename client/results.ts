@@ -27,7 +27,13 @@ export type AcquireFailure =
       readonly leftMs?: number | null;
       readonly heldBy?: HeldBy;
     }
-  | { readonly outcome: 'aborted'; readonly reason: AbortReason; readonly cause?: unknown }
+  /** `isInLostWork`: the caller has lost this lock and still works; `cause` is that loss. */
+  | {
+      readonly outcome: 'aborted';
+      readonly reason: AbortReason;
+      readonly cause?: unknown;
+      readonly isInLostWork?: true;
+    }
   /** Redis certainly did not grant the lock. */
   | ({ readonly outcome: 'error' } & FailureFacts)
   /** The lock may have been granted; a clean-up for this call's token was started. */

@@ -18,6 +18,10 @@ export class Roster<Member extends RosterMember> {
     return this.#members.length;
   }
 
+  has(member: Member): boolean {
+    return this.#members[member.rosterIndex] === member;
+  }
+
   /** To be called once for each member. */
   add(member: Member): void {
     member.rosterIndex = this.#members.push(member) - 1;

@@ -26,6 +26,8 @@ export interface FormArgs {
 }
 
 export interface AcquireArgs extends LockArgs {
+  /** For a shared lock: the token of the caller's own hold. The lock is granted only while that hold lasts. */
+  joinedToken?: string;
   /** How long Redis is asked to keep the lock: an integer, 1 to 86,400,000 ms. */
   leaseMs: number;
   /** How long the fence key outlives the grant: an integer, 1 to 31,622,400,000 ms (366 days). Not used without a fence key. */

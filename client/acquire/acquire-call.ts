@@ -1,4 +1,4 @@
-import { isQueued } from '../../contract/forms.js';
+import { isQueued, isShared } from '../../contract/forms.js';
 import type { AcquireOutcome } from '../../contract/wire/outcomes.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import type { AcquireReply, Granted, Held, Own } from '../../lua/replies.js';
@@ -6,6 +6,7 @@ import type { ClientContext } from '../client-context.js';
 import { type EventFields, reasonOf, type ServerStamp } from '../events/client-event.js';
 import { HoldIdentity } from '../events/hold-identity.js';
 import type { LockName } from '../events/lock-name.js';
+import type { HeldLock } from '../hold/held-lock.js';
 import { Hold } from '../hold/hold.js';
 import { type AcquireResult, Lease } from '../hold/lease.js';
 import type { AcquirePlan } from '../options/options.js';
@@ -19,7 +20,7 @@ import { offAbort, onAbort } from '../scheduling/abort-listeners.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { acquireArgs } from './acquire-args.js';
 import { acquireFields } from './acquire-event.js';
-import { enclosingHolds } from './enclosing-holds.js';
+import { callersHold } from './enclosing-holds.js';
 import { CallTimes, grantUs, REPLY_GRACE_MS } from './grant-times.js';
 import { queuedPauseCapMs } from './queue.js';
 import { firstWaiterCapMs, fullJitterMs } from './retry.js';
@@ -50,8 +51,11 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   readonly #times: CallTimes;
   readonly #traceId: string | undefined;
   readonly #resolve: OnResult;
-  /** The lease of the same lock under which this call was made. */
-  readonly #callersLease: Lease | undefined;
+  /** The hold of the same lock under which this call was made. */
+  readonly #callersHold: HeldLock | undefined;
+  /** That hold, while this call asks to share it. Redis then grants nothing else, because it would come with a new fence. */
+  #joined: HeldLock | undefined;
+  #isClosing = false;
   #args: AcquireArgs;
   #retryCapMs: number;
   #state: CallState = 'new';
@@ -70,17 +74,17 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     this.#plan = plan;
     this.#resolve = resolve;
     this.#times = new CallTimes(plan, context.clock);
-    const around = enclosingHolds();
-    if (around.length > 0)
-      this.#callersLease = around.find(
-        ({ redis, lock }) => redis === context.redis && lock === name.lock,
-      )?.lease;
+    this.#callersHold = callersHold(context, name, plan);
+    const outer = this.#callersHold?.grant.plan;
+    if (outer && isShared(plan.form) && outer.form === plan.form && outer.ownerDigest === plan.ownerDigest)
+      this.#joined = this.#callersHold;
     this.#retryCapMs = plan.retryCapMs;
     this.#traceId = context.traceId();
     this.#args = acquireArgs(context, name, plan);
   }
 
   start(): void {
+    if (this.#state === 'over') return;
     const refusal = this.#refusal();
     if (refusal !== undefined) {
       this.#finish(refusal);
@@ -92,8 +96,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (this.#plan.signal) onAbort(this.#plan.signal, this);
   }
 
-  /** Ends the call because the client closes. */
+  /** Ends the call because the client closes, unless running work enters its own lock again. */
   close(): void {
+    this.#isClosing = true;
+    if (this.#joined !== undefined && this.#context.holds.has(this.#joined)) return;
     this.#finish({ outcome: 'aborted', reason: 'closed' });
   }
 
@@ -103,7 +109,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
 
   onDue(nowMs: number): void {
     if (this.#state !== 'pausing') return;
-    if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
+    const lost = this.#lostWork();
+    if (lost !== undefined) this.#finish(lost);
+    else if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
     else if (this.#mustCoolDown(nowMs)) this.#pause(nowMs);
     else this.#ask(nowMs);
   }
@@ -123,7 +131,11 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   }
 
   send(command: Command<AcquireReply>): void {
-    this.#context.sender.acquire(this.#args, command);
+    const joinedToken = this.#joined?.grant.args.token;
+    this.#context.sender.acquire(
+      joinedToken === undefined ? this.#args : { ...this.#args, joinedToken },
+      command,
+    );
   }
 
   onAnswer(answer: Answer<AcquireReply>): void {
@@ -142,7 +154,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
         this.#granted(answer, reply, this.#unconfirmed ?? answer);
         return;
       case 'held':
-        this.#contended(reply, answer);
+        if (this.#joined && reply.position === undefined) void this.#notJoined(this.#joined, answer);
+        else this.#contended(reply, answer);
         return;
       case 'wrong_type':
         this.#failed(WRONG_TYPE, answer);
@@ -160,7 +173,30 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (isGrant && this.#mustCleanUp) this.#context.cleanUp.start(this.#args);
   }
 
+  /** Work that has lost its lock must not get it anew, because the new fence would let its stale write through. */
+  #lostWork(): AcquireFailure | undefined {
+    const cause = this.#callersHold?.isSettled === false ? this.#callersHold.loss : undefined;
+    return cause && inLostWork(cause);
+  }
+
+  /** The caller's hold may be lost. If it was only released, or is on another Redis, this becomes an ordinary call. */
+  async #notJoined(joined: HeldLock, answer: Answer<AcquireReply>): Promise<void> {
+    const checked = await joined.check();
+    const { loss: cause } = joined;
+    if (this.#state !== 'asking') return;
+    if (cause !== undefined) this.#finish(inLostWork(cause));
+    else if (checked.outcome === 'error')
+      this.#failed({ cause: undefined, ...checked, notDone: true }, answer);
+    else {
+      this.#joined = undefined;
+      if (this.#isClosing) this.close();
+      else this.#ask(this.#context.clock.monoMs());
+    }
+  }
+
   #refusal(): AcquireFailure | undefined {
+    const lost = this.#lostWork();
+    if (lost !== undefined) return lost;
     const { signal } = this.#plan;
     if (signal?.aborted) return { outcome: 'aborted', reason: 'signal', cause: signal.reason };
     if (this.#times.isTooLate(this.#times.startMs)) return { outcome: 'timeout', reason: 'deadline' };
@@ -244,7 +280,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   }
 
   #isCallersLock(): boolean {
-    return this.#callersLease !== undefined && this.#callersLease.remainingMs() > 0;
+    return this.#callersHold !== undefined && this.#callersHold.remainingMs() > 0;
   }
 
   #failed(failure: RedisFailure, answer: Answer<AcquireReply>): void {
@@ -309,7 +345,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
 
   /** The last attempt ignores the cooldown, and so does a call that might miss its deadline because of it. */
   #mustCoolDown(nowMs: number): boolean {
-    if (!this.#takesTurns() || nowMs >= this.#times.waitEndMs) return false;
+    if (!this.#takesTurns() || this.#joined || nowMs >= this.#times.waitEndMs) return false;
     const endMs = this.#context.lines.turns.cooldownEndMs(this.#name.lock);
     return nowMs < endMs && !this.#times.isTooLate(endMs + REPLY_GRACE_MS);
   }
@@ -345,4 +381,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #eventFields(outcome: AcquireOutcome, nowMs: number): EventFields {
     return acquireFields(this.#plan, outcome, nowMs - this.#times.startMs, this.#attempts, this.#traceId);
   }
+}
+
+function inLostWork(loss: Error): AcquireFailure {
+  return { outcome: 'aborted', reason: 'signal', cause: loss, isInLostWork: true };
 }

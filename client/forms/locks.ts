@@ -1,8 +1,9 @@
 import type { LockForm } from '../../contract/forms.js';
 import type { ClientCore } from '../client-core.js';
-import { acquireError, type LockLabel, withWork } from '../errors.js';
+import { acquireError, LeaseLostError, type LockLabel, withWork } from '../errors.js';
 import type { AcquireResult, Lease } from '../hold/lease.js';
 import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
+import type { AcquireFailure } from '../results.js';
 import { CallSpans } from '../tracing/call-spans.js';
 import type { LockTracer } from '../tracing/tracer.js';
 
@@ -47,17 +48,18 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
    * Acquires a lock, waiting up to `waitMs`. Transient Redis errors are retried; permanent ones end the call at once.
    * @throws RedisLockError `invalid_option`, before anything is sent
    * @throws AcquireError one of its subclasses, by outcome
+   * @throws LeaseLostError inside work that has lost this lock
    */
   acquire(key: Key, options?: Options): Promise<Held> {
     if (this.#form.tracer)
       return this.#takeTraced(key, options).then(([result, label]) => {
-        if (result.outcome !== 'acquired') throw acquireError(label, result);
+        if (result.outcome !== 'acquired') throw errorOf(label, result);
         return result.lease;
       });
     return new Promise((resolve, reject) =>
       this.#form.take(key, this.#form.plan(key, options), (result, label) => {
         if (result.outcome === 'acquired') resolve(result.lease);
-        else reject(acquireError(label, result));
+        else reject(errorOf(label, result));
       }),
     );
   }
@@ -79,7 +81,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     const plan = { ...form.plan(key, options), isScoped: true };
     const spans = form.tracer && new CallSpans(form.tracer, plan);
     const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
-    if (taken.outcome !== 'acquired') throw acquireError(label, taken);
+    if (taken.outcome !== 'acquired') throw errorOf(label, taken);
     const { lease } = taken;
     let result: Result;
     try {
@@ -125,6 +127,12 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 }
 
+/** Work that has lost its lock gets that loss, because an `AcquireError` would tell its caller that no work was started. */
+function errorOf(label: LockLabel, failure: AcquireFailure): Error {
+  const isLostWork = failure.outcome === 'aborted' && failure.isInLostWork;
+  return isLostWork && failure.cause instanceof LeaseLostError ? failure.cause : acquireError(label, failure);
+}
+
 /** A form whose rules are all in its scripts. @param form undefined for the plain lock */
 export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, Lease, AcquireOptions> {
   return {
@@ -132,7 +140,7 @@ export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, L
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
     tracer: core.tracer,
     ...(form !== undefined && {
-      run: (lease, plan, work) => core.runInside([lease], plan, () => work(lease)),
+      run: (lease, _, work) => core.runInside([lease], () => work(lease)),
     }),
   };
 }

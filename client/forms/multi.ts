@@ -29,7 +29,7 @@ export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease
     take(keys, plan, onResult) {
       void takeAll(core, sortedNames(core, keys, plan), plan).then((answer) => onResult(...answer));
     },
-    run: (set, plan, work) => core.runInside(set.leases, plan, () => work(set)),
+    run: (set, _, work) => core.runInside(set.leases, () => work(set)),
     tracer: core.tracer,
   };
 }

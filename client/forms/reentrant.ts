@@ -1,5 +1,5 @@
 import { ownerDigest } from '../../contract/lock-id.js';
-import { enclosingHolds } from '../acquire/enclosing-holds.js';
+import { enclosingEntry } from '../acquire/enclosing-holds.js';
 import type { ClientCore } from '../client-core.js';
 import type { Lease } from '../hold/lease.js';
 import { invalidOption, show } from '../options/option-checks.js';
@@ -22,24 +22,19 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
     plan(key, options) {
       const plan = core.plan(options, 'reentrant');
       const given = digestOf(options?.owner);
-      const { lock } = core.nameOf(key);
-      const outer = enclosingHolds().find(
-        (entry) =>
-          entry.lock === lock &&
-          entry.plan.form === 'reentrant' &&
-          (given === undefined || given === entry.plan.ownerDigest),
-      );
+      const outer = enclosingEntry(core.nameOf(key), given);
       if (outer === undefined)
         return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
-      const outerLeftMs = Math.floor(outer.lease.remainingMs());
+      const outerPlan = outer.grant.plan;
+      const outerLeftMs = Math.floor(outer.remainingMs());
       // Otherwise an inner entry would report a loss while its owner still has the lock.
       return {
         ...plan,
-        ownerDigest: outer.plan.ownerDigest,
+        ownerDigest: outerPlan.ownerDigest,
         leaseMs: Math.max(plan.leaseMs, outerLeftMs),
-        maxHoldMs: options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outer.plan.maxHoldMs, outerLeftMs),
-        isMaxHoldSet: plan.isMaxHoldSet || outer.plan.isMaxHoldSet,
-        watchdog: plan.watchdog || outer.plan.watchdog,
+        maxHoldMs: options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outerPlan.maxHoldMs, outerLeftMs),
+        isMaxHoldSet: plan.isMaxHoldSet || outerPlan.isMaxHoldSet,
+        watchdog: plan.watchdog || outerPlan.watchdog,
       };
     },
   };

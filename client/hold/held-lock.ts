@@ -6,7 +6,7 @@ import type { HoldIdentity } from '../events/hold-identity.js';
 import type { AcquirePlan } from '../options/options.js';
 import type { SendTime } from '../redis/command.js';
 import type { ServerClock, ServerTime } from '../redis/server-clock.js';
-import type { ReleaseResult } from '../results.js';
+import type { CheckResult, ReleaseResult } from '../results.js';
 import type { RosterMember } from '../roster.js';
 import type { LeaseTerm } from './lease-term.js';
 
@@ -40,11 +40,13 @@ export interface HeldLock extends RosterMember {
   readonly isHeld: boolean;
   readonly isSettled: boolean;
   readonly knownLoss: LeaseLostError | undefined;
+  readonly loss: LeaseLostError | undefined;
   readonly keepUntilMs: number;
   now(): number;
   isValid(): boolean;
   remainingMs(): number;
   resolveDoubt(): Promise<void>;
+  check(): Promise<CheckResult>;
   release(): Promise<ReleaseResult>;
   confirm(leftMs: number | null, sent: SendTime): void;
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void;

@@ -7,6 +7,8 @@ import type { HeldLock } from './held-lock.js';
 /** One client's holds, for heartbeats. A hold stays until its release is reported or it is forgotten, even if it is lost. */
 export class HoldRegistry {
   readonly #holds = new Roster<HeldLock>();
+  /** Entries of reentrant locks, by lock id and owner. */
+  readonly #entries = new Map<string, Set<HeldLock>>();
   readonly #onSooner: () => void;
   readonly #idleWaiters = new IdleWaiters();
   /** Lower bound of all leases. Stale after the shortest hold has ended, until the next full scan. */
@@ -46,14 +48,30 @@ export class HoldRegistry {
     return false;
   }
 
+  has(hold: HeldLock): boolean {
+    return this.#holds.has(hold);
+  }
+
+  /** One owner's entries of a reentrant lock whose work has not settled. */
+  entriesOf(lock: string, ownerDigest: string): HeldLock[] {
+    return [...(this.#entries.get(lock + ownerDigest) ?? [])].filter(({ isSettled }) => !isSettled);
+  }
+
   add(hold: HeldLock): void {
     this.#holds.add(hold);
+    const owner = ownerKeyOf(hold);
+    if (owner !== undefined) this.#entries.set(owner, (this.#entries.get(owner) ?? new Set()).add(hold));
     if (this.#holds.size === 1) this.#shortestMs = Number.POSITIVE_INFINITY;
     this.leaseChanged(hold);
   }
 
   delete(hold: HeldLock): void {
     this.#holds.delete(hold);
+    const owner = ownerKeyOf(hold);
+    if (owner !== undefined) {
+      const entries = this.#entries.get(owner);
+      if (entries?.delete(hold) && entries.size === 0) this.#entries.delete(owner);
+    }
     this.#idleWaiters.notify(this.#holds.size);
   }
 
@@ -80,6 +98,10 @@ export class HoldRegistry {
       if (hold.rosterIndex !== NOT_LISTED) yield reportOf(hold, redisRuns.current, hold.now());
     }
   }
+}
+
+function ownerKeyOf({ identity, grant: { plan } }: HeldLock): string | undefined {
+  return plan.ownerDigest && identity.name.lock + plan.ownerDigest;
 }
 
 function reportOf(

@@ -12,6 +12,9 @@ export type AcquireResult<Held = Lease> =
   | { readonly outcome: 'acquired'; readonly lease: Held }
   | AcquireFailure;
 
+/** Gives the client the hold behind a lease, which applications cannot reach. */
+export let holdOf: (lease: Lease) => Hold;
+
 /**
  * A lock that was granted. It is valid only until a deadline, so call `isValid()` before each step,
  * pass `signal` on, and let the storage refuse late writes by `fence`.
@@ -20,6 +23,10 @@ export class Lease implements AsyncDisposable {
   readonly #hold: Hold;
   readonly #context: ClientContext;
   #knowsLoss = false;
+
+  static {
+    holdOf = (lease) => lease.#hold;
+  }
 
   /** Made by the lock client. */
   constructor(context: ClientContext, hold: Hold) {

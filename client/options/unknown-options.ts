@@ -3,7 +3,7 @@ import type { LockWarning } from '../warnings.js';
 /** Each option of an interface, as `true` or with the options nested in it. The type keeps such a table complete. */
 export type KnownOptions<Options> = { readonly [Name in keyof Options]-?: true | OptionTable };
 
-interface OptionTable {
+export interface OptionTable {
   readonly [name: string]: true | OptionTable;
 }
 

@@ -27,11 +27,11 @@ export const FORM_SCRIPTS = {
   confirm: bind<LockArgs & { fence: number }, CheckReply>('confirm', decodeCheck),
 };
 
-function bind<Args extends LockArgs & { leaseMs?: number; fence?: number }, Reply>(
+function bind<Args extends LockArgs & { leaseMs?: number; fence?: number; joinedToken?: string }, Reply>(
   operation: string,
   decode: (reply: unknown) => Reply,
 ): Operation<Args, Reply> {
-  return (connection, { key, token, leaseMs = 0, fence = 0, fenceLife }, form) => {
+  return (connection, { key, token, leaseMs = 0, fence = 0, fenceLife, joinedToken }, form) => {
     const argv = [
       operation,
       token,
@@ -42,6 +42,7 @@ function bind<Args extends LockArgs & { leaseMs?: number; fence?: number }, Repl
       fence,
       fenceLife ?? 'fixed',
     ];
+    if (joinedToken !== undefined) argv.push(joinedToken);
     return runScript(connection, SCRIPT, [key, ...form.helperKeys], argv, decode);
   };
 }

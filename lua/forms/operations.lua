@@ -3,6 +3,7 @@
 --
 -- ARGV[1] operation: acquire, renew, release, check, or confirm (stores the fence that a majority of masters agreed on)
 -- ARGV[7] fence: for confirm
+-- ARGV[9] joinedToken: for an acquire inside the caller's own hold, which is refused unless that hold lasts (optional)
 -- The replies are those of acquire.lua, own.lua, renew.lua, release.lua and check.lua. `granted` and `own` end with the number
 -- of holders, and there is one more:
 -- REPLY queued <serverUs> <leftMs|-> <position|->: not the caller's turn; position is - when the queue is full
@@ -28,6 +29,7 @@ end
 local function acquire()
   if is_own then return granted_before() end
   if fence_type ~= 'none' and fence_type ~= 'string' then return 'wrong_type fence' end
+  if ARGV[9] and not (lock_type == 'zset' and call('ZSCORE', lock, ARGV[9])) then return reply('held', left_ms()) end
   if is_queued then remove_dead_waiters() end
   local is_open = not holder or (lock_type == 'zset' and suffix_of(holder) == suffix_of(token))
   if not is_open or (is_queued and not is_next()) then
