@@ -1,5 +1,4 @@
 import { contractJsonSchemas } from '../../contract/index.js';
-import { clientBehaviourPage } from './client-behaviour-page.js';
 import { clientOptionsPage } from './client-options-page.js';
 import { errorsPage } from './errors-page.js';
 import { eventsPage } from './events-page.js';
@@ -20,7 +19,6 @@ export function referencePages(): Map<string, string> {
     ['events.md', eventsPage()],
     ['options.md', optionsPage()],
     ['client-options.md', clientOptionsPage()],
-    ['client-behaviour.md', clientBehaviourPage()],
     ['errors.md', errorsPage()],
     ['http-api.md', httpPage()],
     ['libraries.md', librariesPage()],

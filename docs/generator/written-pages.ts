@@ -8,6 +8,7 @@ const WRITTEN_PAGES = [
   'alerts.md',
   'application-counters.md',
   'chart.md',
+  'client-behaviour.md',
   'command-output.md',
   'glossary.md',
   'layouts.md',
