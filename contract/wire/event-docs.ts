@@ -28,7 +28,8 @@ export const EVENT_DOCS: Record<EventKind, EventDoc> = {
   },
   lost: {
     tells: 'The lease ended, or another owner got the key, while the work was running.',
-    emitted: 'At once, once per hold, before the hold’s release.',
+    emitted:
+      'At once, once per hold, before the hold’s release. After max_hold once more, with isAfterMaxHold, if the work outlives the key.',
     notEmitted: 'When the work settled first; and by a process that was killed.',
   },
   release: {

@@ -184,6 +184,10 @@ const lostEvent = z.object({
   ...latestGrant,
   kind: z.literal('lost').describe('Kind of event'),
   by: z.enum(LOST_BY).describe('How the client detected it'),
+  isAfterMaxHold: z
+    .boolean()
+    .optional()
+    .describe('The hold has reported max_hold before, and its work has now outlived the key. It counts once'),
   sinceGrantMs: durationMs.describe('From the send of the granting command to the discovery'),
   leaseMs: field.leaseMs,
   loopDelayMs: durationMs.describe(

@@ -1,0 +1,16 @@
+import { z } from 'zod';
+import { envelopeSchema, holdSchema } from './batch.js';
+import { EVENT_SCHEMAS, field } from './event.js';
+
+/** A loss, as a lock client writes it to Redis. The same note may be written twice. */
+export const noteSchema = envelopeSchema
+  .pick({ v: true, store: true, isStoreSet: true, db: true, serverId: true, app: true, instance: true })
+  .extend({
+    event: EVENT_SCHEMAS.lost.describe('The event that is also posted'),
+    keyBase64: field.keyBase64.optional().describe('The key’s bytes as stored. Absent if it is too long'),
+    isResourceGuessed: holdSchema.shape.isResourceGuessed,
+    grantUs: holdSchema.shape.grantUs,
+    watchdog: z.boolean().describe('The lease was renewed while the work ran'),
+    delayMs: field.durationMs.describe('From the discovery of the loss until this note was sent'),
+  });
+export type Note = z.infer<typeof noteSchema>;
