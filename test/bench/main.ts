@@ -1,6 +1,7 @@
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { runClientBench } from './client.js';
+import { runContentionBench } from './client-contention.js';
 import { runClientLayersBench } from './client-layers.js';
 import { runDiscoverBench } from './discover.js';
 import { runFootprintBench } from './footprint.js';
@@ -22,6 +23,7 @@ type Bench = (plan: Omit<RoundPlan, 'callers'>) => Promise<Result[]> | AsyncIter
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   client: runClientBench,
+  'client-contention': runContentionBench,
   'client-layers': runClientLayersBench,
   ingest: runIngestBench,
   sampler: runSamplerBench,
@@ -51,7 +53,7 @@ export async function main(args: readonly string[]): Promise<number> {
       'turn-ms': { type: 'string', default: '200' },
     },
   });
-  const names = positionals.length === 0 ? Object.keys(BENCHES) : positionals;
+  const names = positionals.length === 0 ? Object.keys(BENCHES) : withParts(positionals);
   const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
   const plan = { rounds: Number(values.rounds), turnMs: Number(values['turn-ms']) };
   if (unknown.length > 0 || !(plan.rounds >= 1) || !(plan.turnMs >= 1)) {
@@ -69,6 +71,11 @@ export async function main(args: readonly string[]): Promise<number> {
     }
   }
   return passed ? EXIT.passed : EXIT.missed;
+}
+
+/** `client` includes `client-contention`, which can also run alone. */
+function withParts(names: readonly string[]): string[] {
+  return [...new Set(names.flatMap((name) => (name === 'client' ? [name, 'client-contention'] : [name])))];
 }
 
 /** The load tells how much else the machine did. */

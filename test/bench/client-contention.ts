@@ -1,0 +1,72 @@
+import { type ChildHandle, spawnChild } from '../support/processes.js';
+import { startRedis } from '../support/redis-server.js';
+import type { Tally } from './contender-main.js';
+import { CONTENDERS } from './contenders.js';
+import { median, quantile } from './statistics.js';
+import { judgeValue, tenths, type ValueResult } from './value-result.js';
+
+const PROCESSES = 10;
+const ROUNDS = 3;
+
+type Round = readonly Tally[];
+
+/** Ten processes on one key, with each library in turn. Our share of time-outs may not exceed redlock's. */
+export async function runContentionBench(): Promise<ValueResult[]> {
+  const redis = await startRedis();
+  const children: ChildHandle[] = [];
+  try {
+    while (children.length < PROCESSES) children.push(await startContender(redis.port));
+    await Promise.all(children.map(({ stdout }) => stdout.next(/^ready$/)));
+    const measured = new Map<string, Round[]>(Object.keys(CONTENDERS).map((name) => [name, []]));
+    for (let round = 0; round < ROUNDS; round += 1)
+      for (const [name, rounds] of measured)
+        rounds.push(await Promise.all(children.map((child) => runRound(child, name))));
+    const bar = median((measured.get('redlock') ?? []).map(timeoutPercent));
+    return [...measured].map(([name, rounds]) => resultOf(name, rounds, name === 'ours' ? bar : null));
+  } finally {
+    await Promise.all(children.map((child) => child.kill()));
+    await redis.stop();
+  }
+}
+
+function startContender(port: number): Promise<ChildHandle> {
+  const url = (path: string) => JSON.stringify(new URL(path, import.meta.url));
+  const script = `(await import('node:module')).register(${url('../../scripts/typescript-hooks.mjs')});
+    await import(${url('contender-main.ts')});`;
+  return spawnChild(process.execPath, {
+    args: ['--input-type=module', '-e', script],
+    env: { REDIS_PORT: String(port) },
+  });
+}
+
+async function runRound(child: ChildHandle, name: string): Promise<Tally> {
+  const from = child.stdout.lines.length;
+  child.write(`${name}\n`);
+  return JSON.parse(await child.stdout.next(/^\{/, { what: `a round with ${name}` }, from));
+}
+
+function resultOf(name: string, rounds: readonly Round[], bar: number | null): ValueResult {
+  const all = rounds.flat();
+  const waitsMs = all.flatMap((tally) => tally.waitsMs);
+  const timeouts = total(all, 'timeouts');
+  const title = `${PROCESSES} processes on one key: time-outs, ${name}`;
+  return judgeValue(
+    { bench: 'client-contention', case: title, unit: '% of calls', bar, direction: 'at_most' },
+    rounds.map(timeoutPercent),
+    {
+      calls: waitsMs.length,
+      timeouts,
+      grantsPerSecond: tenths(total(all, 'grantsPerSecond') / rounds.length),
+      p99WaitMs: Math.round(quantile(waitsMs, 0.99)),
+      commandsPerGrant: tenths(total(all, 'commands') / (waitsMs.length - timeouts)),
+    },
+  );
+}
+
+function timeoutPercent(round: Round): number {
+  return (100 * total(round, 'timeouts')) / round.flatMap((tally) => tally.waitsMs).length;
+}
+
+function total(tallies: Round, field: Exclude<keyof Tally, 'waitsMs'>): number {
+  return tallies.reduce((sum, tally) => sum + tally[field], 0);
+}
