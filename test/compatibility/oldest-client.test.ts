@@ -1,16 +1,12 @@
 // Applications upgrade one process at a time, so the first released client shares its locks with today's.
-import { execFileSync } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import * as today from '../../client/index.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { makeTempDir } from '../support/temp-dir.js';
+import { loadOldestClient } from './oldest-client.js';
 
 const LONG = { leaseMs: 600_000 };
-const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const dir = makeTempDir('oldest-client');
 let server: RedisServer;
 let exporter: ExporterProcess;
@@ -25,12 +21,10 @@ function connect({ LockClient, createHttpEmitter }: typeof today): today.LockCli
 }
 
 beforeAll(async () => {
-  execFileSync('tar', ['-xzf', pathOf('client-0.1.0.tgz'), '-C', dir.path]);
-  symlinkSync(pathOf('../../node_modules'), join(dir.path, 'node_modules'));
   server = await startRedis();
   exporter = await startExporterProcess(['--redis-url', server.url, '--first-increment-hold', '0s']);
   clients = {
-    old: connect(await import(join(dir.path, 'client-0.1.0/client/index.js'))),
+    old: connect(await loadOldestClient(dir.path)),
     new: connect(today),
   };
 });

@@ -1,0 +1,75 @@
+import type { Redis } from 'ioredis';
+import type * as today from '../../../client/index.js';
+import type { Random } from '../../../contract/clock.js';
+import { type RedisServer, startRedis } from '../../support/redis-server.js';
+import { waitFor } from '../../support/wait-for.js';
+import { loadOldestClient } from '../oldest-client.js';
+
+/** Each lock type, and the types that exclude it on the same key. `oldest` is the plain lock of the oldest client. */
+export const RIVALS = {
+  plain: ['plain', 'oldest'],
+  reentrant: ['reentrant', 'oldest'],
+  multi: ['multi', 'oldest'],
+  fair: ['fair', 'oldest'],
+  read: ['write', 'oldest'],
+  write: ['write', 'read', 'oldest'],
+  // A lock on one master does not exclude a majority of three.
+  redlock: ['redlock'],
+  oldest: ['plain', 'oldest'],
+} as const;
+
+export type LockType = keyof typeof RIVALS;
+
+/** A lease that does not end by itself. */
+export const LONG_MS = 600_000;
+/** Above the life of a released lock's fence key, and far below that of an unreleased one. */
+const SHORT_LIFE_MS = 60_000;
+
+const SKIP_SHORT_LIFE = `
+if redis.call('EXISTS', KEYS[1]) == 1 then return 0 end
+for at = 2, #KEYS do
+  local left = redis.call('PTTL', KEYS[at])
+  if left >= 0 and left <= ${SHORT_LIFE_MS} then redis.call('DEL', KEYS[at]) end
+end
+return 1`;
+
+export const fenceKeyOf = (key: string) => `redis-lock-fence:{${key}}`;
+export const canHoldAtLeast = (type: LockType) => type !== 'multi' && type !== 'oldest';
+
+export function pick<Item>(random: Random, items: readonly Item[]): Item {
+  return items[Math.floor(random() * items.length)] as Item;
+}
+
+/** Three Redis servers and the oldest client. All lock types but Redlock use only the first server. */
+export class Site {
+  /** Undisturbed connections, one to each server. */
+  readonly admins: readonly Redis[];
+
+  private constructor(
+    readonly servers: readonly RedisServer[],
+    readonly oldest: typeof today,
+  ) {
+    this.admins = servers.map((server) => server.client());
+  }
+
+  static async start(folder: string): Promise<Site> {
+    const oldest = await loadOldestClient(folder);
+    return new Site([await startRedis(), await startRedis(), await startRedis()], oldest);
+  }
+
+  onAll<Result>(command: (redis: Redis) => Promise<Result>): Promise<Result[]> {
+    return Promise.all(this.admins.map(command));
+  }
+
+  /** Waits until the lock is free, and deletes its keys that would expire within the short life of a fence. */
+  async skipShortLife(key: string): Promise<void> {
+    const keys = [key, fenceKeyOf(key), `redis-lock-fence:sharers:{${key}}`];
+    await this.onAll((redis) =>
+      waitFor(() => redis.eval(SKIP_SHORT_LIFE, keys.length, ...keys), { what: `${key} to be free` }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.stop()));
+  }
+}
