@@ -44,6 +44,7 @@ export function createMetrics(options: MetricsOptions) {
   const stores = new Map<string, StoreMetrics>();
   const sum = (of: (store: StoreMetrics) => number) => sumBy([...stores.values()], of);
   const families = () => [...mergeFamilies([...stores.values()]), ...Object.values(own)];
+  let pagingEvents = 0;
   return {
     count,
     addStore: (store: string, policies: Policies): StoreMetrics => {
@@ -56,6 +57,9 @@ export function createMetrics(options: MetricsOptions) {
         count,
         ofProcess: own,
         resourceCap: cap,
+        onPagingEvent: () => {
+          pagingEvents += 1;
+        },
       });
       stores.set(store, metrics);
       return metrics;
@@ -78,12 +82,15 @@ export function createMetrics(options: MetricsOptions) {
     setProducers: (producers: number) => own.exporter_producers.series().set(producers),
     /** The page in pieces. A metric that fails is left out and counted. */
     render: (view?: PageView): AsyncIterable<string> => {
+      for (const store of stores.values()) store.removeOutdated();
       own.exporter_resources.series().set(sum(({ names }) => names.distinct));
       const onRenderError = (family: string) => count('exporter_render_errors_total', 1, family);
       return renderPage({ families: families(), processRegistry, onRenderError }, clock, view);
     },
     /** How much was counted from events and samples since the start, by family, whether a page has shown it or not. */
     counted: () => countFamilies(families()),
+    /** Number of events that page since the start. Every page that begins later shows their time. */
+    pagingEvents: () => pagingEvents,
   };
 }
 

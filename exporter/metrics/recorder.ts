@@ -4,6 +4,7 @@ import { type Teams, teamOf } from '../config/teams.js';
 import { groupBy, MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
+import { LAST_EVENT_METRIC, type PagingEvent } from '../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../model/reasons.js';
 import type { UnmatchedCause } from '../model/traced-events.js';
 import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
@@ -16,7 +17,7 @@ import {
 } from './catalogue/exporter.js';
 import { LEDGER_FAMILIES } from './catalogue/ledger.js';
 import { SAMPLE_FAMILIES } from './catalogue/sample.js';
-import type { FamilySpec, HoldOccurrence, MetricFinding } from './catalogue/spec.js';
+import type { FamilySpec, HoldOccurrence, MetricFinding, Occurrence } from './catalogue/spec.js';
 import {
   createFamilies,
   type FamiliesOf,
@@ -25,6 +26,7 @@ import {
   GaugeFamily,
   ResourceNames,
 } from './families.js';
+import { LastEvents, pagingEventOf } from './last-events.js';
 import { createPublishers } from './publishers.js';
 import { ResourceMetrics, type SourceTraits } from './resource-metrics.js';
 import type { EarlyEnd } from './series.js';
@@ -46,6 +48,8 @@ export interface StoreMetricsOptions extends FamilySettings {
   readonly policies: Policies;
   /** Resources with series of their own. It may change; resources that have series keep them. */
   readonly resourceCap: () => number;
+  /** Called for each new event that pages. */
+  readonly onPagingEvent: () => void;
 }
 
 export type StoreMetrics = ReturnType<typeof createStoreMetrics>;
@@ -69,10 +73,20 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     onAdmitted: (resource) => info.show(resource),
   });
   const nowS = () => clock.wallMs() / MS_PER_SECOND;
+  const lastEvents = new LastEvents(ledger[LAST_EVENT_METRIC], clock, options.onPagingEvent);
+  const markEvent = (resource: string, kind: PagingEvent, atWallMs?: number) => {
+    const name = names.shownAs(resource);
+    info.show(name);
+    lastEvents.mark(name, kind, atWallMs);
+  };
+  const onRecorded = (occurrence: Occurrence) => {
+    const kind = pagingEventOf(occurrence);
+    if (kind) markEvent(occurrence.resource, kind);
+  };
   const recorderOf = (
     reactionsOf: (spec: FamilySpec) => object | undefined,
     traits?: Partial<SourceTraits>,
-  ) => new ResourceMetrics(families, reactionsOf, names, nowS, traits);
+  ) => new ResourceMetrics(families, reactionsOf, names, nowS, { ...traits, onRecorded });
   let mode: string | undefined;
   const bySource: Readonly<Record<EventSource, ResourceMetrics>> = {
     client: recorderOf(({ sources, on, onAny }) => (sources.includes('client') ? (on ?? onAny) : undefined), {
@@ -100,11 +114,16 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   admitListed(policies);
 
   const remove = (resource: string) => {
-    names.release(resource);
-    info.forget(resource);
     for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls]) one.forget(resource);
-    for (const family of families) family.removeAll(resource);
+    for (const family of families) if (family !== ledger[LAST_EVENT_METRIC]) family.removeAll(resource);
     unpublished.remove(resource);
+    if (lastEvents.recentOf(resource).length > 0) {
+      info.keep(resource);
+      return;
+    }
+    lastEvents.remove(resource);
+    info.forget(resource);
+    names.release(resource);
   };
 
   const showStore = () =>
@@ -152,8 +171,15 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     tracedLosses,
     tracedCalls,
-    /** Removes the series of a resource, and frees its name. */
+    /** Removes the series of a resource, and frees its name. While an event of it pages, its time and policy stay. */
     remove,
+    /** Finishes the removal of resources whose events no longer page. */
+    removeOutdated: () => {
+      for (const resource of info.kept) if (lastEvents.recentOf(resource).length === 0) remove(resource);
+    },
+    /** Sets the time of a resource's last event that pages, and counts nothing. @param atWallMs default: now */
+    markEvent,
+    lastEvents: lastEvents as Pick<LastEvents, 'recent' | 'recentOf'>,
     /** Like `remove`, but the resource's further events count for the successor. */
     retire: (resource: string, successor: string) => {
       names.successors.set(resource, successor);
@@ -172,9 +198,21 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countTraceCpu: (ms: number) => trace.trace_cpu_seconds_total.series().inc(ms / MS_PER_SECOND),
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
-    /** Counts a loss in `lost_total` that no lock client or late command has shown. @param by its label `detected_by` */
-    countLost: (resource: string, by: 'watch' | 'failover' | 'report', count = 1) =>
-      events.lost_total.series(names.shownAs(resource), by).inc(count),
+    /**
+     * Counts a loss in `lost_total` that no posted event or late command has shown.
+     * @param by its label `detected_by`
+     * @param count 0 only creates the series
+     * @param atWallMs time of the loss. Default: now
+     */
+    countLost: (
+      resource: string,
+      by: 'watch' | 'failover' | 'report' | 'note',
+      count = 1,
+      atWallMs?: number,
+    ) => {
+      events.lost_total.series(names.shownAs(resource), by).inc(count);
+      if (count > 0) markEvent(resource, by === 'failover' ? 'failover' : 'lost', atWallMs);
+    },
     countUnknownEnd: (resource: string) =>
       samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),
     /** @param name as `nameOf` gave it */
@@ -184,8 +222,10 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       ledger.release_unmatched_total.series(names.shownAs(resource), cause).inc(),
     countLikelyLost: (resource: string) => ledger.likely_lost_total.series(names.shownAs(resource)).inc(),
     /** @param count 0 creates the series, for a resource whose overruns can be seen */
-    countOverruns: (resource: string, count: number) =>
-      ledger.overruns_total.series(names.shownAs(resource)).inc(count),
+    countOverruns: (resource: string, count: number) => {
+      ledger.overruns_total.series(names.shownAs(resource)).inc(count);
+      if (count > 0) markEvent(resource, 'overrun');
+    },
     /** Replaces the sources of all resources. Names are those that `nameOf` gave. */
     publishSources: (
       all: readonly (readonly [resource: string, source: Source])[],
@@ -247,6 +287,8 @@ class ResourceInfo {
   readonly #families: FamiliesOf<typeof POLICY_FAMILIES>;
   #policies: Policies;
   readonly #shown = new Set<string>();
+  /** Removed resources whose events still page, each with the policy that `--discover` had given it. */
+  readonly #kept = new Map<string, ResourcePolicy | undefined>();
 
   constructor(families: FamiliesOf<typeof POLICY_FAMILIES>, policies: Policies) {
     this.#families = families;
@@ -263,23 +305,37 @@ class ResourceInfo {
   }
 
   replace(policies: Policies): void {
-    const shown = [...this.#shown];
     const { resource_source_info: _, loss_would_page: _paging, ...ofPolicies } = this.#families;
     for (const family of Object.values(ofPolicies)) family.clear();
     this.#policies = policies;
-    this.#shown.clear();
-    for (const resource of shown) this.show(resource);
+    for (const resource of this.#shown) this.#publish(resource);
+  }
+
+  get kept(): string[] {
+    return [...this.#kept.keys()];
+  }
+
+  /** Keeps showing the policy of a resource whose other series were removed, until `forget` or its next use. */
+  keep(resource: string): void {
+    if (!this.#kept.has(resource)) this.#kept.set(resource, this.#policies.found?.get(resource));
+    this.#publish(resource);
   }
 
   forget(resource: string): void {
     this.#shown.delete(resource);
+    this.#kept.delete(resource);
   }
 
   show(resource: string): void {
+    if (this.#kept.delete(resource)) this.replace(this.#policies);
     if (this.#shown.has(resource)) return;
     this.#shown.add(resource);
+    this.#publish(resource);
+  }
+
+  #publish(resource: string): void {
     const { byResource, byDefault, found } = this.#policies;
-    const listed = byResource.get(resource) ?? found?.get(resource);
+    const listed = byResource.get(resource) ?? found?.get(resource) ?? this.#kept.get(resource);
     const { kind, page, expiry, events, pageOn, intervalMs } = listed ?? byDefault;
     const team = teamOf(resource, this.#policies) ?? '';
     this.#families.resource_info.series(resource, kind, String(page), expiry, events, team).set(1);

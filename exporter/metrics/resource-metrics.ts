@@ -11,6 +11,8 @@ interface Reaction {
 export interface SourceTraits {
   seedsOf(spec: FamilySpec): Seeds | undefined;
   earlyEndOf(spec: FamilySpec): EarlyEnd | undefined;
+  /** Called after each occurrence was counted. */
+  onRecorded(occurrence: Occurrence): void;
 }
 
 /**
@@ -34,7 +36,11 @@ export class ResourceMetrics {
     reactionsOf: (spec: FamilySpec) => object | undefined,
     names: ResourceNames,
     nowS: () => number,
-    { seedsOf = (spec) => spec.seeds, earlyEndOf = () => undefined }: Partial<SourceTraits> = {},
+    {
+      seedsOf = (spec) => spec.seeds,
+      earlyEndOf = () => undefined,
+      onRecorded = () => {},
+    }: Partial<SourceTraits> = {},
   ) {
     const families = all.filter(({ spec }) => reactionsOf(spec) !== undefined);
     this.#families = families;
@@ -43,7 +49,7 @@ export class ResourceMetrics {
     );
     this.#names = names;
     this.#nowS = nowS;
-    this.#traits = { seedsOf, earlyEndOf };
+    this.#traits = { seedsOf, earlyEndOf, onRecorded };
     for (const [index, { spec }] of families.entries()) {
       for (const [kind, react] of Object.entries(reactionsOf(spec) ?? {})) {
         // The catalogue's types hold kind, occurrence and series together; Object.entries forgets them.
@@ -59,6 +65,7 @@ export class ResourceMetrics {
       const series = ofResource[index];
       if (series) react(occurrence, series, this.#nowS);
     }
+    this.#traits.onRecorded(occurrence);
   }
 
   /** Creates the eager series of a resource. One beyond the cap comes here with each event, and is counted as folded. */

@@ -182,9 +182,12 @@ export const EVENT_FAMILIES = {
     sources: ['client', 'trace', 'watch'],
     labels: [...RESOURCE, 'detected_by'],
     seeds: [...LOST_BY, 'sample'].map((by) => [by]),
-    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command after the end of the lock, with its token or as the only possible sender. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. detected_by="report": an application posted the loss. These three series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas.',
+    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command after the end of the lock, with its token or as the only possible sender. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. detected_by="report": an application posted the loss. detected_by="note": a lock client left a note of the loss in Redis. These four series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas.',
     on: {
-      lost: ({ by }, series) => series.get(by).inc(),
+      lost: (event, series) => {
+        // Such a hold was counted when it reached maxHoldMs.
+        if (!('isAfterMaxHold' in event && event.isAfterMaxHold)) series.get(event.by).inc();
+      },
       ghost_holder: (_, series) => series.get('sample').inc(),
     },
     tracedSeeds: [['renew'], ['check'], ['release']],

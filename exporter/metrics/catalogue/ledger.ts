@@ -1,4 +1,5 @@
 import { MS_PER_SECOND } from '../../model/basics.js';
+import { LAST_EVENT_METRIC } from '../../model/paging-events.js';
 import { type FamilyTable, OVERLAP_SECONDS } from './spec.js';
 
 const RESOURCE = ['store', 'resource'] as const;
@@ -91,6 +92,13 @@ export const LEDGER_FAMILIES = {
     ...EAGER,
     help: "Grants whose fence is not above that of an earlier grant, ordered by Redis's clock within one server.",
     on: { fence_regression: (_, series) => series.get().inc() },
+  },
+  [LAST_EVENT_METRIC]: {
+    ...GAUGE,
+    sources: ['client', 'trace', 'watch'],
+    unit: 'timestamp_seconds',
+    labels: [...RESOURCE, 'kind'],
+    help: 'Time of the last event that pages, by the exporter’s own clock. Absent before the first one, and never held back, so one scrape is enough. The kinds are lost (not at maxHoldMs, and not with detected_by="failover"), failover, overrun, overlap, split_brain (if certain), fence_regression and duplicate (if not absorbed). Two exporters may show the same event.',
   },
   // At most ten locks at a time: those with the most attempts or watched grants.
   hot_attempts: {

@@ -4,6 +4,10 @@ import { EVENT_FAMILIES } from '../../../../exporter/metrics/catalogue/events.js
 import { FakeClock } from '../../../support/clocks.js';
 import { makeMetrics, movedBy, readSeries } from './page-reader.js';
 
+const timeOf = (kind: string) => ({
+  [`last_event_timestamp_seconds{kind="${kind}"}`]: new FakeClock().wallMs() / 1000,
+});
+
 const COMMON = { atMs: 1_796_000_000_000, resource: 'stock', lock: '0123456789abcdef' } as const;
 const HOLD = { ...COMMON, owner: 'fedcba9876543210' } as const;
 const ACQUIRE = {
@@ -147,8 +151,13 @@ const CASES: Case[] = [
   ...(['deadline', 'renew', 'check', 'release', 'max_hold'] as const).map((by) => ({
     name: `a loss found by ${by}, and nothing else`,
     event: { ...LOST, by },
-    moves: { [`lost_total{detected_by="${by}"}`]: 1 },
+    moves: { [`lost_total{detected_by="${by}"}`]: 1, ...(by !== 'max_hold' && timeOf('lost')) },
   })),
+  {
+    name: 'work that outlived its key after maxHoldMs',
+    event: { ...LOST, by: 'deadline', isAfterMaxHold: true },
+    moves: timeOf('lost'),
+  },
   { name: 'a release of a fixed lease', event: RELEASE, moves: FIXED },
   {
     name: 'a release of a renewed lease: peak use judges it, not hold ÷ lease',
@@ -210,7 +219,7 @@ const CASES: Case[] = [
   {
     name: 'a duplicate that nothing absorbed',
     event: { ...COMMON, kind: 'duplicate', outcome: 'unabsorbed' },
-    moves: { 'duplicate_executions_total{absorbed="false"}': 1 },
+    moves: { 'duplicate_executions_total{absorbed="false"}': 1, ...timeOf('duplicate') },
   },
 ];
 
@@ -227,10 +236,10 @@ describe('an event moves exactly its families', () => {
     expect(moved).toEqual(moves);
   });
 
-  it('an overlap moves overlaps_total alone, also when no event of the resource came first', async () => {
+  it('an overlap moves overlaps_total and its time alone, also when no event of the resource came first', async () => {
     const metrics = makeMetrics();
     const moved = await movedBy(metrics, () => metrics.recordFinding({ kind: 'overlap', resource: 'stock' }));
-    expect(moved).toEqual({ overlaps_total: 1, exporter_resources: 1 });
+    expect(moved).toEqual({ overlaps_total: 1, ...timeOf('overlap'), exporter_resources: 1 });
   });
 
   it('leaves no event family of the catalogue without an event that moves it', () => {
@@ -268,11 +277,11 @@ describe('what an event creates', () => {
     expect(series.get('redis_lock_fence_rejections_total{store="default",resource="stock"}')).toBe(0);
   });
 
-  it('keeps a resource in typical use, sampled as well, within 132 series', async () => {
+  it('keeps a resource in typical use, sampled as well, within 132 series and the time of its loss', async () => {
     const metrics = makeMetrics();
     for (const event of typicalUse()) metrics.recordEvent(event);
-    const events = [...(await readSeries(metrics)).keys()].filter((name) =>
-      name.includes('resource="stock"'),
+    const events = [...(await readSeries(metrics)).keys()].filter(
+      (name) => name.includes('resource="stock"') && !name.endsWith('kind="lost"}'),
     ).length;
     expect(events).toBeGreaterThan(80);
     const sampled = 6;

@@ -1,0 +1,72 @@
+import type { Clock } from '../../contract/clock.js';
+import { MS_PER_SECOND } from '../model/basics.js';
+import { RECENT_MS } from '../model/figures.js';
+import type { PagingEvent } from '../model/paging-events.js';
+import type { Occurrence } from './catalogue/spec.js';
+import type { GaugeFamily } from './families.js';
+
+/** The kind under which an occurrence pages; undefined for all others. */
+export function pagingEventOf(occurrence: Occurrence): PagingEvent | undefined {
+  switch (occurrence.kind) {
+    case 'lost':
+      return occurrence.by === 'max_hold' ? undefined : 'lost';
+    case 'ghost_holder':
+      return 'lost';
+    case 'overlap':
+    case 'fence_regression':
+      return occurrence.kind;
+    case 'split_brain':
+      return occurrence.certain ? 'split_brain' : undefined;
+    case 'duplicate':
+      return occurrence.outcome === 'absorbed' ? undefined : 'duplicate';
+    default:
+      return undefined;
+  }
+}
+
+/** The time of each resource's last event that pages, by kind. Resources have the names under which they are shown. */
+export class LastEvents {
+  readonly #family: GaugeFamily;
+  readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
+  /** Monotonic times, so that a correction of the wall clock cannot hide a later event. */
+  readonly #byResource = new Map<string, Map<PagingEvent, number>>();
+  readonly #onNews: () => void;
+
+  /** @param onNews called when the gauge has risen to a time that still pages */
+  constructor(family: GaugeFamily, clock: Pick<Clock, 'monoMs' | 'wallMs'>, onNews: () => void) {
+    this.#family = family;
+    this.#clock = clock;
+    this.#onNews = onNews;
+  }
+
+  /** A time in the future counts as now, and one before the last event changes nothing. */
+  mark(resource: string, kind: PagingEvent, atWallMs = Infinity): void {
+    const wallMs = this.#clock.wallMs();
+    const ageMs = atWallMs < wallMs ? wallMs - Math.max(0, atWallMs) : 0;
+    const atMs = this.#clock.monoMs() - ageMs;
+    const times = this.#byResource.get(resource) ?? new Map<PagingEvent, number>();
+    if (atMs < (times.get(kind) ?? -Infinity)) return;
+    this.#byResource.set(resource, times.set(kind, atMs));
+    this.#family.series(resource, kind).set((wallMs - ageMs) / MS_PER_SECOND);
+    if (ageMs < RECENT_MS) this.#onNews();
+  }
+
+  /** The kinds of a resource's events that still page. */
+  recentOf(resource: string): PagingEvent[] {
+    const sinceMs = this.#clock.monoMs() - RECENT_MS;
+    return [...(this.#byResource.get(resource) ?? [])].flatMap(([kind, atMs]) =>
+      atMs > sinceMs ? [kind] : [],
+    );
+  }
+
+  /** {@link recentOf} for all resources that have such events. */
+  recent(): Map<string, PagingEvent[]> {
+    const all = [...this.#byResource.keys()].map((resource) => [resource, this.recentOf(resource)] as const);
+    return new Map(all.filter(([, kinds]) => kinds.length > 0));
+  }
+
+  remove(resource: string): void {
+    this.#byResource.delete(resource);
+    this.#family.removeAll(resource);
+  }
+}
