@@ -76,6 +76,8 @@ export interface EventChannel {
   holdsChanged(): void;
   /** Sends pending events, for at most `timeoutMs`, and stays open. Omit it if events are never queued. Never rejects. */
   flush?(timeoutMs: number): Promise<void>;
+  /** Sends pending urgent events within the channel's own time limit, because the process may be about to end. Never rejects. */
+  flushUrgent?(): Promise<void>;
   /**
    * Flushes once more, for at most `timeoutMs` (default 1,000; 0: not at all), and counts unsent events as dropped (`shutdown`).
    * Never rejects. Repeated calls return the same promise; events emitted after it has settled are dropped.
@@ -85,7 +87,7 @@ export interface EventChannel {
 
 /** Destination of the events of lock clients. Each lock client opens one channel. */
 export interface Emitter {
-  /** The process, after which a lock client names a connection of `createLockConnection`. */
+  /** The process. A lock client names a connection of `createLockConnection` after it, and leaves notes of losses only with it. */
   readonly sender?: { readonly app: string; readonly instance: string };
   open(source: EmitterSource): EventChannel;
 }

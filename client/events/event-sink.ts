@@ -21,6 +21,8 @@ export class EventSink {
   readonly #redisRuns: RedisRuns;
   readonly #diagnostics: Channel = channel(DIAGNOSTICS_CHANNEL);
   readonly #channel: EventChannel;
+  #hasNewLoss = false;
+  #flushingLosses: Promise<void> | undefined;
 
   constructor(store: string, clock: Clock, redisRuns: RedisRuns, eventChannel: EventChannel) {
     this.#store = store;
@@ -32,13 +34,21 @@ export class EventSink {
   /**
    * Emits an event with the current time. Never throws, even if a custom emitter does.
    * @param server set if the event comes from an answer of Redis
+   * @param first gets the event before any subscriber, which may end the process
    */
-  emit(subject: EventSubject, fields: EventFields, server?: ServerStamp): void {
+  emit(
+    subject: EventSubject,
+    fields: EventFields,
+    server?: ServerStamp,
+    first?: (event: LockEvent) => void,
+  ): void {
     try {
       subject.observer?.onEvent(subject, fields);
       const { current } = this.#redisRuns;
       const event = new ClientEvent(subject, fields, this.#clock.wallMs(), server, current);
+      if (fields.kind === 'lost') this.#hasNewLoss = true;
       this.#channel.emit(event);
+      first?.(event.encode());
       if (this.#diagnostics.hasSubscribers) this.#publish(event.encode());
     } catch {
       // A faulty channel must not affect the lock.
@@ -48,6 +58,21 @@ export class EventSink {
   holdsChanged(): void {
     try {
       this.#channel.holdsChanged();
+    } catch {
+      // As above.
+    }
+  }
+
+  /** Waits until the losses so far are posted. Each is awaited once, so a dead exporter does not delay later calls. */
+  flushLosses(): Promise<void> | undefined {
+    if (this.#hasNewLoss) this.#flushingLosses = this.#flushUrgent();
+    this.#hasNewLoss = false;
+    return this.#flushingLosses;
+  }
+
+  async #flushUrgent(): Promise<void> {
+    try {
+      await this.#channel.flushUrgent?.();
     } catch {
       // As above.
     }

@@ -21,6 +21,8 @@ export interface Form<Key, Held, Options> {
   take(key: Key, plan: AcquirePlan, onResult: OnResult<Held>): void;
   /** Runs the work of `withLock`. */
   run?<Result>(lease: Held, plan: AcquirePlan, work: (lease: Held) => Result): Result;
+  /** Resolves when the client's losses have reached the exporter, or at a time limit. Undefined if none is pending. */
+  flushLosses?(): Promise<void> | undefined;
   readonly tracer?: LockTracer | undefined;
 }
 
@@ -66,7 +68,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
 
   /**
    * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result,
-   * after Redis has answered the release.
+   * after Redis has answered the release. After a loss it rejects only when that loss is posted, or after the emitter's
+   * `exitFlushMs`, because the process may end on the error.
    * @throws any error of the work, even if the lease was also lost
    * @throws LeaseLostError when the lease was lost, though the work resolved: with its `result`, and with the `release`, which
    * is then not waited for
@@ -80,20 +83,25 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     const form = this.#form;
     const plan = { ...form.plan(key, options), isScoped: true };
     const spans = form.tracer && new CallSpans(form.tracer, plan);
-    const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
-    if (taken.outcome !== 'acquired') throw errorOf(label, taken);
-    const { lease } = taken;
-    let result: Result;
     try {
-      const run = () => this.#run(lease, label, plan, work);
-      result = await (spans ? spans.runInHold(run) : run());
-    } finally {
-      const released = lease.release();
-      // After a loss the answer is not awaited, because there is nothing left to protect.
-      if (lease.loss === undefined) await released;
+      const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
+      if (taken.outcome !== 'acquired') throw errorOf(label, taken);
+      const { lease } = taken;
+      let result: Result;
+      try {
+        const run = () => this.#run(lease, label, plan, work);
+        result = await (spans ? spans.runInHold(run) : run());
+      } finally {
+        const released = lease.release();
+        // After a loss the answer is not awaited, because there is nothing left to protect.
+        if (lease.loss === undefined) await released;
+      }
+      if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
+      return result;
+    } catch (error) {
+      await form.flushLosses?.();
+      throw error;
     }
-    if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
-    return result;
   }
 
   #take(key: Key, plan: AcquirePlan): Promise<Answer<Held>> {
@@ -139,6 +147,7 @@ export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, L
     plan: (_, options) => core.plan(options, form),
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
     tracer: core.tracer,
+    flushLosses: () => core.context.events.flushLosses(),
     ...(form !== undefined && {
       run: (lease, _, work) => core.runInside([lease], () => work(lease)),
     }),

@@ -23,12 +23,19 @@ export interface HttpEventChannel extends EventChannel {
   stats(): ChannelStats;
 }
 
+interface FlushGoal {
+  isReached(): boolean;
+  readonly endsAtFailure: boolean;
+}
+
 export interface HttpChannelParts {
   readonly identity: ProducerIdentity;
   readonly source: EmitterSource;
   readonly port: PostPort;
   /** Maximum queued events. Undefined: the default, which grows with the number of holds. */
   readonly queueLimit: number | undefined;
+  /** Time limit of `flushUrgent`. Default 0. */
+  readonly exitFlushMs?: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly warnings: Warnings<string>;
@@ -60,12 +67,14 @@ export class HttpChannel implements HttpEventChannel {
   readonly #encoder: BatchEncoder;
   readonly #sender: BatchSender;
   readonly #heartbeat: Heartbeat;
-  readonly #flushes = new Set<{ readonly endsAtFailure: boolean; end(): void }>();
+  readonly #flushes = new Set<FlushGoal & { end(): void }>();
   #isDue = false;
   #gathering: Timer | undefined;
   #scheduled: NodeJS.Immediate | undefined;
   /** The batch in flight. */
   #batch: EncodedBatch | undefined;
+  /** The batch in flight may have an urgent event. */
+  #isBatchUrgent = false;
   #dropsReported = 0;
   #flushedAtExit = 0;
   #needsClosingBatch = false;
@@ -120,6 +129,7 @@ export class HttpChannel implements HttpEventChannel {
   /** Sends one batch after another, as long as one is due. Never rejects. */
   async #send(): Promise<void> {
     while (this.#isDue && !this.#isClosed) {
+      this.#isBatchUrgent = this.#queue.hasUrgent;
       const batch = this.#buildBatch();
       this.#batch = batch;
       this.#heartbeat.sent();
@@ -131,9 +141,10 @@ export class HttpChannel implements HttpEventChannel {
       if (batch.closing) this.#needsClosingBatch = false;
       if (verdict.kind === 'done') this.#onAccepted(batch, verdict.answer);
       else this.#onRefused(batch, verdict.text);
-      if (this.#flushes.size === 0) continue;
-      if (this.#isSettled) for (const flush of this.#flushes) flush.end();
-      else this.#isDue = true;
+      for (const flush of this.#flushes) {
+        if (flush.isReached()) flush.end();
+        else this.#isDue = true;
+      }
     }
   }
 
@@ -221,9 +232,19 @@ export class HttpChannel implements HttpEventChannel {
     return this.#tally.stats();
   }
 
-  async flush(timeoutMs: number, { endsAtFailure = false } = {}): Promise<void> {
-    if (this.#isSettled || timeoutMs <= 0) return;
-    const flush = { endsAtFailure, end: () => {} };
+  flush(timeoutMs: number, { endsAtFailure = false } = {}): Promise<void> {
+    return this.#flush(timeoutMs, { isReached: () => this.#isSettled, endsAtFailure });
+  }
+
+  flushUrgent(): Promise<void> {
+    const isReached = () =>
+      this.#isClosed || !(this.#queue.hasUrgent || (this.#batch && this.#isBatchUrgent));
+    return this.#flush(this.#parts.exitFlushMs ?? 0, { isReached, endsAtFailure: true });
+  }
+
+  async #flush(timeoutMs: number, goal: FlushGoal): Promise<void> {
+    if (goal.isReached() || timeoutMs <= 0) return;
+    const flush = { ...goal, end: () => {} };
     const over = new Promise<void>((resolve) => {
       flush.end = resolve;
     });

@@ -57,7 +57,8 @@ export interface HttpEmitterOptions {
   readonly requestTimeoutMs?: number;
   /**
    * When the process has nothing left to do, its exit is delayed by up to this time to deliver the last events, 0
-   * (off) to 600,000 ms. Default 500. `process.exit()` and signals skip it: close the client first.
+   * (off) to 600,000 ms. Default 500. `process.exit()` and signals skip it: close the client first. After a loss,
+   * `withLock` also waits up to this time before it rejects.
    */
   readonly exitFlushMs?: number;
   /** For tests. */
@@ -100,7 +101,7 @@ export interface HttpEmitter extends Emitter {
 
 /**
  * Sends the events of lock clients to an exporter. The emitter cannot affect a lock: it never throws after creation, is
- * never awaited, uses bounded memory, and does not keep the process alive. Dropped events are counted and reported to the
+ * awaited only after a loss, uses bounded memory, and does not keep the process alive. Dropped events are counted and reported to the
  * exporter. It does not connect before the first event.
  *
  * Each channel is a producer of its own, with a connection of its own; with shards, one of both for each shard.
@@ -136,6 +137,7 @@ export function createHttpEmitter(options: HttpEmitterOptions | ShardedEmitterOp
         source,
         port: new HttpTransport({ address, token, login, secureContext, requestTimeoutMs, clock }),
         queueLimit,
+        exitFlushMs,
         clock,
         random,
         warnings,

@@ -44,6 +44,10 @@ export class ShardedChannel implements HttpEventChannel {
     await Promise.all(this.#shards.map((shard) => shard.flush?.(timeoutMs)));
   }
 
+  async flushUrgent(): Promise<void> {
+    await Promise.all(this.#shards.map((shard) => shard.flushUrgent?.()));
+  }
+
   close(timeoutMs?: number): Promise<void> {
     this.#closing ??= Promise.all(this.#shards.map((shard) => shard.close(timeoutMs))).then(() => {});
     return this.#closing;
