@@ -5,6 +5,7 @@ import type { TokenSource } from './acquire/tokens.js';
 import type { WaitingLines } from './acquire/waiting-lines.js';
 import type { EventSink } from './events/event-sink.js';
 import type { HoldRegistry } from './hold/hold-registry.js';
+import type { LossNotes } from './notes/loss-notes.js';
 import type { CleanUp } from './redis/clean-up.js';
 import type { CommandContext } from './redis/command.js';
 import type { Roster, RosterMember } from './roster.js';
@@ -22,6 +23,8 @@ export interface ClientContext extends CommandContext {
   readonly tokens: TokenSource;
   readonly random: Random;
   readonly events: EventSink;
+  /** Undefined when the client leaves no notes. */
+  readonly notes: LossNotes | undefined;
   readonly holds: HoldRegistry;
   readonly calls: Roster<OpenCall>;
   readonly lines: WaitingLines;

@@ -19,6 +19,7 @@ import { type LockName, LockNames } from './events/lock-name.js';
 import { HoldRegistry } from './hold/hold-registry.js';
 import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
 import { SleepWatch } from './hold/sleep-watch.js';
+import { LossNotes } from './notes/loss-notes.js';
 import { adviseOnConnection } from './options/connection-advice.js';
 import {
   ACQUIRE_OPTIONS,
@@ -36,6 +37,7 @@ import {
   checkClientLimits,
   checkCloseOptions,
   checkDefaults,
+  checkFlag,
   type LockClientOptions,
   type LockKey,
   planAcquire,
@@ -61,6 +63,8 @@ export interface LockClientStats {
   /** Pending clean-ups, and clean-ups dropped because there were too many. */
   readonly cleanUps: number;
   readonly cleanUpsDropped: number;
+  /** Notes of losses that were beyond a limit, or that Redis did not take. Absent without any. */
+  readonly notesDropped?: number;
 }
 
 /** The real connections of a client: one, or the masters of a Redlock. */
@@ -133,12 +137,13 @@ export class ClientCore {
   }
 
   get stats(): LockClientStats {
-    const { holds, calls, cleanUp } = this.context;
+    const { holds, calls, cleanUp, notes } = this.context;
     return {
       held: holds.size,
       acquiring: calls.size,
       cleanUps: cleanUp.pending,
       cleanUpsDropped: cleanUp.dropped,
+      ...(notes?.dropped ? { notesDropped: notes.dropped } : {}),
     };
   }
 
@@ -158,6 +163,9 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const limits = checkClientLimits(options);
   const queue = checkQueueOptions(options.queue);
   const shedding = options.shedding && new LoadShedding(options.shedding);
+  const sender = checkFlag('lossNotes', options.lossNotes ?? true) ? emitter.sender : undefined;
+  const warnings = new Warnings(options.onWarning ?? warnThroughNode, clock);
+  const origin = { store, isStoreSet: options.store !== undefined || undefined, db: databaseOf(redis) };
   const { redisRuns, gate } = shareConnection(redis);
   const holds: HoldRegistry = new HoldRegistry(() => events.holdsChanged());
   const sleep = new SleepWatch(clock, holds);
@@ -171,9 +179,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     ...limits,
   };
   const channel = emitter.open({
-    store,
-    isStoreSet: options.store === undefined ? undefined : true,
-    db: databaseOf(redis),
+    ...origin,
     // The contract requires an integer.
     commandTimeoutMs: Math.ceil(limits.commandTimeoutMs),
     server: () => redisRuns.current,
@@ -200,7 +206,8 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
       () => sleep.check(),
     ),
     cleanUp: new CleanUp(commands),
-    warnings: new Warnings(options.onWarning ?? warnThroughNode, clock),
+    warnings,
+    notes: sender && new LossNotes({ ...origin, ...sender }, servers.connections, clock, warnings),
     shedding,
     traceId: traceIdHook(options.traceId),
     detach: () => {

@@ -69,8 +69,13 @@ async function endAfterWork(context: ClientContext, timeoutMs: number): Promise<
 }
 
 async function endClient(context: ClientContext, timeoutMs: number): Promise<void> {
-  const { events, holds, redis, cleanUp, deadlines, loopDelay, clock, detach } = context;
-  await withinTime(events.close(timeoutMs), timeoutMs + EMITTER_GRACE_MS, clock);
+  const { events, holds, redis, cleanUp, deadlines, loopDelay, clock, detach, notes } = context;
+  await withinTime(
+    Promise.all([events.close(timeoutMs), notes?.whenWritten()]),
+    timeoutMs + EMITTER_GRACE_MS,
+    clock,
+  );
+  notes?.stop();
   cleanUp.stop();
   deadlines.retire();
   loopDelay.stop();

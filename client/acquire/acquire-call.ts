@@ -285,7 +285,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
 
   #failed(failure: RedisFailure, answer: Answer<AcquireReply>): void {
     const nowMs = answer.receivedMs;
-    if (!failure.notDone || this.#plan.form === 'redlock') this.#mustCleanUp = true;
+    // The script of the other lock types may have written before it met a missing right.
+    const mayHaveWritten = this.#args.form !== undefined && failure.reason === 'no_permission';
+    if (!failure.notDone || mayHaveWritten || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (!failure.notDone) {
       this.#unconfirmed ??= answer;
       this.#unconfirmedFailure ??= failure;

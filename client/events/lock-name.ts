@@ -133,6 +133,15 @@ export class LockNames {
   }
 }
 
+/** Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids. */
+export function resourceGroupOf({ resource, batchKey, key }: LockName): string {
+  if (batchKey?.guessedResource === undefined) return resource;
+  const words = String(key).split(/[^\p{L}\d]/u);
+  return words
+    .map((word) => (/^[\da-f]{4,}$|^\d|\d\D/i.test(word) ? '*' : word.replace(/\d+/, '*')))
+    .join(' ');
+}
+
 function joinPrefix(keyPrefix: string, key: LockKey): LockKey {
   if (keyPrefix === '') return key;
   return typeof key === 'string' ? keyPrefix + key : Buffer.concat([Buffer.from(keyPrefix), key]);

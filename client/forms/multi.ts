@@ -1,7 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { acquireFields } from '../acquire/acquire-event.js';
 import type { ClientCore } from '../client-core.js';
-import type { LockName } from '../events/lock-name.js';
+import { type LockName, resourceGroupOf } from '../events/lock-name.js';
 import type { AcquireResult, Lease } from '../hold/lease.js';
 import { invalidOption } from '../options/option-checks.js';
 import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
@@ -31,6 +31,7 @@ export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease
     },
     run: (set, _, work) => core.runInside(set.leases, () => work(set)),
     tracer: core.tracer,
+    flushLosses: () => core.context.events.flushLosses(),
   };
 }
 
@@ -50,6 +51,7 @@ async function takeAll(
 ): Promise<Parameters<OnResult<MultiLease>>> {
   const { clock } = core.context;
   const startMs = clock.monoMs();
+  // A call counts once for each resource. One whose grants counted under another name would show nothing but failures.
   const lastOfResource = new Set(new Map(names.map((name) => [resourceGroupOf(name), name])).values());
   const leases: Lease[] = [];
   const set = new MultiLease(leases);
@@ -80,18 +82,6 @@ async function takeAll(
   core.context.events.emit({ name: lost, form: plan.form }, Object.assign(fields, failure));
   await set.release();
   return [failure, lost];
-}
-
-/**
- * Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids: a resource
- * whose grants counted under another name would show nothing but failures.
- */
-function resourceGroupOf({ resource, batchKey, key }: LockName): string {
-  if (batchKey?.guessedResource === undefined) return resource;
-  const words = String(key).split(/[^\p{L}\d]/u);
-  return words
-    .map((word) => (/^[\da-f]{4,}$|^\d|\d\D/i.test(word) ? '*' : word.replace(/\d+/, '*')))
-    .join(' ');
 }
 
 /** Renews the set's locks until the returned function is called. */

@@ -29,6 +29,8 @@ export interface FoundLoss {
   readonly loopDelayMs: number;
   /** The answer of Redis, if an answer revealed the loss. */
   readonly answer: NotOwned | undefined;
+  /** The hold was given up at `maxHoldMs`, and its work has now outlived the key. */
+  readonly isAfterMaxHold?: true;
 }
 
 /** The members of `Hold` that its renewals, checks, release and registry use. They import this, and `Hold` imports them. */
@@ -45,6 +47,7 @@ export interface HeldLock extends RosterMember {
   now(): number;
   isValid(): boolean;
   remainingMs(): number;
+  sleptThroughMs(): number;
   resolveDoubt(): Promise<void>;
   check(): Promise<CheckResult>;
   release(): Promise<ReleaseResult>;

@@ -3,17 +3,16 @@ import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { LeaseLostError } from '../errors.js';
-import { duration } from '../events/client-event.js';
 import type { HoldIdentity } from '../events/hold-identity.js';
 import type { SendTime } from '../redis/command.js';
 import { ServerClock, type ServerTime } from '../redis/server-clock.js';
-import { latestGrant } from '../reply-to-result.js';
 import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
 import { NOT_LISTED } from '../roster.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import type { FoundLoss, Grant, HeldLock } from './held-lock.js';
 import { warnOfDefaultMaxHold, warnOfUnreleased } from './hold-warnings.js';
 import { LeaseTerm } from './lease-term.js';
+import { emitLoss } from './loss-report.js';
 import { runCheck } from './pre-commit-check.js';
 import { releaseHold } from './release.js';
 import { Renewals } from './renewals.js';
@@ -31,7 +30,8 @@ type HoldState = 'held' | 'lost' | 'settling' | 'ended';
  *
  * - `held`: no loss is known. Renewals, checks and the local deadline are active.
  * - `lost`: the lease ended, or an answer said that the lock is not owned any more, while the work ran. Reported once, by an
- *   event and the signal. Nothing is renewed any more.
+ *   event and the signal. Nothing is renewed any more. After `maxHoldMs` the key still protects the work until it expires,
+ *   and work that outlives it is reported once more.
  * - `settling`: the work has settled, and the release is in flight. A lost hold is released too, as Redis may know more.
  * - `ended`: the release was answered and reported, so heartbeats no longer include the hold.
  *
@@ -51,6 +51,7 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly serverClock = new ServerClock();
   #state: HoldState = 'held';
   #forgetAfterMs = FORGET_AFTER_MS;
+  #hasOutlivedKey = false;
   #loss: LeaseLostError | undefined;
   #controller: AbortController | undefined;
   #renewals: Renewals | undefined;
@@ -73,6 +74,7 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.loopDelay.start(this.grant.time.receivedMs);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#renewals?.planNext();
+    this.#context.notes?.prepare();
     // The machine may have slept while the grant was in flight.
     if (this.isInDoubt) void this.resolveDoubt();
   }
@@ -166,7 +168,7 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   onDue(nowMs: number): void {
-    if (this.#state === 'lost') this.#forgetWhenDue(nowMs);
+    if (this.#state === 'lost') this.#onLostDue(nowMs);
     // After a stall, the answer to a renewal may wait in the socket, which Node reads after its timers.
     else if (this.#renewals?.isInFlight) setImmediate(() => this.checkDeadline(this.now()));
     else this.checkDeadline(nowMs);
@@ -187,28 +189,50 @@ export class Hold implements DeadlineItem, HeldLock {
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
     if (by === 'max_hold' && !this.grant.plan.isMaxHoldSet)
       warnOfDefaultMaxHold(this, this.#context.warnings);
-    // By the timer, because a caller that finds its loss is about to release, and the registry may be iterating.
-    if (this.#mayBeForgotten)
-      this.#context.deadlines.set(this, Math.max(nowMs, this.term.leaseEndMs) + this.#forgetAfterMs);
+    // A listener of the signal may have released the hold.
+    if (this.isSettled) return;
+    const expiryMs = Math.max(nowMs, this.term.leaseEndMs);
+    if (!this.grant.plan.isScoped) this.#context.deadlines.set(this, expiryMs + this.#forgetAfterMs);
+    else if (by === 'max_hold') this.#context.deadlines.set(this, expiryMs);
+  }
+
+  /** The work is known to run. Reports its loss, also if it has outlived its key after it was given up at `maxHoldMs`. */
+  stillWorks(nowMs: number): void {
+    this.checkDeadline(nowMs);
+    if (this.#loss?.by !== 'max_hold' || this.#state !== 'lost' || this.#hasOutlivedKey) return;
+    if (nowMs < this.#keyEndMs()) return;
+    this.#hasOutlivedKey = true;
+    const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
+    emitLoss(this.#context, this, {
+      by: 'deadline',
+      nowMs,
+      loopDelayMs,
+      answer: undefined,
+      isAfterMaxHold: true,
+    });
   }
 
   /** For a closing client, which does not wait for the release of an expired lease. */
   forgetAtExpiry(): void {
     this.#forgetAfterMs = 0;
-    this.#forgetWhenDue(this.now());
+    if (this.#state === 'lost' && !this.grant.plan.isScoped) this.#onLostDue(this.now());
   }
 
-  get #mayBeForgotten(): boolean {
-    return this.#state === 'lost' && !this.grant.plan.isScoped;
+  /** The key of a reentrant lock lasts as long as any entry of its owner. */
+  #keyEndMs(): number {
+    const entries = this.#context.holds.entriesOf(this.identity.name.lock, this.grant.plan.ownerDigest ?? '');
+    return entries.reduce((endMs, { term }) => Math.max(endMs, term.leaseEndMs), this.term.leaseEndMs);
   }
 
-  #forgetWhenDue(nowMs: number): void {
-    if (!this.#mayBeForgotten) return;
+  #onLostDue(nowMs: number): void {
+    const endMs = this.grant.plan.isScoped ? this.#keyEndMs() : this.term.leaseEndMs;
+    if (nowMs < endMs) this.#context.deadlines.set(this, endMs);
+    else if (this.grant.plan.isScoped) this.stillWorks(nowMs);
+    else this.#forget();
+  }
+
+  #forget(): void {
     const { deadlines, holds, warnings } = this.#context;
-    if (nowMs < this.term.leaseEndMs) {
-      deadlines.set(this, this.term.leaseEndMs);
-      return;
-    }
     deadlines.cancel(this);
     holds.delete(this);
     if (this.#loss?.by === 'deadline' && !this.grant.plan.watchdog) warnOfUnreleased(this, warnings);
@@ -241,7 +265,7 @@ export class Hold implements DeadlineItem, HeldLock {
   release(): Promise<ReleaseResult> {
     const nowMs = this.now();
     // Before sending, because a listener of the signal may release too, and must share the answer.
-    this.checkDeadline(nowMs);
+    this.stillWorks(nowMs);
     this.#release ??= this.#sendRelease(nowMs);
     return this.#release;
   }
@@ -275,23 +299,8 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   /** Emits the loss event and aborts the signal. Called by the hold, and by its release if that finds the lock gone. */
-  reportLoss({ by: foundBy, nowMs, loopDelayMs, answer }: FoundLoss): void {
-    const { fence, name } = this.identity;
-    // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
-    const sleptMs = nowMs < this.term.leaseEndMs ? this.sleptThroughMs() : 0;
-    const by = sleptMs > 0 ? 'deadline' : foundBy;
-    const sinceGrantMs = nowMs - this.grant.sentMs + sleptMs;
-    const latest = latestGrant(answer);
-    const { redisRun } = this.serverClock;
-    const stamp = answer && redisRun && { serverUs: answer.serverUs, redisRun };
-    const { leaseMs } = this.term;
-    const delayMs = duration(Math.max(loopDelayMs, sleptMs));
-    this.#context.events.emit(
-      this.identity,
-      { kind: 'lost', by, sinceGrantMs: duration(sinceGrantMs), leaseMs, loopDelayMs: delayMs, ...latest },
-      stamp,
-    );
-    this.#loss = new LeaseLostError(name, { by, sinceGrantMs, fence, latestFence: latest.latestFence });
+  reportLoss(found: FoundLoss): void {
+    this.#loss = new LeaseLostError(this.identity.name, emitLoss(this.#context, this, found));
     this.#controller?.abort(this.#loss);
   }
 

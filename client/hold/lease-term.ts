@@ -80,6 +80,11 @@ export class LeaseTerm {
     this.leaseEndMs = sentMs + leaseMs;
   }
 
+  /** Records a renewal that was answered after `maxHoldMs`. It prolongs the key, but not the hold. */
+  keyLastsUntil(endMs: number): void {
+    this.leaseEndMs = endMs;
+  }
+
   /** Moves the end of the longest hold to `endMs`, if that is later. */
   allowUntil(endMs: number): void {
     this.maxHoldEndMs = Math.max(this.maxHoldEndMs, endMs);

@@ -118,6 +118,7 @@ export class Lease implements AsyncDisposable {
 
   /** Reports the business commit. Call it right after the write, so that the exporter can show whether a late holder wrote. */
   committed(): void {
+    this.#hold.stillWorks(this.#hold.now());
     const sinceGrantMs = duration(this.#hold.now() - this.#hold.grant.sentMs);
     this.#context.events.emit(this.#hold.identity, { kind: 'commit', sinceGrantMs });
   }
@@ -155,6 +156,8 @@ export class Lease implements AsyncDisposable {
     const knewLoss = this.#knowsLoss;
     await this.#hold.release();
     const { loss } = this.#hold;
-    if (loss !== undefined && !knewLoss) throw loss;
+    if (loss === undefined) return;
+    await this.#context.events.flushLosses();
+    if (!knewLoss) throw loss;
   }
 }

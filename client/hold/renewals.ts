@@ -173,8 +173,10 @@ class Renewal implements CommandHandler<RenewReply> {
     if (!answer.ok && this.#hold.isHeld) this.#report(failedResult(answer.failure));
     this.#liftDefaultLimit(answer);
     if (!this.#isStillValid(answer)) this.#hold.checkDeadline(answer.receivedMs);
-    if (!this.#hold.isHeld) this.#end({ outcome: 'ended' });
-    else if (answer.ok) this.#answered(answer);
+    if (!this.#hold.isHeld) {
+      this.onLate(answer);
+      this.#end({ outcome: 'ended' });
+    } else if (answer.ok) this.#answered(answer);
     else this.#end(failedResult(answer.failure));
   }
 
@@ -195,6 +197,8 @@ class Renewal implements CommandHandler<RenewReply> {
   onLate(answer: Answer<RenewReply>): void {
     this.#hold.checkDeadline(answer.receivedMs);
     if (answer.ok && this.#hold.isHeld) this.#applyToHold(answer);
+    else if (answer.ok && answer.reply.word === 'renewed' && this.#hold.knownLoss?.by === 'max_hold')
+      this.#hold.term.keyLastsUntil(answer.sentMs + this.#plan.leaseMs);
   }
 
   #answered(answer: OkAnswer<RenewReply>): void {

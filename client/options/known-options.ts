@@ -30,6 +30,7 @@ export const CLIENT_OPTIONS: KnownOptions<LockClientOptions> = {
   redis: true,
   store: true,
   emitter: true,
+  lossNotes: true,
   resourceRules: true,
   keyPrefixes: true,
   defaults: DEFAULTS,

@@ -91,6 +91,11 @@ export interface LockClientOptions {
   store?: string;
   /** Destination of the events: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */
   emitter?: Emitter;
+  /**
+   * With an HTTP emitter, also write each loss to Redis, so that the exporter beside Redis pages even if this process or its
+   * sidecar ends. Default true. A note has the key; healthy locks write none.
+   */
+  lossNotes?: boolean;
   /** Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`; keys may have ioredis's `keyPrefix`. The first match applies. */
   resourceRules?: readonly ResourceRule[];
   /** Prefixes of lock keys, to name the resources of keys without a rule. Default `lock:`. Nothing is put before a key. */
@@ -289,7 +294,8 @@ function checkOptionalMs(name: string, value: unknown): number | undefined {
   return value === undefined ? undefined : checkMs(name, value, 1, MAX_DURATION_MS);
 }
 
-function checkFlag(name: string, value: unknown): boolean {
+/** @throws RedisLockError `invalid_option` */
+export function checkFlag(name: string, value: unknown): boolean {
   if (typeof value === 'boolean') return value;
   throw invalidOption(`${name} must be true or false, not ${show(value)}`);
 }

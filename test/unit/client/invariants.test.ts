@@ -127,7 +127,8 @@ function storiesOf(log: EventLog): string[][] {
   for (const event of log.events) {
     if (!('owner' in event) || event.owner === undefined) continue;
     const story = stories.get(event.owner) ?? [];
-    story.push('outcome' in event ? `${event.kind} ${event.outcome}` : event.kind);
+    if (event.kind === 'lost' && event.isAfterMaxHold) story.push('outlived its key');
+    else story.push('outcome' in event ? `${event.kind} ${event.outcome}` : event.kind);
     stories.set(event.owner, story);
   }
   return [...stories.values()];
@@ -145,7 +146,8 @@ test('one event for each acquire, one release for each grant, one loss at most, 
           expect(story).toEqual(['acquire unknown']);
           continue;
         }
-        expect(rest.filter((line) => line === 'lost').length).toBeLessThanOrEqual(1);
+        for (const once of ['lost', 'outlived its key'])
+          expect(rest.filter((line) => line === once).length).toBeLessThanOrEqual(1);
         expect(rest.findIndex((line) => line.startsWith('release'))).toBe(rest.length - 1);
         const lostAt = rest.indexOf('lost');
         if (lostAt >= 0) expect(rest.slice(lostAt).filter((line) => line.startsWith('renew'))).toEqual([]);

@@ -56,7 +56,9 @@ function judgeEvents({ truth }: ModelHistory, hold: TrueHold): Violation[] {
   if (!isFinal('acquire') || !isFinal('release')) add('final_event', `hold ${hold.owner}`);
   if (release !== undefined && kinds.indexOf('release') !== kinds.length - 1)
     add('event_after_release', `hold ${hold.owner}`);
-  if (count('lost') > 1) add('lost_once', `hold ${hold.owner}`);
+  const losses = events.flatMap(({ event }) => (event.kind === 'lost' ? event : []));
+  const hasOutlivedKey = losses[0]?.by === 'max_hold' && losses[1]?.isAfterMaxHold;
+  if (losses.length > (hasOutlivedKey ? 2 : 1)) add('lost_once', `hold ${hold.owner}`);
   const saysLost = release?.kind === 'release' && release.lost;
   if (release !== undefined && saysLost !== count('lost') > 0)
     add('lost_once', 'lost event and release disagree');

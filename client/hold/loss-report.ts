@@ -1,0 +1,43 @@
+import type { LockEvent } from '../../contract/wire/event.js';
+import type { ClientContext } from '../client-context.js';
+import type { LossFacts } from '../errors.js';
+import { duration } from '../events/client-event.js';
+import { latestGrant } from '../reply-to-result.js';
+import type { FoundLoss, HeldLock } from './held-lock.js';
+
+/** Emits the event of a loss, and leaves its note in Redis unless the hold was only given up at `maxHoldMs`. */
+export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLoss): LossFacts {
+  const { identity, grant, term } = hold;
+  const { nowMs, answer, isAfterMaxHold } = found;
+  // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
+  const sleptMs = nowMs < term.leaseEndMs ? hold.sleptThroughMs() : 0;
+  const by = sleptMs > 0 ? 'deadline' : found.by;
+  const sinceGrantMs = nowMs - grant.sentMs + sleptMs;
+  const latest = latestGrant(answer);
+  const { redisRun } = hold.serverClock;
+  const fields = {
+    kind: 'lost',
+    by,
+    sinceGrantMs: duration(sinceGrantMs),
+    leaseMs: term.leaseMs,
+    loopDelayMs: duration(Math.max(found.loopDelayMs, sleptMs)),
+    ...latest,
+    ...(isAfterMaxHold && { isAfterMaxHold }),
+  } as const;
+  const leaveNote = (event: LockEvent): void => {
+    if (event.kind !== 'lost' || by === 'max_hold') return;
+    const facts = {
+      serverId: context.redisRuns.current.id,
+      grantUs: grant.grantUs,
+      watchdog: grant.plan.watchdog,
+    };
+    context.notes?.leave(event, identity.name, facts);
+  };
+  context.events.emit(
+    identity,
+    fields,
+    answer && redisRun && { serverUs: answer.serverUs, redisRun },
+    leaveNote,
+  );
+  return { by, sinceGrantMs, fence: identity.fence, latestFence: latest.latestFence };
+}

@@ -1,0 +1,169 @@
+import { Redis } from 'ioredis';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
+import {
+  createLockConnection,
+  type LockClient,
+  type LockWarning,
+  noEmitter,
+  Redlock,
+} from '../../../client/index.js';
+import { NOTES_PER_RESOURCE } from '../../../client/notes/loss-notes.js';
+import { MAX_NOTES, NOTES_KEY } from '../../../contract/loss-notes.js';
+import { noteSchema } from '../../../contract/wire/note.js';
+import { keySlot } from '../../../lua/key-slot.js';
+import { MAX_RECENT_OF_RESOURCE } from '../../../lua/note-script.js';
+import { FakeClock } from '../../support/clocks.js';
+import { runNodeScript } from '../../support/node-script.js';
+import { startCluster } from '../../support/redis-cluster.js';
+import { startRedis } from '../../support/redis-server.js';
+import { closeClients, realClient } from './real-client.js';
+
+afterEach(closeClients);
+
+const emitter = { ...noEmitter(), sender: { app: 'shop', instance: 'pod-1' } };
+const CLIENT = { emitter, commandTimeoutMs: 10_000 };
+const LONG = { leaseMs: 60_000, waitMs: 60_000 };
+
+async function setUp() {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  return { server, admin: server.client() };
+}
+
+async function notesIn(admin: Pick<Redis, 'xrange'>) {
+  const entries = await admin.xrange(NOTES_KEY, '-', '+');
+  return entries.map(([, [, text]]) => noteSchema.parse(JSON.parse(String(text))));
+}
+
+async function lose(client: Pick<LockClient, 'acquire'>, admin: Redis, key: string) {
+  const lease = await client.acquire(key, LONG);
+  await admin.del(key);
+  await lease.release();
+}
+
+/** Runs a process that exits in the listener of its signal. */
+function exitOnLoss(connection: string, key: string) {
+  const script = `const locks = new LockClient({ redis: ${connection}, onWarning() {},
+      emitter: createHttpEmitter({ app: 'shop', url: 'unix:/nowhere/events.sock', onWarning() {} }) });
+    await locks.withLock('${key}', { leaseMs: 3000, waitMs: 60000 }, ({ signal }) =>
+      new Promise(() => signal.addEventListener('abort', () => process.exit(0))));`;
+  runNodeScript(script, { 'client/index.ts': 'LockClient, createHttpEmitter, createLockConnection' });
+}
+
+test('a loss leaves one expiring note without the token, and a healthy lock none', async () => {
+  const { server, admin } = await setUp();
+  const { client } = realClient(server, CLIENT);
+  await client.withLock('lock:stock:1', LONG, () => {});
+  expect(await admin.exists(NOTES_KEY)).toBe(0);
+  const lease = await client.acquire('invoice:7', LONG);
+  const token = String(await admin.getdel('invoice:7'));
+  await lease.check();
+  await lease.release();
+  expect(await notesIn(admin)).toMatchObject([
+    { ...emitter.sender, keyBase64: btoa('invoice:7'), isResourceGuessed: true, event: { by: 'check' } },
+  ]);
+  expect(JSON.stringify(await admin.xrange(NOTES_KEY, '-', '+'))).not.toContain(token);
+  expect(await admin.pttl(NOTES_KEY)).toBeGreaterThan(0);
+});
+
+test.each([{ lossNotes: false }, { emitter: noEmitter() }])('no note is left with %j', async (options) => {
+  const { server, admin } = await setUp();
+  const { client } = realClient(server, { ...CLIENT, ...options });
+  await lose(client, admin, 'lock:stock:1');
+  await client.close();
+  expect(await admin.exists(NOTES_KEY)).toBe(0);
+});
+
+test.each(['ioredis', './test/peers/node_modules/ioredis5/built/index.js'])(
+  'a note outlives process.exit(), with keyPrefix and auto-pipelining of %s',
+  async (module) => {
+    const { server, admin } = await setUp();
+    const options = `{ port: ${server.port}, host: '127.0.0.1', keyPrefix: 'app:', enableAutoPipelining: true }`;
+    exitOnLoss(`new (await import('${module}')).Redis(${options})`, 'lock:stock:1');
+    await expect.poll(() => notesIn(admin)).toMatchObject([{ keyBase64: btoa('app:lock:stock:1') }]);
+  },
+);
+
+test('a note outlives process.exit() in a Cluster, on a master that has none of the locks', async () => {
+  const cluster = await startCluster();
+  onTestFinished(() => cluster.stop());
+  const masterOf = (key: string) => Math.floor((3 * keySlot(Buffer.from(key))) / 16_384);
+  const key = [1, 2, 3, 4]
+    .map((id) => `lock:stock:${id}`)
+    .find((one) => masterOf(one) !== masterOf(NOTES_KEY));
+  exitOnLoss(
+    `createLockConnection({ cluster: [{ host: '127.0.0.1', port: ${cluster.masters[0]?.port} }] })`,
+    String(key),
+  );
+  const admin = cluster.client();
+  await expect.poll(() => notesIn(admin)).toMatchObject([{ keyBase64: btoa(String(key)) }]);
+});
+
+test('a Redlock leaves its note on every master', async () => {
+  const sites = await Promise.all([setUp(), setUp(), setUp()]);
+  const masters = sites.map(({ server }) => createLockConnection({ host: '127.0.0.1', port: server.port }));
+  const redlock = new Redlock({ masters, ...CLIENT, onWarning: () => {} });
+  await (await redlock.acquire('lock:stock:1', LONG)).renew(1);
+  for (const { admin } of sites) await expect.poll(() => notesIn(admin)).toHaveLength(1);
+  await redlock.close();
+  for (const master of masters) master.disconnect();
+});
+
+test('a user with the old rights gets one warning, and its locks', async () => {
+  const { server, admin } = await setUp();
+  await admin.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@stream');
+  const redis = new Redis({ host: '127.0.0.1', port: server.port, username: 'app', password: 'secret' });
+  const warnings: LockWarning[] = [];
+  const { client } = realClient({ redis }, { ...CLIENT, onWarning: (warning) => warnings.push(warning) });
+  warnings.length = 0;
+  for (const id of [1, 2, 3]) await lose(client, admin, `lock:stock:${id}`);
+  await expect.poll(() => client.stats.notesDropped).toBe(3);
+  expect(warnings).toEqual([{ code: 'loss_note_refused', message: expect.stringContaining('+xadd') }]);
+  redis.disconnect();
+});
+
+test('notes wait while Redis takes no writes, and then say for how long', async () => {
+  const { server, admin } = await setUp();
+  const clock = new FakeClock();
+  const { client, redis } = realClient(server, { ...CLIENT, clock });
+  for (const id of [1, 2]) await client.acquire(`lock:stock:${id}`, { leaseMs: 100 });
+  await admin.config('SET', 'min-replicas-to-write', 1);
+  await clock.advance(100);
+  await redis.info('server');
+  await admin.config('SET', 'min-replicas-to-write', 0);
+  expect(await notesIn(admin)).toEqual([]);
+  await clock.advance(100);
+  await expect.poll(() => notesIn(admin)).toMatchObject([{ delayMs: 100 }, { delayMs: 100 }]);
+});
+
+test('a storm of one resource in many processes does not push out another', async () => {
+  const { server, admin } = await setUp();
+  await lose(realClient(server, CLIENT).client, admin, 'lock:rare:1');
+  for (let pod = 0; pod < 15; pod += 1) {
+    const { client } = realClient(server, { ...CLIENT, clock: new FakeClock() });
+    await Promise.all(Array.from({ length: 30 }, (_, id) => lose(client, admin, `lock:storm:${id}`)));
+    await client.close();
+    expect(client.stats.notesDropped).toBeGreaterThanOrEqual(30 - NOTES_PER_RESOURCE);
+  }
+  const resources = (await notesIn(admin)).map(({ event }) => event.resource);
+  expect(resources[0]).toBe('rare');
+  expect(resources.length).toBeGreaterThan(MAX_RECENT_OF_RESOURCE);
+});
+
+test('a storm with the longest names keeps the stream below 1 MB', async () => {
+  const { server, admin } = await setUp();
+  const sender = { app: '锁'.repeat(64), instance: '锁'.repeat(64) };
+  const { client } = realClient(server, {
+    ...CLIENT,
+    store: 's'.repeat(64),
+    emitter: { ...emitter, sender },
+  });
+  for (let id = 0; id < MAX_NOTES + 50; id += 1) {
+    const acquire = (key: string | Buffer) =>
+      client.acquire(key, { ...LONG, resource: `${id}`.padEnd(64, '锁') });
+    await lose({ acquire }, admin, 'lock:'.padEnd(768, 'x'));
+  }
+  await client.close();
+  expect([await admin.xlen(NOTES_KEY), client.stats.notesDropped]).toEqual([MAX_NOTES, undefined]);
+  expect(await admin.memory('USAGE', NOTES_KEY, 'SAMPLES', 0)).toBeLessThan(1_000_000);
+});

@@ -1,0 +1,73 @@
+import { once } from 'node:events';
+import { expect, test, vi } from 'vitest';
+import { fakeConnection } from '../fake-lock-server.js';
+import { EventLog, makeBench } from '../lock-bench.js';
+
+const KEY = 'lock:import:1';
+/** The last renewal is at 900 ms, so the key expires at 1800 ms. */
+const OPTIONS = { leaseMs: 900, watchdog: true, maxHoldMs: 1000 };
+const GIVEN_UP = { losses: ['max_hold'], notes: 0 };
+const OUTLIVED = { losses: ['max_hold', 'after max_hold'], notes: 1 };
+
+function setUp() {
+  const log = new EventLog();
+  const sendNote = vi.fn(async () => 1);
+  const bench = makeBench({
+    redis: Object.assign(fakeConnection(), { eval: sendNote }),
+    emitter: { open: log.open, sender: { app: 'shop', instance: 'pod-1' } },
+  });
+  const reported = () => ({
+    losses: log.events
+      .filter((event) => event.kind === 'lost')
+      .map(({ by, isAfterMaxHold }) => (isAfterMaxHold ? 'after max_hold' : by)),
+    notes: sendNote.mock.calls.length,
+  });
+  return { ...bench, reported };
+}
+
+test.each([0, 200])(
+  'withLock reports work that outlives its key, with answers after %i ms',
+  async (replyMs) => {
+    const { client, clock, server, reported } = setUp();
+    server.fate = { kind: 'answer', replyMs };
+    void client.withLock(KEY, OPTIONS, () => new Promise(() => {}));
+    await clock.advance(1799);
+    expect([reported(), server.leftMs(KEY)]).toEqual([GIVEN_UP, 1]);
+    await clock.advance(1);
+    expect(reported()).toEqual(OUTLIVED);
+    await clock.advance(2000);
+    expect(reported()).toEqual(OUTLIVED);
+  },
+);
+
+test('work that obeys its signal leaves no note', async () => {
+  const { client, clock, reported } = setUp();
+  const work = client.withLock(KEY, OPTIONS, ({ signal }) => once(signal, 'abort')).catch(({ by }) => by);
+  await clock.advance(3000);
+  expect([await work, reported()]).toEqual(['max_hold', GIVEN_UP]);
+});
+
+test.each([
+  ['committed', 1799, GIVEN_UP],
+  ['release', 1799, GIVEN_UP],
+  ['committed', 1800, OUTLIVED],
+  ['release', 1800, OUTLIVED],
+  ['release', 20_000, OUTLIVED],
+] as const)('a lease from acquire() with %s after %i ms', async (call, afterMs, expected) => {
+  const { grant, clock, reported } = setUp();
+  const lease = await grant(KEY, OPTIONS);
+  await clock.advance(afterMs);
+  expect(reported()).toEqual(GIVEN_UP);
+  await lease[call]();
+  expect(reported()).toEqual(expected);
+  await lease.release();
+  expect(reported()).toEqual(expected);
+});
+
+test('closing does not take a lease that its caller dropped for running work', async () => {
+  const { grant, client, clock, reported } = setUp();
+  await grant(KEY, OPTIONS);
+  await clock.advance(2000);
+  await client.close({ workMs: 0 });
+  expect(reported()).toEqual(GIVEN_UP);
+});
