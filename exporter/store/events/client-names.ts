@@ -1,10 +1,12 @@
 import { lockId } from '../../../contract/lock-id.js';
 import { createResourceClassifier, DEFAULT_RESOURCE, OTHER_RESOURCE } from '../../../contract/resource.js';
 import type { BatchKey, Hold } from '../../../contract/wire/batch.js';
+import type { Note } from '../../../contract/wire/note.js';
 import { discovers, type Settings, selectionOf } from '../../config/settings.js';
 import { teamOf } from '../../config/teams.js';
 import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
 import { matcherOf } from '../../libraries/patterns.js';
+import type { Observation } from '../../model/events.js';
 import type { BatchFacts } from '../../sources/client/read-batch.js';
 
 /** Size of the cache of keys. A full cache is cleared. */
@@ -17,9 +19,18 @@ interface KeyNames extends Named {
   readonly reportedLock: string;
 }
 
+/** The clients that post to this exporter. Their losses keep the names of their posts. */
+interface Posts {
+  readonly ledger: { resourceOf(owner: string): string | undefined };
+  readonly coverage: { hasClient(resource: string): boolean };
+}
+
 /**
  * Gives the reports of lock clients the names that watch and trace use for the same keys. It changes the lock id if the
  * batch names another store, and the resource if nobody chose it. Make a new one when its arguments change.
+ *
+ * A loss of a client that posts elsewhere gets the resource that a sidecar with the same settings gives it, because both
+ * exporters publish that loss, and two names would be two pages.
  */
 export class ClientNames {
   readonly #settings: Settings;
@@ -27,6 +38,7 @@ export class ClientNames {
   readonly #isIgnored: (key: string) => boolean;
   readonly #listed: ReadonlyMap<string, string>;
   readonly #cache = new Map<string, KeyNames>();
+  #sidecarNames: ClientNames | undefined;
 
   constructor(settings: Settings, found?: FoundSelection) {
     // A sidecar searches nothing, but takes the names of an exporter beside Redis that does.
@@ -64,6 +76,31 @@ export class ClientNames {
     return this.ofEvents(holds, { store, keys });
   }
 
+  /** The event of a note, with this exporter's lock id and the resource under which its loss pages. */
+  ofNote(
+    note: Pick<Note, 'event' | 'store' | 'keyBase64' | 'isResourceGuessed'>,
+    posts: Posts,
+  ): Note['event'] {
+    const { event, store, keyBase64, isResourceGuessed } = note;
+    const guess = isResourceGuessed && { guessedResource: event.resource };
+    const batch = { store, keys: keyBase64 === undefined ? [] : [{ keyBase64, ...guess }] };
+    const [own = event] = this.ofEvents([event], batch);
+    const [ofSidecar = event] = this.#sidecar.ofEvents([event], batch);
+    return { ...own, resource: postedResourceOf(own, posts) ?? ofSidecar.resource };
+  }
+
+  /** The resource under which a loss pages that watch or trace has seen. Redis does not show a resource that was chosen. */
+  ofSeenLoss(hold: Pick<Observation, 'resource' | 'key' | 'owner' | 'reports'>, posts: Posts): string {
+    if (hold.reports !== 'yes') return hold.resource;
+    const names = this.#sidecar.#ofKey(Buffer.from(hold.key, 'latin1').toString('base64'));
+    return postedResourceOf(hold, posts) ?? (this.#mayReplace(hold.resource, names) ? names : hold).resource;
+  }
+
+  get #sidecar(): ClientNames {
+    this.#sidecarNames ??= new ClientNames({ ...this.#settings, sampleMode: 'held' });
+    return this.#sidecarNames;
+  }
+
   /** A name that has a policy or a team in the settings stays. */
   #mayReplace(guessed: string | undefined, { resource }: KeyNames): boolean {
     const { policies, teams } = this.#settings;
@@ -93,6 +130,14 @@ export class ClientNames {
     const resource = report.resource === DEFAULT_RESOURCE ? this.#listed.get(report.lock) : undefined;
     return resource === undefined ? report : { ...report, resource };
   }
+}
+
+/** Undefined unless this hold, or others of its resource, were posted here. */
+function postedResourceOf(
+  { owner = '', resource }: Pick<Observation, 'owner' | 'resource'>,
+  { ledger, coverage }: Posts,
+): string | undefined {
+  return ledger.resourceOf(owner) ?? (coverage.hasClient(resource) ? resource : undefined);
 }
 
 /** Resources by lock id, for each key prefix with each configured name, and for rules that name one key. */
