@@ -25,7 +25,11 @@ function connect({ url }: RedisServer) {
 }
 
 function open(masters = [a, b, c].map(connect)) {
-  const redlock = new Redlock({ masters, defaults: { leaseMs: 60_000, waitMs: 20_000 } });
+  const redlock = new Redlock({
+    masters,
+    defaults: { leaseMs: 60_000, waitMs: 20_000 },
+    onWarning: () => {},
+  });
   cleanUps.push(() => redlock.close({ workMs: 0, timeoutMs: 100 }));
   return redlock;
 }

@@ -53,7 +53,8 @@ function judgeEvents({ truth }: ModelHistory, hold: TrueHold): Violation[] {
   const release = events.find(({ event }) => event.kind === 'release')?.event;
   const all = truth.events.filter(({ event }) => 'owner' in event && event.owner === hold.owner);
   const isFinal = (kind: string) => all.filter(({ event }) => event.kind === kind).length === 1;
-  if (!isFinal('acquire') || !isFinal('release')) add('final_event', `hold ${hold.owner}`);
+  const isForgotten = hold.releases === 0 && count('lost') > 0 && release === undefined;
+  if (!isFinal('acquire') || !(isFinal('release') || isForgotten)) add('final_event', `hold ${hold.owner}`);
   if (release !== undefined && kinds.indexOf('release') !== kinds.length - 1)
     add('event_after_release', `hold ${hold.owner}`);
   const losses = events.flatMap(({ event }) => (event.kind === 'lost' ? event : []));
