@@ -1,5 +1,6 @@
 import { MS_PER_SECOND } from './basics.js';
 import type { CountName } from './counts.js';
+import type { PagingEvent } from './paging-events.js';
 
 // The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and `reasons.ts` ranks its reasons.
 
@@ -146,6 +147,17 @@ export const VERDICT_COUNTERS = [
     advice: 'Read in the exporter’s log why Redis was not monitored.',
   },
 ] as const satisfies readonly VerdictCounter[];
+
+/** The row of {@link VERDICT_COUNTERS} for each event that pages. */
+export const PAGING_COUNTS = {
+  lost: 'lost',
+  failover: 'lost',
+  overrun: 'overruns',
+  overlap: 'overlaps',
+  split_brain: 'splitBrains',
+  fence_regression: 'fenceRegressions',
+  duplicate: 'duplicates',
+} as const satisfies Record<PagingEvent, CountName>;
 
 /** Limits that the verdict shares with the alerts. `alerts/source/thresholds.ts` gives their reasons. */
 export const TROUBLE_LIMITS = {

@@ -17,7 +17,7 @@ import { findTroubles } from '../troubles/troubles.js';
 import { blindSpotsOf } from './blind-spots.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
-import { describeResource } from './resource-figures.js';
+import { describeResources } from './resource-figures.js';
 import { heldKeysMatching, keyShownAs, type Matcher } from './search.js';
 import type { StoreStatus } from './status.js';
 import { judgeStore, type Verdict } from './verdict.js';
@@ -115,11 +115,7 @@ export function createAnswers(
       const name = keyShownAs(state, key.toString('latin1'));
       return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
     },
-    resources: () =>
-      withRunningHolds(
-        state.history.figures(clock.monoMs()).map((figures) => describeResource(of, figures)),
-        sampledStore(state),
-      ),
+    resources: () => withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state)),
     verdict: (status: StoreStatus, resource?: string): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = state.history.recent(monoMs);
@@ -137,6 +133,7 @@ export function createAnswers(
         recent,
         records: state.coverage.all,
         findings: findings.shown(),
+        pagingEvents: state.metrics.lastEvents.recent(),
         troubles,
         warnings: sampled && lockWarnings(sampled),
         blindSpotsOf: sampled && ((safe) => blindSpotsOf(safe, sampled, seesForcedUnlocks)),

@@ -2,12 +2,26 @@ import { isGuess } from '../../libraries/advice.js';
 import { sumBy } from '../../model/basics.js';
 import type { CountedFigures, FixedName, ResourceFigures } from '../../model/figures.js';
 import { keepKey } from '../../model/revealed.js';
+import { PAGING_COUNTS } from '../../model/verdict.js';
 import { pagingOf } from '../records/paging-report.js';
 import type { StoreState } from '../state.js';
 import type { Store } from '../store.js';
 
+/** The figures of the monitored resources, and of those that are known only from an event that pages. */
+export function describeResources(store: Store, monoMs: number): ResourceFigures[] {
+  const { coverage, history, metrics } = store.state;
+  const events = metrics.lastEvents.recent();
+  const listed = new Map(coverage.shown());
+  for (const resource of events.keys()) listed.set(resource, coverage.of(resource));
+  return history.figures(monoMs, [...listed]).map((figures) => {
+    // No counter has a loss from before the start, or work that outlived its key after `maxHoldMs`.
+    const hasLoss = events.get(figures.resource)?.some((kind) => PAGING_COUNTS[kind] === 'lost');
+    return describeResource(store, hasLoss ? { ...figures, lost: figures.lost || 1 } : figures);
+  });
+}
+
 /** Adds to a resource's counts its library, its longest hold, any problem of the trace, and whether a loss would page. */
-export function describeResource({ state, reportedLosses }: Store, figures: CountedFigures): ResourceFigures {
+function describeResource({ state, reportedLosses }: Store, figures: CountedFigures): ResourceFigures {
   const { clock, inference, policies } = state;
   const { resource, notOwned, lost, expired } = figures;
   // No counter has these expiries, because the alerts could page for them.

@@ -5,9 +5,10 @@ import type { ShownFinding } from '../../findings/shown-finding.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy } from '../../model/basics.js';
 import { type CountedFigures, followsHolds, RECENT_MS } from '../../model/figures.js';
+import type { PagingEvent } from '../../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../../model/reasons.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
-import { ANSWERS, type Answer, VERDICT_COUNTERS } from '../../model/verdict.js';
+import { ANSWERS, type Answer, PAGING_COUNTS, VERDICT_COUNTERS } from '../../model/verdict.js';
 import { type RecentCounts, sumOf } from '../records/count-history.js';
 import type { ResourceRecord } from '../records/record.js';
 import { byUrgency, type Trouble } from '../troubles/troubles.js';
@@ -64,6 +65,8 @@ export interface VerdictInput {
   >;
   /** Sorted with the latest first. */
   readonly findings: readonly ShownFinding[];
+  /** By resource, the events that page now. Default none. */
+  readonly pagingEvents?: ReadonlyMap<string, readonly PagingEvent[]>;
   readonly troubles: readonly Trouble[];
   /** Those of single resources. Default none. */
   readonly warnings?: readonly Warning[] | undefined;
@@ -98,7 +101,8 @@ export function judgeStore(all: VerdictInput): Verdict {
   const { store } = status;
   const found = findingReasons(input);
   const unread = unreadReason(status);
-  const counted = [WHOLE_STORE, ...input.records.keys()].flatMap((resource) =>
+  const paging = [...(input.pagingEvents?.keys() ?? [])].filter((name) => (input.resource ?? name) === name);
+  const counted = [...new Set([WHOLE_STORE, ...input.records.keys(), ...paging])].flatMap((resource) =>
     countedReasons(resource, input, found),
   );
   const blind = unread
@@ -106,8 +110,9 @@ export function judgeStore(all: VerdictInput): Verdict {
     : [
         ...resources.flatMap((one) => sourceReason(one, input) ?? []),
         ...otherDatabaseReasons(input),
-        // A resource may be known only from the loss that an application has posted.
-        ...(found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined
+        // A resource may be known only from the loss that an application has posted, or noted in Redis.
+        ...(paging.length > 0 ||
+        (found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined)
           ? []
           : emptyReasons(input)),
       ];
@@ -128,7 +133,7 @@ export function judgeStore(all: VerdictInput): Verdict {
       ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
     )
     .sort(byAnswer);
-  const answers = resources.map(({ resource }) => {
+  const answers = [...new Set([...resources.map(({ resource }) => resource), ...paging])].map((resource) => {
     const reason = reasons.find((one) => concerns(one, store, resource));
     return {
       store,
@@ -265,16 +270,20 @@ function codeOf(finding: ShownFinding): ReasonCode {
 /**
  * Builds a reason from the most severe of the resource's counters that rose recently, unless `found` already has one at
  * least as severe. Counters are checked too because they also cover evicted findings, and the time before a restart.
+ * An event that pages is treated like a rise of its counter, because some are not counted.
  */
 function countedReasons(
   resource: string,
-  { recent, records, nowMs, kindOf, hasGuessedExpiries, status: { store } }: VerdictInput,
+  { recent, records, nowMs, kindOf, hasGuessedExpiries, pagingEvents, status: { store } }: VerdictInput,
   found: readonly Reason[],
 ): Reason[] {
   const steps = recent.steps.get(resource) ?? [];
   const earlier = records.get(resource)?.earlierCounts;
   const counter = VERDICT_COUNTERS.find(
-    ({ count }) => sumOf(steps, count) > 0 || nowMs - (earlier?.[count] ?? -Infinity) < RECENT_MS,
+    ({ count }) =>
+      sumOf(steps, count) > 0 ||
+      pagingEvents?.get(resource)?.some((kind) => PAGING_COUNTS[kind] === count) ||
+      nowMs - (earlier?.[count] ?? -Infinity) < RECENT_MS,
   );
   if (counter === undefined) return [];
   if (counter.count === 'unknownEnds' && hasGuessedExpiries?.(resource))

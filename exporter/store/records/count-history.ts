@@ -67,11 +67,11 @@ export class CountHistory {
   }
 
   /** The counters' increases in each 30 s step, for each resource and for the whole store. */
-  recent(nowMs: number): RecentCounts {
+  recent(nowMs: number, listed = this.#context.coverage.shown()): RecentCounts {
     const all = this.#steps();
     const stepsOf = (resource: string) => all.map(({ totals }) => totals.get(resource) ?? {});
     const steps = new Map([[WHOLE_STORE, stepsOf(WHOLE_STORE)]]);
-    for (const [resource, { showsUnpublished }] of this.#context.coverage.shown())
+    for (const [resource, { showsUnpublished }] of listed)
       steps.set(resource, showsUnpublished ? stepsOf(resource).map(withUnpublished) : stepsOf(resource));
     return { periodMs: this.periodMs(nowMs), steps };
   }
@@ -116,9 +116,10 @@ export class CountHistory {
     }));
   }
 
-  figures(nowMs: number, { periodMs, steps: allSteps } = this.recent(nowMs)): CountedFigures[] {
-    const { store, coverage } = this.#context;
-    return coverage.shown().map(([resource, record]) => {
+  figures(nowMs: number, listed = this.#context.coverage.shown()): CountedFigures[] {
+    const { store } = this.#context;
+    const { periodMs, steps: allSteps } = this.recent(nowMs, listed);
+    return listed.map(([resource, record]) => {
       const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing, isMarked } = record;
       const steps = allSteps.get(resource) ?? [];
       return {

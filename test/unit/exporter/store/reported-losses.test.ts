@@ -205,7 +205,10 @@ it('changes no other number, and makes the verdict unsafe', async () => {
   await hold();
   report(FULL);
   const moved = await movedBy(metrics, () => store.reportedLosses.stopWaiting());
-  expect(Object.entries(moved)).toEqual([[expect.stringMatching(/lost_total.*detected_by="report"/), 1]]);
+  expect(Object.entries(moved)).toEqual([
+    [expect.stringMatching(/lost_total.*detected_by="report"/), 1],
+    ['last_event_timestamp_seconds{kind="lost"}', expect.any(Number)],
+  ]);
   expect(answers().verdict().answer).toBe('unsafe');
   expect(answers().resources().resources).toMatchObject([
     { lost: 1, calls: null, notOwned: null, paging: { pages: 'at_times' } },
