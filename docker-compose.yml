@@ -21,8 +21,8 @@ x-exporter: &exporter
   <<: *hardened
   build: .
   image: redis-lock-exporter:local
-  # Longer than --final-scrape-wait, the second of refusals after it, and what is under way then.
-  stop_grace_period: 30s
+  # The exporter waits up to 45 s for the scrape of a lost lock, and then needs a few seconds to end.
+  stop_grace_period: 55s
   ports: ['127.0.0.1:9722:9722', '127.0.0.1:9723:9724']
   networks:
     default:

@@ -6,7 +6,7 @@ import type { StopMode } from './cli/run.js';
 import { ADDRESS } from './config/flags.js';
 import type { ConfigReading } from './config/load.js';
 import { OPTIONS, STORE_OPTIONS } from './config/options.js';
-import { changedOptions, type Settings, storesOf } from './config/settings.js';
+import { changedOptions, lossWaitMsOf, type Settings, sampledBy, storesOf } from './config/settings.js';
 import type { WebConfig } from './config/web.js';
 import { StrayFiles } from './findings/stray-files.js';
 import { createTokenSource } from './http/access.js';
@@ -58,7 +58,7 @@ export interface RunningExporter {
    * last. May be repeated. Never rejects.
    *
    * @param how default `after-grace`; `after-scrape` also waits until a scrape has shown all counts, up to
-   *   `finalScrapeWaitMs`; `at-once` leaves out the grace
+   *   `finalScrapeWaitMs`, or longer for a loss; `at-once` leaves out the grace
    */
   stop(how?: StopMode): Promise<void>;
 }
@@ -115,7 +115,7 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
   });
-  const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
+  const finalScrape = new FinalScrape({ clock, log, metrics });
   const connections = new Connections(settings.maxConnections, context);
   const started = { startedAtMs: clock.wallMs(), startedMonoMs: clock.monoMs() };
   return {
@@ -146,7 +146,7 @@ class Exporter implements RunningExporter {
   metricsAddress = '';
   localAddress = '';
   #phase: 'starting' | 'serving' | 'closing' = 'starting';
-  #judgedMs = Number.NEGATIVE_INFINITY;
+  #judged = { atMs: Number.NEGATIVE_INFINITY, pagingEvents: 0 };
   #refusedMs: number | undefined;
   #stopped: Promise<void> | undefined;
   #reloaded: Promise<void> = Promise.resolve();
@@ -211,7 +211,10 @@ class Exporter implements RunningExporter {
     // The listener keeps its address, so keys must not be shown because the new one would be local.
     if (fixed.includes('localListen') && reading.config.origins.revealKeys === ADDRESS)
       fixed.push('revealKeys');
-    const running = Object.fromEntries(fixed.map((option) => [option, this.#settings[option]]));
+    const running = {
+      ...Object.fromEntries(fixed.map((option) => [option, this.#settings[option]])),
+      isFinalScrapeWaitSet: this.#settings.isFinalScrapeWaitSet,
+    };
     const before = [...stores.byName.keys()];
     await this.#applyStores(
       { ...settings, ...running },
@@ -238,7 +241,11 @@ class Exporter implements RunningExporter {
     const { stores, finalScrape } = this.#parts;
     const graceMs = how === 'at-once' ? 0 : this.#settings.shutdownGraceMs;
     const waitMs = how === 'after-scrape' ? this.#settings.finalScrapeWaitMs : 0;
-    finalScrape.beginEnd(clock.monoMs() + Math.max(graceMs, waitMs));
+    finalScrape.beginEnd({
+      countsMs: waitMs,
+      lossMs: waitMs > 0 ? lossWaitMsOf(this.#settings) : 0,
+      expectsScraper: stores.all().every(({ settings }) => sampledBy(settings) !== 'sweep'),
+    });
     await this.#reloaded;
     await stores.stopDiscovery();
     log.debug('the end has begun; locks are still watched, and events taken', { graceMs, waitMs });
@@ -303,12 +310,13 @@ class Exporter implements RunningExporter {
     });
   }
 
-  /** Judging reads every resource and held lock, so scrapes in quick succession share one result. */
+  /** Judging reads every resource and held lock, so scrapes in quick succession share one result, unless a lock was lost. */
   #publishVerdicts(): void {
     const { clock } = this.#context;
-    const { stores, ingest } = this.#parts;
-    if (clock.monoMs() - this.#judgedMs < VERDICT_MAX_AGE_MS) return;
-    this.#judgedMs = clock.monoMs();
+    const { stores, ingest, metrics } = this.#parts;
+    const [atMs, pagingEvents] = [clock.monoMs(), metrics.pagingEvents()];
+    if (atMs - this.#judged.atMs < VERDICT_MAX_AGE_MS && pagingEvents === this.#judged.pagingEvents) return;
+    this.#judged = { atMs, pagingEvents };
     try {
       publishVerdicts(stores, ingest.producersByStore(), clock);
     } catch (error) {

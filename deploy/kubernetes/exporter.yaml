@@ -26,8 +26,8 @@ spec:
         prometheus.io/port: '9722'
     spec:
       automountServiceAccountToken: false
-      # Longer than --final-scrape-wait, the second of refusals after it, and what is under way then.
-      terminationGracePeriodSeconds: 30
+      # The exporter waits up to 45 s for the scrape of a lost lock, and then needs a few seconds to end.
+      terminationGracePeriodSeconds: 55
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

@@ -18,8 +18,8 @@ spec:
         redis-lock-exporter: sidecar
     spec:
       automountServiceAccountToken: false
-      # The application ends first, then the exporter waits for a last scrape: both share this time.
-      terminationGracePeriodSeconds: 60
+      # The application ends first, then the exporter needs up to 55 s for the scrape of a lost lock. Both share this time.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         # The socket is for owner and group only: every container of the pod is in this group.

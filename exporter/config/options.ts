@@ -270,6 +270,9 @@ export const LISTENER_OPTIONS = {
   }),
 };
 
+/** Default wait for the scrape of a loss: an interval of 30 s, and the time in which Prometheus finds a new pod. */
+export const LOSS_WAIT_MS = 45_000;
+
 export const PROCESS_OPTIONS = {
   firstIncrementHoldMs: option('--first-increment-hold', duration(0, 600_000), {
     default: '60s',
@@ -282,7 +285,8 @@ export const PROCESS_OPTIONS = {
     default: '20s',
     description:
       'How long after SIGTERM an exporter stays up, at most, until its last counts are scraped. It ends as soon as they ' +
-      'are, but not before --shutdown-grace. systemd, Kubernetes or Docker must give it 10 s more than this to end.',
+      `are, but not before --shutdown-grace. Unless you set this, it waits up to ${LOSS_WAIT_MS / 1000}s while a lost lock is unscraped. ` +
+      'systemd, Kubernetes or Docker must give it 10 s more to end.',
   }),
   shutdownGraceMs: option('--shutdown-grace', duration(0, 300_000), {
     default: '5s',

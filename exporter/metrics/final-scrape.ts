@@ -13,13 +13,23 @@ interface ShownPage {
   /** When its scraper is due again; undefined after the first page of a connection. */
   readonly nextMs: number | undefined;
   readonly counts: Map<string, number>;
+  /** Number of events that page before it began. */
+  readonly pagingEvents: number;
 }
 
 export interface FinalScrapeOptions {
   readonly clock: Clock;
   readonly log: Log;
-  readonly metrics: Pick<Metrics, 'render' | 'counted'>;
-  readonly firstIncrementHoldMs: number;
+  readonly metrics: Pick<Metrics, 'render' | 'counted' | 'pagingEvents'>;
+}
+
+/** The longest waits for a last scrape, from the beginning of the end. */
+export interface FinalWaits {
+  readonly countsMs: number;
+  /** While an event that pages is unscraped. */
+  readonly lossMs: number;
+  /** A loss is worth the wait even if nobody scrapes now, as in a pod that Prometheus has yet to find. */
+  readonly expectsScraper: boolean;
 }
 
 /**
@@ -28,11 +38,6 @@ export interface FinalScrapeOptions {
  * A scraper is an open connection that has fetched a page: Prometheus keeps its connection between two scrapes, so two
  * servers are two scrapers. One that opens a new connection each time is served too, but nobody waits for its second
  * page. Nor for a scraper that is due only after the end, because no lock is watched while the last scrapes are awaited.
- *
- * `increase()` sees a counter rise only after a scrape has shown it as 0. So when the end begins, a counter that this
- * scraper saw as 0 shows its value at once. One that is younger than the last scrape shows 0 once more when another
- * scrape can be expected before the end. Otherwise it shows its value: `increase()` misses it, but it is stored, and a
- * 0 would lose it for good.
  */
 export class FinalScrape {
   readonly #options: FinalScrapeOptions;
@@ -43,8 +48,8 @@ export class FinalScrape {
   #latest: ShownPage | undefined;
   /** When a scrape was last seen; at first, when this exporter started. */
   #seenMs: number;
-  /** When the exporter ends at the latest; undefined until its end begins. */
-  #endMs: number | undefined;
+  /** Until when counts and losses are waited for; undefined until the end begins. */
+  #until: { readonly countsMs: number; readonly lossMs: number } | undefined;
   #onBegin: () => void = () => {};
   #onChange: () => void = () => {};
 
@@ -57,9 +62,14 @@ export class FinalScrape {
     const startMs = this.#options.clock.monoMs();
     this.#onBegin();
     const last = this.#scrapers.get(scraper);
-    const page = { startMs, nextMs: last && 2 * startMs - last.startMs, counts: new Map<string, number>() };
+    const page = {
+      startMs,
+      nextMs: last && 2 * startMs - last.startMs,
+      counts: new Map<string, number>(),
+      pagingEvents: this.#options.metrics.pagingEvents(),
+    };
     this.#begun.set(scraper, page);
-    return this.#options.metrics.render({ asOfMs: this.#asOfMs(scraper, startMs), shown: page.counts });
+    return this.#options.metrics.render({ asOfMs: this.#until ? Infinity : startMs, shown: page.counts });
   }
 
   /** To be called when the scraper's page was sent to its end. */
@@ -73,10 +83,13 @@ export class FinalScrape {
     this.#onChange();
   }
 
-  /** From now on pages hold back as little as they can. @param endMs monotonic time when the exporter ends at the latest */
-  beginEnd(endMs: number): void {
-    const firstMs = this.#options.clock.monoMs() + FIRST_SCRAPE_MS;
-    this.#endMs = this.#latest === undefined ? Math.min(endMs, firstMs) : endMs;
+  /** From now on pages hold back no count, because each may be the last one. */
+  beginEnd({ countsMs, lossMs, expectsScraper }: FinalWaits): void {
+    const nowMs = this.#options.clock.monoMs();
+    const isScraped = nowMs - this.#seenMs < LONGEST_INTERVAL_MS;
+    const usualMs = isScraped ? Math.min(countsMs, this.#latest ? Infinity : FIRST_SCRAPE_MS) : 0;
+    const hasScraper = expectsScraper || (isScraped && this.#latest !== undefined);
+    this.#until = { countsMs: nowMs + usualMs, lossMs: nowMs + (hasScraper ? lossMs : usualMs) };
   }
 
   /**
@@ -85,34 +98,60 @@ export class FinalScrape {
    * @param onBegin called when a scrape begins meanwhile: what is counted after that would need one more
    */
   async untilShown(onBegin: () => void): Promise<void> {
-    const leftMs = (this.#endMs ?? 0) - this.#options.clock.monoMs();
-    if (leftMs <= 0 || this.#isDone()) return;
-    this.#options.log.info(MESSAGES.awaitingScrape, { atMostMs: Math.round(leftMs) });
+    const { log } = this.#options;
+    const { countsMs = 0, lossMs = 0 } = this.#until ?? {};
     this.#onBegin = onBegin;
+    await this.#wait(
+      countsMs,
+      (page) => this.#hasLosses(page) && Object.keys(this.#missingOn(page)).length === 0,
+      (atMostMs) => log.info(MESSAGES.awaitingScrape, { atMostMs }),
+    );
+    // A warning, because too short a grace period kills the process before it can log the outcome.
+    if (lossMs > countsMs)
+      await this.#wait(
+        lossMs,
+        (page) => this.#hasLosses(page),
+        (atMostMs) => log.warn('a lost lock is not scraped yet; waiting longer', { atMostMs }),
+      );
+    this.#onBegin = () => {};
+  }
+
+  /** Logs what no whole page has shown: it is lost with the process. */
+  logUnseen(level: 'info' | 'warn'): void {
+    const { log } = this.#options;
+    const unseen = this.#missingOn(this.#latest);
+    if (Object.keys(unseen).length > 0) log[level]('ended with counts that no scrape has seen', unseen);
+    if (!this.#hasLosses(this.#latest))
+      log[level]('ended before a lost lock was scraped, so this exporter cannot page for it', {
+        hint: 'Check that Prometheus scrapes this exporter, and more often than --final-scrape-wait.',
+      });
+  }
+
+  /** Waits until the last page of each scraper that is due before `endMs` is complete, or until then. */
+  async #wait(
+    endMs: number,
+    isComplete: (page: ShownPage | undefined) => boolean,
+    onWait: (atMostMs: number) => void,
+  ): Promise<void> {
+    const { clock } = this.#options;
+    const due = () => [...this.#scrapers.values()].filter(({ nextMs = 0 }) => nextMs <= endMs);
+    const isDone = () => [this.#latest, ...due()].every(isComplete);
+    const leftMs = endMs - clock.monoMs();
+    if (leftMs <= 0 || isDone()) return;
+    onWait(Math.round(leftMs));
     await new Promise<void>((resolve) => {
-      const timer = this.#options.clock.setTimer(resolve, leftMs);
+      const timer = clock.setTimer(resolve, leftMs);
       this.#onChange = () => {
-        if (!this.#isDone()) return;
+        if (!isDone()) return;
         timer.cancel();
         resolve();
       };
     });
-    this.#onBegin = () => {};
     this.#onChange = () => {};
   }
 
-  /** Logs what no whole page has shown, by family: it is lost with the process. */
-  logUnseen(level: 'info' | 'warn'): void {
-    const unseen = this.#missingOn(this.#latest);
-    if (Object.keys(unseen).length === 0) return;
-    this.#options.log[level]('ended with counts that no scrape has seen', unseen);
-  }
-
-  #isDone(): boolean {
-    const isScraped = this.#options.clock.monoMs() - this.#seenMs < LONGEST_INTERVAL_MS;
-    const due = [...this.#scrapers.values()].filter(({ nextMs = 0 }) => nextMs <= (this.#endMs ?? Infinity));
-    const pages = [this.#latest, ...due];
-    return !isScraped || pages.every((page) => Object.keys(this.#missingOn(page)).length === 0);
+  #hasLosses(page: ShownPage | undefined): boolean {
+    return (page?.pagingEvents ?? 0) === this.#options.metrics.pagingEvents();
   }
 
   #missingOn(page: ShownPage | undefined): Record<string, number> {
@@ -120,15 +159,6 @@ export class FinalScrape {
       ([family, count]) => [family, count - (page?.counts.get(family) ?? 0)] as const,
     );
     return Object.fromEntries(missing.filter(([, count]) => count > 0));
-  }
-
-  /** As of when new counters show their value on a page that begins now. */
-  #asOfMs(scraper: Socket, nowMs: number): number {
-    if (this.#endMs === undefined) return nowMs;
-    const last = this.#scrapers.get(scraper) ?? this.#latest;
-    const nextMs = last === undefined ? Number.POSITIVE_INFINITY : nowMs + (nowMs - last.startMs);
-    if (last === undefined || nextMs > this.#endMs) return Number.POSITIVE_INFINITY;
-    return Math.max(nowMs, last.startMs + this.#options.firstIncrementHoldMs);
   }
 
   #forget(scraper: Socket): void {

@@ -2,7 +2,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { LockEvent } from '../../contract/wire/event.js';
 import { EXAMPLE_EVENTS } from '../contract/examples.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
-import { httpPost } from '../support/http.js';
+import { httpGet, httpPost } from '../support/http.js';
 import { type PrometheusServer, startPrometheus } from '../support/prometheus-server.js';
 import { waitFor } from '../support/wait-for.js';
 
@@ -68,6 +68,18 @@ it('without a scrape in time the log says what is lost', async () => {
   expect(await exporter.process.kill('SIGTERM')).toEqual({ code: 0, signal: null });
   const line = await exporter.process.stdout.next(/no scrape has seen/);
   expect(JSON.parse(line)).toMatchObject({ level: 'warn', redis_lock_lost_total: 1 });
+});
+
+it('a sidecar that was never scraped outwaits its usual end, and its only page has the loss', async () => {
+  const exporter = await start('--final-scrape-wait=10m');
+  await lose(exporter, 1);
+  const ended = exporter.process.kill('SIGTERM');
+  await exporter.process.stdout.next(/a lost lock is not scraped yet/);
+  const { body } = await httpGet(`${exporter.metricsUrl}/metrics`);
+  expect(body).toMatch(/^redis_lock_last_event_timestamp_seconds\{.*resource="stock",kind="lost"/m);
+  expect(body).toMatch(/^redis_lock_verdict\{.*resource="stock".* 5\d\d$/m);
+  expect(await ended).toEqual({ code: 0, signal: null });
+  expect(exporter.process.stdout.text()).not.toContain('ended before');
 });
 
 it('SIGINT waits for no scrape', async () => {

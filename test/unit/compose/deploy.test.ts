@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lossWaitMsOf } from '../../../exporter/config/settings.js';
 import { exporterFaults, ROOT, readAsExporter, readYaml } from './yaml-files.js';
 
 interface Container {
@@ -70,8 +71,8 @@ describe.each(['deploy/kubernetes/exporter.yaml', 'deploy/kubernetes/sidecar.yam
   });
 
   it('is killed later than the exporter ends by itself', () => {
-    const { shutdownGraceMs, finalScrapeWaitMs } = reading.ok ? reading.config.settings : expect.fail();
-    const longestMs = Math.max(shutdownGraceMs, finalScrapeWaitMs) + END_MS;
+    const settings = reading.ok ? reading.config.settings : expect.fail();
+    const longestMs = Math.max(settings.shutdownGraceMs, lossWaitMsOf(settings)) + END_MS;
     expect(pod.terminationGracePeriodSeconds * 1000).toBeGreaterThanOrEqual(longestMs);
   });
 
@@ -116,11 +117,11 @@ it('the systemd unit starts the exporter with flags that it takes, and is harden
   }
   expect(unit).toContain('RuntimeDirectory=redis-lock-exporter');
   const reading = readAsExporter(args);
-  const { finalScrapeWaitMs } = reading.ok ? reading.config.settings : expect.fail();
+  const settings = reading.ok ? reading.config.settings : expect.fail();
   const compose = readFileSync(join(ROOT, 'docker-compose.yml'), 'utf8');
   const [, unitS] = /^TimeoutStopSec=(\d+)$/m.exec(unit) ?? [];
   const [, composeS] = /stop_grace_period: (\d+)s$/m.exec(compose) ?? [];
   for (const stopS of [unitS, composeS]) {
-    expect(Number(stopS) * 1000).toBeGreaterThanOrEqual(finalScrapeWaitMs + END_MS);
+    expect(Number(stopS) * 1000).toBeGreaterThanOrEqual(lossWaitMsOf(settings) + END_MS);
   }
 });

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import type { LockEvent } from '../../../../contract/wire/event.js';
-import { FinalScrape } from '../../../../exporter/metrics/final-scrape.js';
+import { FinalScrape, type FinalWaits } from '../../../../exporter/metrics/final-scrape.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
 import { FakeClock } from '../../../support/clocks.js';
@@ -17,7 +17,7 @@ function makeBench() {
   const metrics = makeMetrics({ clock, firstIncrementHoldMs: HOLD_MS });
   const lines: string[] = [];
   const log = createLog('info', (line) => lines.push(line), clock);
-  const last = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs: HOLD_MS });
+  const last = new FinalScrape({ clock, log, metrics });
   /** One whole page; returns what it says about lost locks, undefined without a series. */
   const scrape = async (scraper: Socket) => {
     let text = '';
@@ -25,8 +25,8 @@ function makeBench() {
     last.scraped(scraper);
     return /redis_lock_lost_total\{.*detected_by="deadline"\} (\d+)/.exec(text)?.[1];
   };
-  const end = (waitMs: number) => {
-    last.beginEnd(clock.monoMs() + waitMs);
+  const end = (waitMs: number, waits: Partial<FinalWaits> = {}) => {
+    last.beginEnd({ countsMs: waitMs, lossMs: waitMs, expectsScraper: false, ...waits });
     const state = { isOver: false, begun: 0 };
     const wait = last.untilShown(() => {
       state.begun += 1;
@@ -37,7 +37,7 @@ function makeBench() {
     return state;
   };
   const lose = () => metrics.recordEvent(LOST);
-  return { clock, last, lines, scrape, end, lose };
+  return { clock, metrics, last, lines, scrape, end, lose };
 }
 
 /** An open connection, as far as it matters here. */
@@ -91,7 +91,7 @@ describe('the end of an exporter waits for', () => {
     await clock.advance(1);
     expect(state.isOver).toBe(true);
     last.logUnseen('warn');
-    expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'warn', redis_lock_lost_total: 1 });
+    expect(JSON.parse(lines.at(-2) ?? '')).toMatchObject({ level: 'warn', redis_lock_lost_total: 1 });
   });
 
   it('each of two servers, unless one goes away', async () => {
@@ -138,32 +138,60 @@ describe('the end of an exporter waits for', () => {
   });
 });
 
-describe('a counter that is younger than the last scrape', () => {
-  it('shows 0 once more when another scrape fits, so that increase() sees it rise', async () => {
-    const { clock, scrape, end, lose } = makeBench();
-    const prometheus = connection();
-    await scrape(prometheus);
-    await clock.advance(4000);
-    lose();
-    const state = end(20_000);
-    await clock.advance(1000);
-    expect(await scrape(prometheus)).toBe('0');
-    await clock.advance(5000);
+it('a counter that is younger than the last scrape shows its value at the end', async () => {
+  const { scrape, end, lose } = makeBench();
+  const prometheus = connection();
+  await scrape(prometheus);
+  lose();
+  end(20_000);
+  expect(await scrape(prometheus)).toBe('1');
+});
+
+describe.each([
+  { sidecar: 'that is scraped every 30 s', scrapes: 2, idleMs: 0, usualMs: 20_000 },
+  { sidecar: 'in its first seconds', scrapes: 0, idleMs: 0, usualMs: 8000 },
+  { sidecar: 'whose Prometheus is away', scrapes: 2, idleMs: 600_000, usualMs: 0 },
+])('a sidecar $sidecar', ({ scrapes, idleMs, usualMs }) => {
+  async function makeSidecar() {
+    const [bench, prometheus] = [makeBench(), connection()];
+    for (let at = 0; at < scrapes; at += 1) {
+      await bench.clock.advance(30_000);
+      await bench.scrape(prometheus);
+    }
+    await bench.clock.advance(idleMs);
+    return { ...bench, prometheus, end: () => bench.end(20_000, { lossMs: 45_000, expectsScraper: true }) };
+  }
+
+  it('waits for one scrape of a loss, also of one that no counter has', async () => {
+    const { clock, metrics, last, lines, scrape, prometheus, end } = await makeSidecar();
+    metrics.markEvent('stock', 'lost');
+    const state = end();
+    await clock.advance(30_000);
     expect(state.isOver).toBe(false);
-    expect(await scrape(prometheus)).toBe('1');
+    await scrape(prometheus);
+    await clock.settle();
+    expect(state.isOver).toBe(true);
+    last.logUnseen('warn');
+    expect(lines.join()).not.toContain('ended');
   });
 
-  it('shows its value at once when none fits, or when nobody can say', async () => {
-    const seldom = makeBench();
-    const prometheus = connection();
-    await seldom.scrape(prometheus);
-    await seldom.clock.advance(14_000);
-    const never = makeBench();
-    for (const { clock, end, lose, scrape } of [seldom, never]) {
-      lose();
-      end(20_000);
-      await clock.advance(6000);
-      expect(await scrape(prometheus)).toBe('1');
-    }
+  it('warns if no scrape came', async () => {
+    const { clock, last, lines, lose, end } = await makeSidecar();
+    lose();
+    const state = end();
+    await clock.settle();
+    await clock.advance(45_000);
+    expect(state.isOver).toBe(true);
+    last.logUnseen('warn');
+    expect(lines.at(-1)).toMatch(/"warn".*before a lost lock was scraped/);
+  });
+
+  it('does not wait longer for healthy counts, or for a loss that is too old to page', async () => {
+    const { clock, metrics, end } = await makeSidecar();
+    for (const event of EXAMPLE_EVENTS.acquire) metrics.recordEvent(event);
+    metrics.markEvent('stock', 'lost', clock.wallMs() - 900_000);
+    const state = end();
+    await clock.advance(usualMs);
+    expect(state.isOver).toBe(true);
   });
 });
