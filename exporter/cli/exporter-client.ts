@@ -176,7 +176,7 @@ function readAccess(settings: Settings, readFile: ReadFile): ExporterAccess {
     settings.webPassword?.reveal();
   const access = {
     token: parseTokens(read('--token-file', settings.tokenFile) ?? '')[0],
-    login: user === undefined ? undefined : `${user}:${password}`,
+    login: user === undefined || password === undefined ? undefined : `${user}:${password}`,
     ca: read('--ca-file', settings.caFile),
     cert: read('--client-cert-file', settings.clientCertFile),
     key: read('--client-key-file', settings.clientKeyFile),

@@ -31,7 +31,7 @@ export function checkSettings(
   if (web ? web.users.size === 0 && !web.isByProxy : webConfigFile === undefined)
     checkLocalOnly(settings, addProblem);
   checkPorts(settings, addProblem);
-  checkCommandLogin(settings, addProblem);
+  checkCommandLogin(settings, sources, addProblem);
   checkRedis(settings, addProblem);
   checkTrace(settings, addProblem);
   const files: FileTexts = {};
@@ -62,11 +62,12 @@ function checkPorts({ metricsListen, localListen }: Partial<Settings>, addProble
     addProblem('localListen', `and --metrics-listen have the same port ${metricsListen.port}`);
 }
 
-function checkCommandLogin(settings: Partial<Settings>, addProblem: AddProblem) {
+function checkCommandLogin(settings: Partial<Settings>, sources: Sources, addProblem: AddProblem) {
   const { clientCertFile, clientKeyFile, webUser, webPassword, webPasswordFile } = settings;
   if (clientCertFile && !clientKeyFile) addProblem('clientCertFile', 'needs --client-key-file too');
   if (clientKeyFile && !clientCertFile) addProblem('clientKeyFile', 'needs --client-cert-file too');
-  if (webUser && !webPassword && !webPasswordFile)
+  // The chart sets the variable from a Secret that may lack the password, which must not keep a pod from starting.
+  if (webUser && !webPassword && !webPasswordFile && !sources.webUser.subject.includes('REDIS_LOCK_WEB_USER'))
     addProblem('webUser', 'needs --web-password-file or REDIS_LOCK_WEB_PASSWORD too');
   if (webPasswordFile && !webUser) addProblem('webPasswordFile', 'needs --web-user too');
 }

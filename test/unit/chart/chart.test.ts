@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { chartFiles } from '../../../alerts/source/files.js';
 import { dashboardFiles } from '../../../dashboards/source/outputs.js';
+import { lossWaitMsOf } from '../../../exporter/config/settings.js';
 import { teamOf } from '../../../exporter/config/teams.js';
 import { readYaml } from '../compose/yaml-files.js';
 import { CHART, helm, type KubernetesObject, render } from './helm.js';
@@ -86,15 +87,18 @@ describe('the exporter of the chart', () => {
   });
 
   it.each([
+    {},
+    { finalScrapeWaitSeconds: 0 },
     { shutdownGraceSeconds: 5, finalScrapeWaitSeconds: 40 },
     { shutdownGraceSeconds: 60, finalScrapeWaitSeconds: 20 },
   ])('is killed 10 s later than it ends by itself: %o', async (values) => {
     const objects = await render(values);
     const pod = podOf(objects);
     const reading = readSettings(pod, objects);
-    const { shutdownGraceMs, finalScrapeWaitMs } = reading.ok ? reading.config.settings : expect.fail();
+    const settings = reading.ok ? reading.config.settings : expect.fail();
+    expect(lossWaitMsOf(settings)).toBe((values.finalScrapeWaitSeconds ?? 45) * 1000);
     expect(pod.spec.terminationGracePeriodSeconds * 1000).toBe(
-      Math.max(shutdownGraceMs, finalScrapeWaitMs) + 10_000,
+      Math.max(settings.shutdownGraceMs, lossWaitMsOf(settings)) + 10_000,
     );
   });
 

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { seededUuid } from '../../support/ids.js';
@@ -9,13 +10,14 @@ import { spawnChild } from '../../support/processes.js';
 import { startRedis } from '../../support/redis-server.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { type KubernetesObject, render } from './helm.js';
-import { inputsOf, podOf, readSettings } from './pods.js';
+import { inputsOf, type PodTemplate, podOf, readSettings } from './pods.js';
 import { schemaFaults } from './schema-faults.js';
 import { guideValues } from './values.js';
 
 const SECRETS = {
   'redis-lock-exporter': { 'redis-password': 'of-redis' },
   'redis-lock-web': {
+    user: 'oncall',
     password: 'of-web',
     'web.yml': `basic_auth_users:\n  oncall: ${hashSync('of-web', 4)}\n`,
   },
@@ -55,6 +57,52 @@ it('the example of the guide gives valid objects, and settings without a warning
   });
 });
 
+async function sidecarPatches(values: object = {}) {
+  const objects = await render({ ...guideValues(), sidecar: { enabled: true }, ...values });
+  const data = objects.find((one) => one.data?.['patch.yaml'])?.data ?? {};
+  const [patch, ofCronJob] = ['patch.yaml', 'cronjob-patch.yaml'].map((name) => parse(data[name] ?? ''));
+  return { patch, ofCronJob, pod: patch.spec.template as PodTemplate };
+}
+
+it('a sidecar has the login for commands, and the application gets only the socket', async () => {
+  const { pod } = await sidecarPatches();
+  expect(inputsOf(pod, [], SECRETS).env).toMatchObject({
+    REDIS_LOCK_WEB_USER: 'oncall',
+    REDIS_LOCK_WEB_PASSWORD: 'of-web',
+  });
+  expect(pod.spec.containers).toEqual([
+    { name: 'app', volumeMounts: [{ name: 'redis-lock-socket', mountPath: '/run/redis-lock' }] },
+  ]);
+});
+
+it('a sidecar starts with any part of that login', async () => {
+  const { pod } = await sidecarPatches();
+  const { user, password, ...file } = SECRETS['redis-lock-web'];
+  for (const keys of [
+    {},
+    { user },
+    { password },
+    { user, password: '' },
+    { user: `${user}\n`, password: `${password}\n` },
+  ])
+    expect(readSettings(pod, [], { ...SECRETS, 'redis-lock-web': { ...file, ...keys } })).not.toHaveProperty(
+      'problems',
+    );
+});
+
+it('a sidecar gets no login from a Secret that it does not mount, or beside one in the values', async () => {
+  const from = { name: 'only-for-prometheus', key: 'login' };
+  const other = await sidecarPatches({ podMonitor: { basicAuth: { username: from, password: from } } });
+  expect(JSON.stringify(other.pod)).not.toContain(from.name);
+  const own = await sidecarPatches({ env: [{ name: 'REDIS_LOCK_WEB_USER', value: 'ann' }] });
+  expect(JSON.stringify(own.pod).match(/REDIS_LOCK_WEB_(USER|PASSWORD)/g)).toHaveLength(1);
+});
+
+it('a CronJob gets the same sidecar, in its template of Jobs', async () => {
+  const { patch, ofCronJob } = await sidecarPatches();
+  expect(ofCronJob).toEqual({ spec: { jobTemplate: patch } });
+});
+
 it('the link of an alert shows a lost lock after a login, also after a restart', async () => {
   const objects = await render(guideValues());
   const redis = await startRedis({ password: 'other', acl: ['exporter on >of-redis ~* &* +@all'] });
@@ -79,6 +127,7 @@ it('the link of an alert shows a lost lock after a login, also after a restart',
   );
   const login = ['--web-user', 'oncall', '--web-password-file', '/etc/redis-lock-web/password'];
   expect(await first.command('findings', ...login)).toContain('lock:order:4711');
+  expect(await first.command('findings', '--store=default', '--resource=order')).toContain('lock:order:4711');
   await first.process.kill('SIGTERM');
 
   const { status, body } = await page(await start(), LOGIN);

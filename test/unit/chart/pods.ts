@@ -7,7 +7,11 @@ const URL_IN_SECRET = 'redis://from-secret:6379';
 
 export interface Container {
   readonly name: string;
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value?: string;
+    readonly valueFrom?: { readonly secretKeyRef?: { name: string; key: string; optional?: boolean } };
+  }[];
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
 }
@@ -59,7 +63,11 @@ export type Secrets = Readonly<Record<string, Readonly<Record<string, string>>>>
 export function inputsOf(pod: PodTemplate, objects: readonly KubernetesObject[], secrets: Secrets = {}) {
   const exporter = containersOf(pod).find(({ env }) => env !== undefined);
   const env = Object.fromEntries(
-    (exporter?.env ?? []).map(({ name, value = URL_IN_SECRET }) => [name, value]),
+    (exporter?.env ?? []).flatMap(({ name, value = URL_IN_SECRET, valueFrom }) => {
+      const from = valueFrom?.secretKeyRef;
+      const text = from?.optional ? secrets[from.name]?.[from.key] : value;
+      return text === undefined ? [] : [[name, text] as const];
+    }),
   );
   return { env, files: mountedFiles(pod, exporter, objects, secrets) };
 }

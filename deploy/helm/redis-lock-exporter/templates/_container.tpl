@@ -28,6 +28,25 @@ periodSeconds: 10
 failureThreshold: 6
 {{- end }}
 
+{{/*
+The login for commands of `kubectl exec`, unless the values give one. It comes only from the Secret that this container
+mounts anyway, so nobody gains access by it.
+*/}}
+{{- define "rle.commandLogin" -}}
+{{- $secret := .Values.web.configSecret.name -}}
+{{- if not (or (hasKey .Values.settings "web-user") (regexMatch "REDIS_LOCK_WEB_(USER|PASSWORD)" (toJson .Values.env))) -}}
+{{- range $field, $key := dict "username" "user" "password" "password" }}
+{{- $ofMonitor := get ($.Values.podMonitor.basicAuth | default dict) $field | default dict }}
+- name: REDIS_LOCK_WEB_{{ upper $key }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ $secret | quote }}
+      key: {{ eq (get $ofMonitor "name") $secret | ternary $ofMonitor.key $key | quote }}
+      optional: true
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "rle.env" -}}
 env:
   # As variables, so that commands of `kubectl exec` read the same settings.
@@ -43,6 +62,7 @@ env:
   {{- if ((.Values.web).configSecret).name }}
   - name: REDIS_LOCK_WEB_CONFIG_FILE
     value: /etc/redis-lock-web/{{ .Values.web.configSecret.key | default "web.yml" }}
+  {{- include "rle.commandLogin" . | trim | nindent 2 }}
   {{- end }}
   {{- with .Values.env }}
   {{- toYaml . | nindent 2 }}

@@ -33,7 +33,7 @@ metadata:
 spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
-  terminationGracePeriodSeconds: {{ add 10 (max .Values.shutdownGraceSeconds .Values.finalScrapeWaitSeconds) }}
+  terminationGracePeriodSeconds: {{ add 10 (max .Values.shutdownGraceSeconds (include "rle.finalScrapeWait" . | default 45)) }}
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}

@@ -47,7 +47,7 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- include "rle.checkValues" . -}}
 {{- $settings := deepCopy .Values.settings -}}
 {{- $_ := set $settings "shutdown-grace" (printf "%vs" .Values.shutdownGraceSeconds) -}}
-{{- $_ = set $settings "final-scrape-wait" (printf "%vs" .Values.finalScrapeWaitSeconds) -}}
+{{- with include "rle.finalScrapeWait" . }}{{ $_ = set $settings "final-scrape-wait" (printf "%ss" .) }}{{ end -}}
 {{- if .Values.revealKeys }}{{ $_ = set $settings "reveal-keys" true }}{{ end -}}
 {{- if and .Values.discover (eq $role "exporter") }}{{ $_ = set $settings "discover" true }}{{ end -}}
 {{- if and .Values.watchConnections (eq $role "exporter") }}{{ $_ = set $settings "watch-connections" true }}{{ end -}}
@@ -96,6 +96,11 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- end -}}
 {{- toYaml $settings -}}
 {{- end -}}
+{{- end }}
+
+{{/* As text, so that 0 counts as set. Empty for the exporter's default. */}}
+{{- define "rle.finalScrapeWait" -}}
+{{ if not (kindIs "invalid" .Values.finalScrapeWaitSeconds) }}{{ .Values.finalScrapeWaitSeconds }}{{ end }}
 {{- end }}
 
 {{- define "rle.hasClients" -}}

@@ -8,4 +8,8 @@ metadata:
 data:
   patch.yaml: |
     {{- include "rle.sidecarPatch" . | nindent 4 }}
+  cronjob-patch.yaml: |
+    spec:
+      jobTemplate:
+        {{- include "rle.sidecarPatch" . | nindent 8 }}
 {{- end }}
