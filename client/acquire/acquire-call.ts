@@ -218,6 +218,13 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const { receivedMs, redisRun } = answer;
     this.#mustCleanUp = true;
     const isOver = receivedMs >= sent.sentMs + this.#plan.leaseMs;
+    // Only a stall lets an answer come after its limit. The grant has expired meanwhile, but the wait has not.
+    const wasStalled = receivedMs - answer.sentMs > this.#context.commandTimeoutMs;
+    if (isOver && wasStalled && receivedMs < this.#times.waitEndMs) {
+      this.#unconfirmed ??= sent;
+      this.#retry(receivedMs, 'later');
+      return;
+    }
     if (isOver || this.#times.isTooLate(receivedMs)) {
       const reason = isOver ? 'slow_reply' : 'deadline';
       this.#finish({ outcome: 'timeout', reason }, { serverUs: reply.serverUs, redisRun });
@@ -274,6 +281,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     else if (this.#times.isTooLate(receivedMs))
       this.#finish({ outcome: 'timeout', reason: 'deadline', leftMs }, stamp);
     else if (receivedMs < waitEndMs) this.#retry(receivedMs, this.#mustAskAgain ? 'now' : 'later');
+    // A refusal that was read after a stall is stale, and does not count as the last attempt.
+    else if (sentMs < waitEndMs && receivedMs > waitEndMs + REPLY_GRACE_MS) this.#retry(receivedMs, 'now');
     else if (this.#context.holds.hasHeldSince(this.#name.lock, startMs))
       this.#finish({ ...WAIT_LIMIT, leftMs, heldBy: 'client' }, stamp);
     else this.#finish({ ...WAIT_LIMIT, leftMs }, stamp);

@@ -61,7 +61,7 @@ export interface CommandContext {
  * The limit passes in steps, each timed from the end of the previous one. So a stall of this process uses up only one, and
  * Redis gets time for what could not be sent meanwhile: a handshake, the text of a script, the second round of a Redlock.
  */
-const LIMIT_STEPS = 4;
+export const LIMIT_STEPS = 4;
 
 /** `waiting` (for the connection) → `sent` → `over`; `over` at the answer, at the limit, or when abandoned. */
 type CommandState = 'waiting' | 'sent' | 'over';

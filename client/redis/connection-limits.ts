@@ -1,4 +1,5 @@
 import type { Cluster, Command, Redis } from 'ioredis';
+import { LIMIT_STEPS } from './command.js';
 
 /** Command time-outs without any byte from Redis after which a socket with waiting commands is given up. */
 export const DEAD_SOCKET_TIMEOUTS = 3;
@@ -50,5 +51,11 @@ function closeIfSilent({ stream, commandQueue }: Redis, silenceMs: number): void
 }
 
 function afterReading(delayMs: number, callback: () => void): NodeJS.Timeout {
-  return setTimeout(() => setImmediate(callback), delayMs);
+  let stepsLeft = LIMIT_STEPS;
+  const timer = setTimeout(() => {
+    stepsLeft -= 1;
+    if (stepsLeft > 0) timer.refresh();
+    else setImmediate(callback);
+  }, delayMs / LIMIT_STEPS);
+  return timer;
 }

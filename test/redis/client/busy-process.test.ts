@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createLockConnection, Redlock } from '../../../client/index.js';
+import { startCluster } from '../../support/redis-cluster.js';
 import { startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';
 import { closeClients, realClient } from './real-client.js';
@@ -94,4 +95,32 @@ test('the connection still ends a command of the application that gets no answer
   const { redis } = connect();
   await waitFor(() => redis.status === 'ready', { what: 'the connection' });
   await expect(redis.blpop('nothing', 0)).rejects.toThrow('Command timed out');
+});
+
+test('a call with time left asks again after a stall beyond its lease', async () => {
+  const { client } = await readyClient();
+  const lease = await stallDuring(() => client.acquire('lock:g', { leaseMs: 1200, waitMs: 60_000 }));
+  expect(lease.isValid()).toBe(true);
+});
+
+test('a refusal from before a stall does not end the wait for a lock that is free by now', async () => {
+  const { client } = await readyClient();
+  await server.client().set('lock:h', 'another', 'PX', 300);
+  const lease = await stallDuring(() => client.acquire('lock:h', { ...LONG, waitMs: 400 }), 700);
+  expect(lease.isValid()).toBe(true);
+});
+
+test('a stall does not fail the first command to a node of a Cluster', async () => {
+  const cluster = await startCluster();
+  const redis = createLockConnection({
+    cluster: cluster.masters.map(({ port }) => ({ host: '127.0.0.1', port })),
+    onError: () => {},
+  });
+  onTestFinished(async () => {
+    redis.disconnect();
+    await cluster.stop();
+  });
+  await waitFor(() => redis.status === 'ready', { what: 'the cluster' });
+  const { client } = realClient({ redis });
+  expect((await stallDuring(() => client.tryAcquire('lock:i', LONG))).outcome).toBe('acquired');
 });
