@@ -136,6 +136,12 @@ export class ClientCore {
     );
   }
 
+  /** The loss of another call is not awaited while a lease is valid, because the wait could use that lease up. */
+  flushLosses(whose: 'own' | 'others'): Promise<void> | undefined {
+    const { events, holds } = this.context;
+    return whose === 'own' || !holds.hasHeld ? events.flushLosses() : undefined;
+  }
+
   get stats(): LockClientStats {
     const { holds, calls, cleanUp, notes } = this.context;
     return {

@@ -39,8 +39,11 @@ export function callersHold(
   { ownerDigest }: AcquirePlan,
 ): HeldLock | undefined {
   if (ownerDigest !== undefined) {
-    const entry =
-      enclosingEntry(name, ownerDigest) ?? validFirst(context.holds.entriesOf(name.lock, ownerDigest));
+    // Outside a lost `withLock`, the same owner is a new attempt of its task.
+    const entries = context.holds
+      .entriesOf(name.lock, ownerDigest)
+      .filter(({ loss, grant }) => !(loss && grant.plan.isScoped));
+    const entry = enclosingEntry(name, ownerDigest) ?? validFirst(entries);
     if (entry !== undefined) return entry;
   }
   return enclosingHolds().find(

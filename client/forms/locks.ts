@@ -22,7 +22,7 @@ export interface Form<Key, Held, Options> {
   /** Runs the work of `withLock`. */
   run?<Result>(lease: Held, plan: AcquirePlan, work: (lease: Held) => Result): Result;
   /** Resolves when the client's losses have reached the exporter, or at a time limit. Undefined if none is pending. */
-  flushLosses?(): Promise<void> | undefined;
+  flushLosses?(whose: 'own' | 'others'): Promise<void> | undefined;
   readonly tracer?: LockTracer | undefined;
 }
 
@@ -83,8 +83,11 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     const form = this.#form;
     const plan = { ...form.plan(key, options), isScoped: true };
     const spans = form.tracer && new CallSpans(form.tracer, plan);
+    let whose: 'own' | 'others' = 'others';
     try {
       const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
+      // A `multi` ends like this when it has lost a key during its wait.
+      if (taken.outcome === 'timeout' && taken.reason === 'slow_reply') whose = 'own';
       if (taken.outcome !== 'acquired') throw errorOf(label, taken);
       const { lease } = taken;
       let result: Result;
@@ -95,11 +98,12 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
         const released = lease.release();
         // After a loss the answer is not awaited, because there is nothing left to protect.
         if (lease.loss === undefined) await released;
+        if (lease.loss !== undefined) whose = 'own';
       }
       if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
       return result;
     } catch (error) {
-      await form.flushLosses?.();
+      await form.flushLosses?.(whose);
       throw error;
     }
   }
@@ -147,7 +151,7 @@ export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, L
     plan: (_, options) => core.plan(options, form),
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
     tracer: core.tracer,
-    flushLosses: () => core.context.events.flushLosses(),
+    flushLosses: (whose) => core.flushLosses(whose),
     ...(form !== undefined && {
       run: (lease, _, work) => core.runInside([lease], () => work(lease)),
     }),

@@ -31,7 +31,7 @@ export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease
     },
     run: (set, _, work) => core.runInside(set.leases, () => work(set)),
     tracer: core.tracer,
-    flushLosses: () => core.context.events.flushLosses(),
+    flushLosses: (whose) => core.flushLosses(whose),
   };
 }
 

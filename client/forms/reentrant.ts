@@ -27,12 +27,15 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
         return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
       const outerPlan = outer.grant.plan;
       const outerLeftMs = Math.floor(outer.remainingMs());
+      // A renewal may have moved the limit of the outer watchdog.
+      const outerLimitMs = outerPlan.watchdog ? outer.term.maxHoldEndMs - outer.now() : 0;
       // Otherwise an inner entry would report a loss while its owner still has the lock.
       return {
         ...plan,
         ownerDigest: outerPlan.ownerDigest,
         leaseMs: Math.max(plan.leaseMs, outerLeftMs),
-        maxHoldMs: options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outerPlan.maxHoldMs, outerLeftMs),
+        maxHoldMs:
+          options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outerPlan.maxHoldMs, outerLeftMs, outerLimitMs),
         isMaxHoldSet: plan.isMaxHoldSet || outerPlan.isMaxHoldSet,
         watchdog: plan.watchdog || outerPlan.watchdog,
       };

@@ -43,6 +43,7 @@ export interface HeldLock extends RosterMember {
   readonly isSettled: boolean;
   readonly knownLoss: LeaseLostError | undefined;
   readonly loss: LeaseLostError | undefined;
+  readonly isOnlyGivenUp: boolean;
   readonly keepUntilMs: number;
   now(): number;
   isValid(): boolean;
@@ -53,6 +54,8 @@ export interface HeldLock extends RosterMember {
   release(): Promise<ReleaseResult>;
   confirm(leftMs: number | null, sent: SendTime): void;
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void;
+  entries(): readonly HeldLock[];
+  allowUntil(endMs: number): void;
   mayEndAt(endMs: number): void;
   checkDeadline(nowMs: number): void;
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void;

@@ -23,6 +23,12 @@ export class HoldRegistry {
     return this.#holds.size;
   }
 
+  /** Whether any hold is neither lost nor released. */
+  get hasHeld(): boolean {
+    for (const { isHeld } of this.#holds) if (isHeld) return true;
+    return false;
+  }
+
   /** Scans all holds, so call it once per heartbeat and not for each lock. */
   findShortestLeaseMs(): number | undefined {
     if (this.#holds.size === 0) return undefined;

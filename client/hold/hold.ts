@@ -199,17 +199,27 @@ export class Hold implements DeadlineItem, HeldLock {
   /** The work is known to run. Reports its loss, also if it has outlived its key after it was given up at `maxHoldMs`. */
   stillWorks(nowMs: number): void {
     this.checkDeadline(nowMs);
-    if (this.#loss?.by !== 'max_hold' || this.#state !== 'lost' || this.#hasOutlivedKey) return;
-    if (nowMs < this.#keyEndMs()) return;
-    this.#hasOutlivedKey = true;
+    if (!this.isOnlyGivenUp || this.#state !== 'lost' || nowMs < this.#keyEndMs()) return;
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
-    emitLoss(this.#context, this, {
-      by: 'deadline',
-      nowMs,
-      loopDelayMs,
-      answer: undefined,
-      isAfterMaxHold: true,
-    });
+    this.reportLoss({ by: 'deadline', nowMs, loopDelayMs, answer: undefined });
+  }
+
+  /** It has reached `maxHoldMs`, and its work is not known to have run without the key. */
+  get isOnlyGivenUp(): boolean {
+    return this.#loss?.by === 'max_hold' && !this.#hasOutlivedKey;
+  }
+
+  /** This hold, or all unreleased entries of its owner if it is reentrant. */
+  entries(): readonly HeldLock[] {
+    const { ownerDigest } = this.grant.plan;
+    return ownerDigest ? this.#context.holds.entriesOf(this.identity.name.lock, ownerDigest) : [this];
+  }
+
+  /** Lets the hold last until `endMs`, unless the caller has set `maxHoldMs`. */
+  allowUntil(endMs: number): void {
+    if (!this.isHeld || this.grant.plan.isMaxHoldSet) return;
+    this.term.allowUntil(endMs);
+    this.#context.deadlines.set(this, this.term.endMs);
   }
 
   /** For a closing client, which does not wait for the release of an expired lease. */
@@ -220,8 +230,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** The key of a reentrant lock lasts as long as any entry of its owner. */
   #keyEndMs(): number {
-    const entries = this.#context.holds.entriesOf(this.identity.name.lock, this.grant.plan.ownerDigest ?? '');
-    return entries.reduce((endMs, { term }) => Math.max(endMs, term.leaseEndMs), this.term.leaseEndMs);
+    return this.entries().reduce((endMs, { term }) => Math.max(endMs, term.leaseEndMs), this.term.leaseEndMs);
   }
 
   #onLostDue(nowMs: number): void {
@@ -300,6 +309,11 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** Emits the loss event and aborts the signal. Called by the hold, and by its release if that finds the lock gone. */
   reportLoss(found: FoundLoss): void {
+    if (this.isOnlyGivenUp) {
+      this.#hasOutlivedKey = true;
+      emitLoss(this.#context, this, { ...found, isAfterMaxHold: true });
+      return;
+    }
     this.#loss = new LeaseLostError(this.identity.name, emitLoss(this.#context, this, found));
     this.#controller?.abort(this.#loss);
   }

@@ -182,9 +182,8 @@ class Renewal implements CommandHandler<RenewReply> {
 
   /** A lease that the caller asked for, and Redis confirmed, outranks a `maxHoldMs` that nobody set. */
   #liftDefaultLimit(answer: Answer<RenewReply>): void {
-    if (this.#plan.plannedMs !== undefined || this.#hold.grant.plan.isMaxHoldSet) return;
-    if (answer.ok && answer.reply.word === 'renewed')
-      this.#hold.term.allowUntil(answer.sentMs + this.#plan.leaseMs);
+    if (this.#plan.plannedMs !== undefined || !answer.ok || answer.reply.word !== 'renewed') return;
+    for (const entry of this.#hold.entries()) entry.allowUntil(answer.sentMs + this.#plan.leaseMs);
   }
 
   /** Whether the answer proves that the lock was held throughout and still is, even if the old lease has passed. */

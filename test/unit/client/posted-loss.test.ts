@@ -61,3 +61,13 @@ test('an exporter that is down is not waited for', async () => {
   await exporters[0]?.stop();
   await expect(lose()).rejects.toMatchObject({ name: 'LeaseLostError' });
 });
+
+test('work under a valid lease does not wait for the loss of another lock', async () => {
+  const { exporters, client, server } = await setUp();
+  for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
+  const lost = await client.acquire(KEY, { leaseMs: 1000 });
+  server.steal(KEY);
+  await lost.check();
+  const inner = () => client.withLock(KEY, { leaseMs: 1000 }, () => {}).catch(({ name }) => name);
+  expect(await client.withLock('lock:order:1', { leaseMs: 400 }, inner)).toBe('LockContendedError');
+});

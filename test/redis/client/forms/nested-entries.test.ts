@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { LeaseLostError } from '../../../../client/index.js';
+import { type Lease, LeaseLostError } from '../../../../client/index.js';
+import { FakeClock } from '../../../support/clocks.js';
 import { startRedis } from '../../../support/redis-server.js';
 import { closeClients, realClient } from '../real-client.js';
 
@@ -92,4 +93,35 @@ test.each([0, 60_000])('close() with workMs %i lets running work enter only its 
   });
   expect(await reentrant.tryAcquire(KEY, LONG)).toEqual({ outcome: 'aborted', reason: 'closed' });
   expect(await server.client().exists(KEY)).toBe(0);
+});
+
+test('a new attempt of a task gets the lock that its hung attempt has lost', async () => {
+  const { reentrant } = newClient();
+  const options = { ...LONG, owner: 'task-1' };
+  let resume = () => {};
+  const resumed = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  const leases: Lease[] = [];
+  const hung = reentrant.withLock(KEY, options, async (lease) => {
+    leases.push(lease);
+    await lease.renew(1);
+    await resumed;
+    await reentrant.withLock(KEY, options, mustNotRun);
+  });
+  await expect.poll(() => leases[0]?.loss).toBeDefined();
+  await reentrant.acquire(KEY, options);
+  resume();
+  await expect(hung).rejects.toThrow(LeaseLostError);
+});
+
+test('the renewal of an inner entry also lifts the default maxHoldMs of the outer one', async () => {
+  const clock = new FakeClock();
+  const { client, redis } = realClient(server, { clock, commandTimeoutMs: 600_000 });
+  const options = { leaseMs: 9000, watchdog: true };
+  await client.reentrant.withLock(KEY, options, async (outer) => {
+    await client.reentrant.withLock(KEY, options, (inner) => inner.renew(200_000));
+    for (let round = 0; round < 35; round += 1) await clock.advance(3000).then(() => redis.info('server'));
+    expect(outer.isValid()).toBe(true);
+  });
 });

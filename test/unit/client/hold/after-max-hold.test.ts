@@ -71,3 +71,12 @@ test('closing does not take a lease that its caller dropped for running work', a
   await client.close({ workMs: 0 });
   expect(reported()).toEqual(GIVEN_UP);
 });
+
+test('a release that finds the key gone before its expiry reports the loss', async () => {
+  const { grant, server, clock, reported } = setUp();
+  const lease = await grant(KEY, OPTIONS);
+  await clock.advance(1200);
+  server.delete(KEY);
+  await lease.release();
+  expect(reported()).toEqual(OUTLIVED);
+});
