@@ -20,6 +20,9 @@ import {
   REFUSALS,
   shardOf,
 } from '../../contract/index.js';
+import { MAX_NOTE_BYTES, MAX_NOTES, NOTE_FIELD, NOTES_KEY } from '../../contract/loss-notes.js';
+import { toJsonSchema } from '../../contract/wire/json-schema.js';
+import { noteSchema } from '../../contract/wire/note.js';
 import { EVENT_STORIES } from './event-stories.js';
 import { code, page, table } from './markdown.js';
 
@@ -83,6 +86,9 @@ export function eventsPage(): string {
     fieldTable([propertiesOf(refusal).error ?? {}]),
     'The fields stand inside `error`. **final**: give the batch up and count its events as `refused`. **retry**: send the same bytes again later, after Retry-After where the answer has one.',
     table(['id', 'status', 'the sender', 'meaning'], refusalRows()),
+    '## Loss note',
+    `A client also adds each ${code('lost')} event, except one by ${code('max_hold')}, to the stream ${code(NOTES_KEY)} in the database of its locks. The entry has an id from Redis (${code('*')}), and JSON of at most ${MAX_NOTE_BYTES} bytes in its field ${code(NOTE_FIELD)}. The writer trims the stream to ${MAX_NOTES} entries, and lets it expire a day after the last. A note may be written twice. [The exporter beside Redis reads it](layouts.md#loss-notes).`,
+    fieldTable([toJsonSchema(noteSchema)]),
     ...EVENT_KINDS.map(kindSection),
   );
 }

@@ -60,7 +60,10 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
     'word',
     '`client`; without our client `trace`, `watch` or `sweep`. `report`: only an application’s report is known.',
   ],
-  foundAtMs: ['wall time', 'When this exporter found it, by its own clock.'],
+  foundAtMs: [
+    'wall time',
+    'When this exporter found it, by its own clock. For a loss note: when its client found the loss.',
+  ],
   store: STORE,
   resource: RESOURCE,
   lock: LOCK,
@@ -107,7 +110,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   cause: ['word or null', 'Probable cause; below. null where nothing is to be explained.'],
   provenBy: [
     'word or null',
-    'Evidence of an overlap; below. For a traced loss: the holder’s command. `report`: an application posted the loss. null for other kinds.',
+    'Evidence of an overlap; below. For a traced loss: the holder’s command. `report`: an application posted the loss. `note`: its lock client left a note in Redis. null for other kinds.',
   ],
   loss: [
     'loss or null',
@@ -197,6 +200,7 @@ export const LOSS_FIELDS: Fields<LossFacts> = {
     'ms',
     'Worst delay of its event loop during the hold: near the lease, the process stood still.',
   ],
+  isAfterMaxHold: ['true', 'The work outlived its key after `maxHoldMs`. Absent otherwise.'],
 };
 
 export const PROOFS: Words<OverlapProof> = {

@@ -13,6 +13,8 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
   name: 'shows the connection in `CLIENT LIST` under a name that begins with `redis-lock-exporter`, by which exporters notice each other',
   database: 'selects the database. Has no use in a cluster',
   scan: 'finds the lock keys. Not needed with `--sample-mode held`',
+  notes:
+    'reads the [loss notes](layouts.md#loss-notes) of lock clients, with the key `~redis-lock-fence:losses`. Without them everything else works, the log names both, and the exporter tries again every 15 minutes. Not needed with `--sample-mode held`',
   script:
     'reads many keys at once. If the server refuses scripts (also ElastiCache Serverless, Dragonfly and some cluster proxies), the exporter continues with plain commands and logs the answer',
   watch:
@@ -30,7 +32,7 @@ const MEANINGS: Readonly<Record<Purpose, string>> = {
 
 /** ACL rules that the lock client needs on one server. */
 export const CLIENT_RIGHTS =
-  '~lock:* ~redis-lock-fence:* -@all +evalsha +eval +set +get +del +pexpire +pttl +time +select +client|setname +hello +auth';
+  '~lock:* ~redis-lock-fence:* -@all +evalsha +eval +set +get +del +pexpire +pttl +time +xadd +xrevrange +select +client|setname +hello +auth';
 /** Further permissions for the script in `lua/forms/`. */
 export const FORM_RIGHTS =
   '+type +pexpireat +zadd +zcard +zrange +zrangebyscore +zrank +zrem +zremrangebyscore +zscore';
@@ -89,6 +91,7 @@ export function rightsPage(): string {
     '## Lock client',
     `\`\`\`text\n${CLIENT_RIGHTS}\n\`\`\``,
     `In a cluster also ${code('+cluster|slots')}. ${code('+info')} lets events name the server, and is required through Sentinel. \`+client|getname\` lets a lock client name a connection that is already open.`,
+    '`+xadd +xrevrange` are for [loss notes](layouts.md#loss-notes). Their key never has a `keyPrefix`, so a client with one also needs `~redis-lock-fence:losses`. Without these rights locks work as usual, and the first loss gives the warning `loss_note_refused`.',
     `Reentrant, fair and read/write locks and Redlock also need ${code(FORM_RIGHTS)}.`,
   );
 }

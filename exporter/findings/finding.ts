@@ -225,6 +225,8 @@ export interface LossFacts {
   readonly leaseMs: number;
   /** Worst delay of its event loop during the hold. */
   readonly loopDelayMs: number;
+  /** Absent unless the work outlived its key after `maxHoldMs`. */
+  readonly isAfterMaxHold?: true;
 }
 
 /**

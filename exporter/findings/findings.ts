@@ -1,6 +1,9 @@
 import type { Random } from '../../contract/clock.js';
+import type { LostEvent } from '../../contract/wire/event.js';
+import { US_PER_MS } from '../model/basics.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
+import { isDropCause } from './causes.js';
 import { Evidence, type LeaseOf } from './evidence.js';
 import type { Expiry, Finding, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
 import { type FindingKind, isGivenUp } from './kinds.js';
@@ -11,7 +14,7 @@ import {
   type KeptFinding,
   type WholeFinding,
 } from './list.js';
-import { fitsHold, unseenLoss, withReport } from './loss-report.js';
+import { fitsHold, isCountedAsLost, unseenLoss, withReport } from './loss-report.js';
 import {
   type NewFinding,
   observedParty,
@@ -94,6 +97,8 @@ export class Findings {
       case 'overlap':
         return this.#addOverlap(finding, wallMs);
       case 'lost': {
+        const givenUp = isGivenUp(finding) ? undefined : this.#givenUp(finding.lock, finding.holder.owner);
+        if (givenUp) return this.#push(finding, wallMs, givenUp).shown;
         const listed = this.complete(finding);
         return listed
           ? showFinding(finding, listed)
@@ -135,6 +140,50 @@ export class Findings {
             holder: { ...withLoss(shown).holder, app, instance },
           };
     return overlap ?? ghost ?? this.#change('lost', lock, owner, withClient);
+  }
+
+  /** The finding that already proves this loss of a lock client. */
+  provenLoss(event: LostEvent, grantUs: number | undefined): ShownFinding | undefined {
+    const { lock, owner, atMs, sinceGrantMs } = event;
+    const sinceUs = grantUs ?? (atMs - sinceGrantMs) * US_PER_MS;
+    const span = { sinceUs, endUs: sinceUs + sinceGrantMs * US_PER_MS };
+    const proven = this.list
+      .ofLock(lock)
+      .map(({ shown }) => shown)
+      .filter(isCountedAsLost);
+    return (
+      proven.findLast(({ holder }) => holder.owner === owner) ??
+      proven.find(({ source, report }) => source === 'report' && report && fitsHold(report, span))
+    );
+  }
+
+  /** Adds the client's facts to the finding of {@link provenLoss}. A report that was listed alone gets its holder. */
+  join(loss: Loss, proven: ShownFinding): ShownFinding {
+    if (proven.source !== 'report') return this.complete(loss) ?? proven;
+    return this.#push(loss, proven.foundAtMs, this.list.find(proven.id)).shown;
+  }
+
+  /** Lists a loss that only its note proves. Add its entry to the timeline first. */
+  addNote(loss: Loss, atMs: number, facts?: Partial<ShownFinding>): ShownFinding {
+    const { lock, holder } = loss;
+    const earlier =
+      this.#suspected(loss) ??
+      this.#givenUp(lock, holder.owner) ??
+      this.#find('abandoned', lock, holder.owner);
+    const { failover, cause = null, hold, suspectFromUs = null } = earlier?.shown ?? {};
+    return this.#push(loss, atMs, earlier, {
+      provenBy: 'note',
+      certain: true,
+      ...facts,
+      ...(hold && { suspectFromUs }),
+      ...(isDropCause(cause) && { cause }),
+      ...(failover && { failover }),
+    }).shown;
+  }
+
+  /** Adds what Redis shows of a hold to the finding of its note. */
+  amendNote(lock: string, owner: string | undefined, facts: Partial<ShownFinding>): void {
+    this.#change('lost', lock, owner, (shown) => ({ ...shown, ...facts }));
   }
 
   /** The work of a hold that had lost its lock has settled, by the clock of this server. */
@@ -227,8 +276,12 @@ export class Findings {
   /** The finding that a client's silence or its `maxHoldMs` gave for a hold, before Redis showed more. */
   #ofClient({ lock, owner, reports }: Expiry): KeptFinding | undefined {
     if (reports !== 'yes') return undefined;
+    return this.#givenUp(lock, owner) ?? this.#find('abandoned', lock, owner);
+  }
+
+  #givenUp(lock: string, owner: string | undefined): KeptFinding | undefined {
     const lost = this.#find('lost', lock, owner);
-    return lost && isGivenUp(lost.shown) ? lost : this.#find('abandoned', lock, owner);
+    return lost && isGivenUp(lost.shown) ? lost : undefined;
   }
 
   #awaitNext(key: string, kept: KeptFinding): ShownFinding {

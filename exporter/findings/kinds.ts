@@ -77,9 +77,9 @@ export const FINDING_KINDS = {
   lost: {
     title: 'Lock lost during the work',
     meaning:
-      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock or lost it in a failover, and `cause` says how. With `report`: an application [posted the loss](report-a-loss.md).',
+      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With `provenBy` `note`: the client left [a note in Redis](layouts.md#loss-notes), and only its sidecar knows of an overlap. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock or lost it in a failover, and `cause` says how. With `report`: an application [posted the loss](report-a-loss.md).',
     severity: 'loss',
-    log: { level: 'info', msg: 'lost: a lease was over or gone while the work went on' },
+    log: { level: 'warn', msg: 'lost: a lease was over or gone while the work went on' },
     answer: 'unsafe',
     statement: 'a holder lost its lock before it was done',
     advice: CHECK_WRITES,

@@ -1,6 +1,6 @@
 import type { Log, LogFields } from '../model/log.js';
 import type { Party } from './finding.js';
-import { type KindRow, rowOf } from './kinds.js';
+import { isGivenUp, type KindRow, rowOf } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 
 /**
@@ -59,6 +59,7 @@ function lineOf(finding: ShownFinding): KindRow['log'] {
   const { log } = rowOf(finding);
   // Most holders that fall silent have died, and nobody is in danger; one that was replaced may still work.
   if (log === undefined || takenOver === false) return undefined;
+  if (isGivenUp(finding)) return { ...log, level: 'info' };
   return certain === false ? { level: 'info', msg: `${log.msg}, probably` } : log;
 }
 

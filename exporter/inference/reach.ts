@@ -35,6 +35,7 @@ export function reachOf(
     },
     watches,
     watchedSinceMs: (key) => sources()?.watchedSinceMs(key),
+    lastFailoverMs: (key) => sources()?.watch.lastFailoverMs(key),
     partiesOf: (key) => sources()?.tracing.partiesOf(key),
     knowsCalls: (resource) => trace.knowsCalls(resource),
     knowsAttempts: (resource) => trace.knowsAttempts(resource),

@@ -81,7 +81,7 @@ function failIfUnavailable(time: unknown): void {
 }
 
 /** Reads TIME's reply, in µs since the epoch; `null` for anything else. */
-function readTimeUs(reply: unknown): number | null {
+export function readTimeUs(reply: unknown): number | null {
   if (!Array.isArray(reply)) return null;
   const us = Number(reply[0]) * 1_000_000 + Number(reply[1]);
   return Number.isSafeInteger(us) ? us : null;

@@ -1,3 +1,4 @@
+import { NOTES_KEY } from '../../contract/loss-notes.js';
 import type { KeyPattern } from '../libraries/patterns.js';
 
 /** Commands that the exporter sends to Redis, by what they are for. */
@@ -9,6 +10,7 @@ export const COMMANDS = {
   name: '+client|setname',
   database: '+select',
   scan: '+scan',
+  notes: '+xrevrange',
   script: '+evalsha +eval',
   watch: '+client|id +client|tracking +subscribe +ping',
   connections: '+client|list',
@@ -24,6 +26,9 @@ export type Purpose = keyof typeof COMMANDS;
 /** The ACL rules that `--discover` needs besides those for the watch. */
 export const DISCOVER_RIGHTS = '~* +select +dbsize';
 
+/** The ACL rules for reading the loss notes of lock clients. */
+export const NOTE_RIGHTS = `~${NOTES_KEY} ${COMMANDS.notes}`;
+
 /** The channel that the watch subscribes to for CLIENT TRACKING. */
 export const TRACKING_CHANNEL = '__redis__:invalidate';
 
@@ -32,8 +37,12 @@ const ALWAYS = ['keys', 'owners', 'sizes', 'info', 'name'] as const;
 /** The command that creates a user who may read these keys, with the commands that are always needed and those given. */
 export function aclLine(needed: readonly Purpose[], patterns: readonly KeyPattern[]): string {
   const channel = needed.includes('watch') ? ` &${TRACKING_CHANNEL}` : '';
-  const keys = [...new Set(patterns.map(keyRule))].join(' ');
-  const commands = [...ALWAYS, ...needed].map((purpose) => COMMANDS[purpose]).join(' ');
+  // The exporter that scans is the one beside Redis, which also reads the notes.
+  const readsNotes = needed.includes('scan');
+  // Redis refuses a pattern after `~*`, so this one comes first.
+  const keys = [...new Set([...(readsNotes ? [`~${NOTES_KEY}`] : []), ...patterns.map(keyRule)])].join(' ');
+  const purposes: Purpose[] = [...ALWAYS, ...needed, ...(readsNotes ? ['notes' as const] : [])];
+  const commands = purposes.map((purpose) => COMMANDS[purpose]).join(' ');
   return `ACL SETUSER exporter on >PASSWORD resetchannels${channel} -@all ${keys} ${commands}`;
 }
 

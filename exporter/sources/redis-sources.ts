@@ -9,6 +9,7 @@ import type { HeldKeys } from './client/held-keys.js';
 import { HolderNames } from './holder-names.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
+import { NoteStream } from './notes/note-stream.js';
 import { nameWithWork } from './other-exporters.js';
 import type { cronSchedule } from './schedule.js';
 import type { SharedServers } from './shared-servers.js';
@@ -75,6 +76,8 @@ export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
   readonly blocks: Pick<BlockWatch, 'refusals' | 'deadQueues' | 'granted'>;
   readonly names: HolderNames;
+  /** Undefined for a sidecar or a shard, which reads no notes. */
+  readonly notes: Pick<NoteStream, 'state' | 'read' | 'retry'> | undefined;
   readonly view: KeyspaceView;
   readonly holdsReported: Sweeping['holdsReported'];
   /** Whether the settings select this key. */
@@ -150,6 +153,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   return {
     sampler: sweep.sampler,
     blocks,
+    notes: settings.sampleMode === 'held' ? undefined : new NoteStream(deployment, clock),
     names: new HolderNames({
       ...asPart('connections', shared),
       connectionName,

@@ -63,6 +63,8 @@ export interface InferenceReach {
   watches(key: string): boolean;
   /** Monotonic time since which every change of the key is read. Undefined unless the user's own settings select it. */
   watchedSinceMs(key: string): number | undefined;
+  /** Monotonic time at which the last failover of this key's master ended, or will end. */
+  lastFailoverMs(key: string): number | undefined;
   partiesOf(key: string): TracedParties | undefined;
   /** Whether refused calls are seen. */
   knowsCalls(resource: string): boolean;

@@ -29,6 +29,8 @@ const savedWatchSchema = z.object({
   resources: z.array(resourceSchema),
   holds: z.array(savedHoldSchema),
   omittedHolds: count,
+  /** Owners whose locks a person has freed, so that their notes do not page after a restart. */
+  freed: z.array(z.string()).optional(),
   // The inference checks these two.
   finds: z.unknown().optional(),
   largeValue: z.unknown().optional(),
@@ -52,6 +54,7 @@ export class SavedWatch implements SavedWatchPort {
       resources: saveResources(state),
       holds: [],
       omittedHolds: 0,
+      ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()] }),
       largeValue: this.#largeValue,
       ...state.inference?.save(),
     };
@@ -66,6 +69,7 @@ export class SavedWatch implements SavedWatchPort {
     const { data: saved } = savedWatchSchema.safeParse(content);
     if (saved?.redis !== redisOf(state.settings)) return saved !== undefined;
     restoreResources(state, saved);
+    for (const owner of saved.freed ?? []) state.reports.freed.set(owner, true);
     if (state.inference?.restore(saved) === false) return false;
     this.#largeValue = saved.largeValue;
     if (!isStillWatched) restoreHolds(state, saved);

@@ -19,6 +19,7 @@ import type { Inference } from './inference-port.js';
 import { CountHistory } from './records/count-history.js';
 import { Coverage } from './records/coverage.js';
 import { LeaseUseLog } from './records/lease-use.js';
+import { NoteStatus } from './records/note-status.js';
 import { Policies } from './records/policies.js';
 import { usualHoldMs } from './troubles/hold-limits.js';
 import { RefusedCallers } from './uses/refused-callers.js';
@@ -50,6 +51,7 @@ export class StoreState {
   readonly ledger: Ledger;
   readonly reports: ClientReports;
   clientNames: ClientNames;
+  readonly noteStatus: NoteStatus = new NoteStatus(this);
 
   // Each resource.
   readonly coverage: Coverage;

@@ -8,6 +8,8 @@ import { StateGauges } from './answers/gauges.js';
 import { ClientEvents } from './events/client-events.js';
 import { ClientNames } from './events/client-names.js';
 import { KeyJoin } from './events/key-join.js';
+import { NoteIntake } from './events/note-intake.js';
+import { NotedLosses } from './events/noted-losses.js';
 import { RedisEvents } from './events/redis-events.js';
 import { ReportedLosses } from './events/reported-losses.js';
 import { heldKeysPort, samplePort } from './events/samples.js';
@@ -18,6 +20,8 @@ import { type StateContext, StoreState } from './state.js';
 
 export interface StoreContext extends StateContext {
   readonly memory: MemoryLimits;
+  /** Monotonic time at which the exporter started. Default: now. */
+  readonly startedMs?: number;
   /** Connects to Redis. Not called with `--sample-mode off`. */
   readonly connect: (settings: Settings, ports: SourcePorts) => RedisSources;
   /** Called once, and only if the settings need an inference. */
@@ -35,6 +39,7 @@ export class Store {
   readonly stateFile: StateFile | undefined;
   readonly #context: StoreContext;
   readonly #saved: SavedWatch;
+  readonly #notes: NoteIntake;
   readonly #keyJoin: KeyJoin;
   readonly #gauges: StateGauges;
   readonly #memory: MemoryShare;
@@ -49,6 +54,8 @@ export class Store {
     this.reportedLosses = new ReportedLosses(state);
     this.redisEvents = new RedisEvents(state, this.reportedLosses);
     this.clientEvents = new ClientEvents(state, this.redisEvents.unreleased);
+    const { startedMs = state.clock.monoMs() } = context;
+    this.#notes = new NoteIntake(state, new NotedLosses(state, this.redisEvents.unreleased, startedMs));
     this.#gauges = new StateGauges(state);
     this.#saved = new SavedWatch(state);
     this.stateFile = stateFileOf(state, this.#saved);
@@ -86,6 +93,7 @@ export class Store {
     state.policies.publish();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     const old = state.sampling;
+    old?.notes?.retry();
     if (changed.length === 0 && old?.nameResources([...settings.policies.keys()]) !== false) return;
     await old?.stop();
     old?.close();
@@ -99,6 +107,7 @@ export class Store {
   tick(): void {
     const { settings, clock, ledger, findingLog, coverage, history, sampling, inference } = this.state;
     const nowMs = clock.monoMs();
+    this.#notes.tick({ isExpected: this.redisEvents.marked.expectsNote });
     this.redisEvents.marked.tick(nowMs);
     this.clientEvents.publish(ledger.tick(nowMs));
     inference?.tick(nowMs);
@@ -118,6 +127,7 @@ export class Store {
   /** Stops reading Redis and stops the periodic checks, so that the counts no longer change. Safe to repeat. */
   freeze(): void {
     this.#stopped ??= this.state.sampling?.stop();
+    this.#notes.stop();
     this.redisEvents.marked.applyDue(Infinity);
     this.#timer?.cancel();
     this.#keyJoin.stop();

@@ -37,6 +37,7 @@ interface StoresContext extends Surroundings {
 /** The stores of the process, one for each monitored Redis database. They open and close as the settings change. */
 export class Stores {
   readonly #context: StoresContext;
+  readonly #startedMs: number;
   readonly #memory = new MemoryLimits();
   readonly #reports = new ClientReports();
   readonly #servers = new SharedServers(new Quota());
@@ -51,6 +52,7 @@ export class Stores {
 
   constructor(context: StoresContext) {
     this.#context = context;
+    this.#startedMs = context.clock.monoMs();
   }
 
   /** The running stores, as a live map. */
@@ -220,6 +222,7 @@ export class Stores {
     const store = new Store(settings, {
       ...context,
       memory: this.#memory,
+      startedMs: this.#startedMs,
       reports: this.#reports,
       attachInference: (state, events) =>
         this.#inference?.attach(state, events, () => this.#addFoundStoresSoon()),

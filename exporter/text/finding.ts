@@ -23,7 +23,7 @@ export function findingFacts(
     Key: revealedKeyText(finding),
     Holder: `${sideText(holder)}${isNameless(finding) ? NAMELESS : ''}`,
     Meaning:
-      (finding.hold || finding.source === 'report') &&
+      (finding.hold || finding.source === 'report' || finding.provenBy === 'note') &&
       `${meaningText(finding)}${sidecarMayKnow(finding) ? `. ${ASK_SIDECAR}` : ''}`,
     'What to do': judgeFinding(finding).advice,
     Alert: paging && plainText(alertText(paging, finding)),
@@ -69,7 +69,13 @@ function isNameless(finding: ShownFinding): boolean {
   const { source, trace, holder } = finding;
   const { owner, ownerInfo, address } = holder;
   return (
-    source !== 'client' && !trace && revealedKeyText(finding) !== '' && !!owner && !ownerInfo && !address
+    source !== 'client' &&
+    !holder.instance &&
+    !trace &&
+    revealedKeyText(finding) !== '' &&
+    !!owner &&
+    !ownerInfo &&
+    !address
   );
 }
 
@@ -144,6 +150,8 @@ function failoverText({ kind, failover = 'missing', provenBy }: ShownFinding): s
 
 function meaningText(finding: ShownFinding): string {
   const { kind, trace, other, holderSeenAlive, holderAliveUs, suspectFromUs, cause } = finding;
+  if (finding.provenBy === 'note')
+    return 'the lock client left a note of this loss in Redis. If it has a sidecar or shard, that may have proof of an overlap, under the same lock id';
   if (finding.source === 'report')
     return 'the application reported that it had lost the lock; the exporter saw no expiry, so the key was deleted, is not monitored, or has another name in Redis';
   if (finding.provenBy === 'report')

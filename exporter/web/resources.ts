@@ -163,7 +163,7 @@ function sidecarNote({ resources, verdict }: Scene): Part {
   const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
   const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
   if (rows.length === 0) return undefined;
-  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This exporter reads their holds from Redis. Their calls and overlaps are in the dashboards. “Would a loss page?” leaves out the losses that they report, which page as usual.</p>`;
+  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This exporter reads their holds and their loss notes from Redis. Their calls and overlaps are in the dashboards.</p>`;
 }
 
 function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): boolean {

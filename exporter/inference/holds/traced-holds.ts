@@ -36,7 +36,10 @@ export class TracedHolds {
     const event = events.admit(traced);
     if (event.reports !== 'yes') {
       if (countingSource(event, state.coverage) === 'trace') this.#count(event);
-    } else if ('end' in event) events.marked.afterReport(event, () => this.#endOfClient(event));
+    } else if ('end' in event)
+      events.marked.afterReport(event, () => this.#endOfClient(event), {
+        awaitsNote: event.kind !== 'ended',
+      });
     else if (!state.coverage.hasClient(event.resource)) this.#count(event);
   }
 

@@ -51,7 +51,11 @@ export class WatchedHolds {
     if (event.kind === 'dropped') this.#dropped(event, trace);
     else if (event.kind === 'expired') {
       if (!isTraced) events.observed.endBusyTime(event);
-      this.#expired(event, { ...trace, isFollowed: isTraced || trace.isFollowed }, connections);
+      this.#expired(
+        event,
+        { ...trace, isFollowed: isTraced || trace.isFollowed },
+        connections && this.#afterNote(event, connections),
+      );
       if (!hadWrongToken) events.observed.learnExpiry(event);
     } else if (!isTraced) events.observed.count(event);
   }
@@ -59,10 +63,24 @@ export class WatchedHolds {
   /** Applies an expiry only if Redis's connections show that its holder lives, and if it is still `isUnexplained` then. */
   applyIfAlive(expiry: ExpiredEvent, trace: TraceAnswer, isUnexplained: () => boolean): void {
     if (expiry.mayBeRelease || expiry.disturbedBy) return;
-    this.#connectionsFor(expiry)?.ask(expiry.lastWrite, (evidence) => {
+    const connections = this.#connectionsFor(expiry);
+    if (connections === undefined) return;
+    this.#afterNote(expiry, connections).ask(expiry.lastWrite, (evidence) => {
       if (evidence === 'open' && isUnexplained())
         this.#expired(expiry, trace, { ask: (_, answer) => answer(evidence) });
     });
+  }
+
+  /** Lets the note of our lock client come before the evidence of the connections, so that one loss has one alert. */
+  #afterNote(expiry: ExpiredEvent, connections: ConnectionWatch): Pick<ConnectionWatch, 'ask'> {
+    const { state, events } = this.#context;
+    if (expiry.reports !== 'yes' || state.sampling?.notes?.state !== 'ok') return connections;
+    return {
+      ask: (lastWrite, answer) =>
+        connections.ask(lastWrite, (evidence) =>
+          events.marked.afterReport(expiry, () => answer(evidence), { awaitsNote: true }),
+        ),
+    };
   }
 
   #expired(expiry: ExpiredEvent, trace: TraceAnswer, connections?: Pick<ConnectionWatch, 'ask'>): void {

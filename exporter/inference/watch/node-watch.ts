@@ -102,6 +102,10 @@ export class NodeWatch {
     return stall === undefined ? undefined : { fromMs: stall - stallMs, untilMs: stall };
   }
 
+  get lastFailoverMs(): number | undefined {
+    return this.#disturbances.failover;
+  }
+
   get lagMs(): number {
     return this.#following?.follower.reader.lagMs ?? 0;
   }

@@ -79,6 +79,10 @@ export class LiveWatch {
     return this.#nodes.of(name)?.lastStall;
   }
 
+  lastFailoverMs(name: string): number | undefined {
+    return this.#nodes.of(name)?.lastFailoverMs;
+  }
+
   /** Of the master whose changes are read latest. */
   get lagMs(): number {
     return Math.max(0, ...[...this.#nodes.values()].map(({ lagMs }) => lagMs));

@@ -185,8 +185,8 @@ export class HoldReports {
     if (hold) this.#ghosts.confirm(hold, serverUs, serverId);
   }
 
-  #reportedLost(hold: Hold, { by, loopDelayMs, fence }: LostEvent): void {
-    if (by === 'max_hold') hold.mark('reachedMaxHold');
+  #reportedLost(hold: Hold, { by, isAfterMaxHold, loopDelayMs, fence }: LostEvent): void {
+    if (by === 'max_hold' || isAfterMaxHold) hold.mark('reachedMaxHold');
     hold.loopDelayMs = Math.round(loopDelayMs);
     hold.learnFence(fence);
     this.#lost(hold);

@@ -1,3 +1,4 @@
+import type { Sender } from '../../../contract/connection-name.js';
 import type { Wishes } from '../../../contract/wire/batch.js';
 import { DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import type { LockEvent, LostEvent } from '../../../contract/wire/event.js';
@@ -54,6 +55,10 @@ export const DEFAULT_LEDGER_LIMITS: LedgerLimits = {
 /** A client that holds nothing and is silent for longer is forgotten. */
 const PRODUCER_IDLE_MS = 3_600_000;
 
+/** A lost hold that is never released ends this long after its lease, because its client forgets it without an event. */
+const KEEP_LOST_MS = 3_600_000;
+const CHECK_LOST_MS = 60_000;
+
 const NOTHING: readonly Finding[] = Object.freeze([]);
 
 const NO_WISHES: Wishes = Object.freeze({});
@@ -92,6 +97,7 @@ export class Ledger {
   #producer: Producer | undefined;
   readonly #emitted = new EmittedUntil();
   #nowMs = 0;
+  #lostCheckedMs = 0;
 
   constructor(limits: Partial<LedgerLimits> = {}, store = DEFAULT_STORE, database = () => 0) {
     this.#database = database;
@@ -214,6 +220,7 @@ export class Ledger {
       if (this.#table.hasActive(producer)) this.#silence.tick(producer, this.#nowMs, findings);
       else if (this.#nowMs - producer.heardMs > PRODUCER_IDLE_MS) this.#producers.forget(producer);
     }
+    if (this.#nowMs - this.#lostCheckedMs >= CHECK_LOST_MS) this.#endForgotten();
     this.#overlaps.tick(this.#nowMs, findings);
     this.#table.age(this.#nowMs);
     return findings;
@@ -243,6 +250,12 @@ export class Ledger {
   /** Whether a client has reported the hold of this owner. */
   hasOwner(owner: string): boolean {
     return this.#table.find(owner) !== undefined;
+  }
+
+  /** Whether this process has posted here within the last hour. */
+  hasSender({ app, instance }: Sender): boolean {
+    for (const one of this.#producers.values()) if (one.instance === instance && one.app === app) return true;
+    return false;
   }
 
   /** The owner gave the lock back, whatever became of the key. */
@@ -305,6 +318,14 @@ export class Ledger {
 
   limitTo(limits: Pick<LedgerLimits, 'maxHolds' | 'maxEnded'>): void {
     this.#table.limitTo(limits);
+  }
+
+  #endForgotten(): void {
+    this.#lostCheckedMs = this.#nowMs;
+    for (const producer of this.#table.producers())
+      for (const hold of this.#table.activeOf(producer))
+        if (hold.state === 'lost' && Math.max(hold.leaseEndMs, hold.knownMs) + KEEP_LOST_MS < this.#nowMs)
+          this.#reports.end(hold);
   }
 
   #moment(monoMs: number): Moment {

@@ -135,7 +135,10 @@ export function createAnswers(
         findings: findings.shown(),
         pagingEvents: state.metrics.lastEvents.recent(),
         troubles,
-        warnings: sampled && lockWarnings(sampled),
+        warnings: sampled && [
+          ...lockWarnings(sampled),
+          ...state.noteStatus.warnings().map((one) => ({ store, ...one })),
+        ],
         blindSpotsOf: sampled && ((safe) => blindSpotsOf(safe, sampled, seesForcedUnlocks)),
         hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
         kindOf,

@@ -1,5 +1,6 @@
 import type { Wishes } from '../../../contract/wire/batch.js';
 import type { Finding, Loss } from '../../findings/finding.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
 import { amendEntries, entryOfEvent, entryOfFinding } from '../../findings/timeline.js';
 import type { ClientEvent } from '../../model/events.js';
 import type { ReportPort } from '../../sources/client/ingest.js';
@@ -72,11 +73,7 @@ export class ClientEvents implements ReportPort {
   publish(found: readonly (Finding | Loss)[]): void {
     const { clock, metrics, findings, findingLog } = this.#state;
     for (const finding of found) {
-      if (
-        finding.kind === 'ghost_holder' &&
-        this.#unreleased.countedOf(finding.lock, finding.holder.owner)?.loss
-      )
-        continue;
+      if (this.#isExplained(finding)) continue;
       const wallMs = clock.wallMs();
       if (finding.kind !== 'lost') {
         metrics.recordFinding(finding);
@@ -85,6 +82,14 @@ export class ClientEvents implements ReportPort {
       const news = findings.add(finding, wallMs);
       if (news) findingLog.write(news, clock.monoMs());
     }
+  }
+
+  /** Whether Redis or a note has already shown the loss that the ledger only suspects. */
+  #isExplained(finding: Finding | Loss): boolean {
+    if (finding.kind !== 'ghost_holder' && finding.kind !== 'abandoned') return false;
+    const { kind, lock, holder } = finding;
+    if (this.#state.reports.noteOf(holder.owner)) return true;
+    return kind === 'ghost_holder' && this.#unreleased.countedOf(lock, holder.owner)?.loss === true;
   }
 
   /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
@@ -119,8 +124,19 @@ export class ClientEvents implements ReportPort {
     if (event.kind !== 'lost') return false;
     const { lock, owner } = event;
     return (
-      this.#state.ledger.hasReportedLoss(owner) || this.#unreleased.countedOf(lock, owner)?.loss === true
+      this.#state.reports.noteOf(owner) === 'counted' ||
+      this.#state.ledger.hasReportedLoss(owner) ||
+      this.#reportOf(event) !== undefined ||
+      this.#unreleased.countedOf(lock, owner)?.loss === true
     );
+  }
+
+  /** The finding of this loss, if its application has posted it to `/v1/losses` before. */
+  #reportOf(event: ClientEvent): ShownFinding | undefined {
+    if (event.kind !== 'lost' || event.by === 'max_hold') return undefined;
+    const { findings, ledger } = this.#state;
+    const proven = findings.provenLoss(event, ledger.holderOf(event.owner)?.grantUs);
+    return proven?.report && proven;
   }
 
   #detect(event: ClientEvent, batch: BatchFacts): readonly (Finding | Loss)[] {
@@ -129,7 +145,9 @@ export class ClientEvents implements ReportPort {
     const loss = event.kind === 'lost' ? ledger.describeLoss(event, batch) : undefined;
     if (loss === undefined) return found;
     if (!this.#isCountedLoss(event)) return [loss, ...found];
-    findings.complete(loss);
+    const reported = this.#reportOf(event);
+    if (reported) findings.join(loss, reported);
+    else findings.complete(loss);
     return found;
   }
 

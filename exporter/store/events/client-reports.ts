@@ -5,6 +5,8 @@ import type { Hearing } from '../records/hearing.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;
+/** Owners whose locks a person has freed. */
+const MAX_FREED = 100;
 /** Allowed difference between the clocks of a client and of Redis. */
 const CLOCKS_MS = 1000;
 
@@ -27,6 +29,25 @@ export class ClientReports {
   /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
   readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
   readonly #awaited = new BoundedMap<string, Hearing>(MAX_ENDS);
+  /** Losses that a post or a note has shown. One that is only `listed` was not counted, so its post still counts. */
+  readonly #losses = new BoundedMap<string, 'posted' | 'counted' | 'listed'>(MAX_ENDS);
+  /** The losses of these owners are expected. */
+  readonly freed = new BoundedMap<string, true>(MAX_FREED);
+
+  /** Whether a note of this owner's loss would be news. */
+  needsNote(owner: string): boolean {
+    return !this.#losses.has(owner) && !this.freed.has(owner);
+  }
+
+  noted(owner: string, how: 'counted' | 'listed'): void {
+    this.#losses.set(owner, how);
+  }
+
+  /** Undefined unless this owner's note came before its post. A note is no sign that the client's reports arrive. */
+  noteOf(owner = ''): 'counted' | 'listed' | undefined {
+    const how = this.#losses.get(owner);
+    return how === 'posted' ? undefined : how;
+  }
 
   of(owner: string | undefined): Reported {
     if (owner === undefined) return 'nothing';
@@ -40,6 +61,8 @@ export class ClientReports {
       if (mayLeaveGrant(event)) this.#gaveUp(event);
       return;
     }
+    if (event.kind === 'lost' && event.by !== 'max_hold' && !this.#losses.has(event.owner))
+      this.#losses.set(event.owner, 'posted');
     if (event.kind === 'lost') this.#ended(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
     else if (event.kind !== 'release') return;
     // If the event of its loss was dropped, only Redis can still show that loss.

@@ -6,7 +6,8 @@ import type { StoreState } from '../state.js';
  * reports to this exporter.
  */
 export function freedByPerson(state: StoreState, owner: string): FreedHold | undefined {
-  const { clock, coverage, ledger, inference } = state;
+  const { clock, coverage, ledger, inference, reports } = state;
+  reports.freed.set(owner, true);
   inference?.freedByPerson(owner);
   for (const { habits } of coverage.all.values()) for (const habit of habits.all) habit.freedByPerson(owner);
   const freed = ledger.freedByPerson(owner, clock.monoMs());

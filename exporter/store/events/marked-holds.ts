@@ -21,7 +21,7 @@ type SeenHold = Pick<Observation, 'resource' | 'owner' | 'key'>;
  *
  * - Its end: nothing more counts.
  * - Only its grant: the ledger reports a holder that falls silent. Evidence that the holder worked on still counts.
- * - Nothing: it counts like that of any library. A report that comes later joins its finding.
+ * - Nothing: it counts like that of any library. A note, or a report that comes later, joins its finding.
  *
  * Calls, hold times and renewals are left to the client, because a sidecar may count them. See `Hearing.standsIn`.
  */
@@ -34,6 +34,8 @@ export class MarkedHolds {
   readonly #awaitingNext = new Set<string>();
   /** The ended holds that the ledger has evicted, and when that number last rose. */
   #evicted = { count: 0, atMs: Number.NEGATIVE_INFINITY };
+
+  #lastEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(state: StoreState, follow: (event: ObservedEvent) => FollowedEvent) {
     this.#state = state;
@@ -70,6 +72,11 @@ export class MarkedHolds {
     if (reports !== 'yes' || source === 'trace' || isLeaseCertain || isUnseen) return false;
     const isUsual = this.#state.coverage.of(resource).isUsualLease(leaseMs);
     return !isUsual && this.#state.reports.of(owner) === 'nothing';
+  }
+
+  /** Whether a hold has just ended without a release, so that its client may be writing a note. */
+  get expectsNote(): boolean {
+    return this.#state.clock.monoMs() - this.#lastEndMs < REPORT_MS;
   }
 
   /** Call it every second. */
@@ -115,10 +122,15 @@ export class MarkedHolds {
     if (this.#awaitingNext.delete(grant.key)) this.#later(() => findings.holderSeen(grant));
   }
 
-  /** Calls `apply` when the report of this hold's end has had time to arrive. */
-  afterReport({ resource, key }: SeenHold, apply: () => void): void {
-    const { hearing, hasClient } = this.#state.coverage.of(resource);
-    if (hearing.isUnheard && !hasClient) {
+  /**
+   * Calls `apply` when the report of this hold's end has had time to arrive.
+   * @param awaitsNote it may page, so the note should come first, which has the resource that the client chose
+   */
+  afterReport({ resource, key }: SeenHold, apply: () => void, { awaitsNote = false } = {}): void {
+    const { coverage, clock, sampling } = this.#state;
+    const { hearing, hasClient } = coverage.of(resource);
+    this.#lastEndMs = clock.monoMs();
+    if (hearing.isUnheard && !hasClient && !(awaitsNote && sampling?.notes?.state === 'ok')) {
       apply();
       return;
     }

@@ -1,6 +1,7 @@
 import { sumBy } from '../../model/basics.js';
 import { MESSAGES } from '../../model/log.js';
 import type { StoreState } from '../state.js';
+import { mayHaveSidecars } from '../troubles/sampled-store.js';
 import { type Evidence, judgePaging } from './paging.js';
 import type { ResourceRecord } from './record.js';
 
@@ -12,16 +13,16 @@ import type { ResourceRecord } from './record.js';
 const PUBLISH_MS = 5000;
 
 /** Whether a lost lock of this resource would page now. */
-export function pagingOf(
-  { settings, coverage, policies, clock, inference }: StoreState,
-  resource: string,
-): Evidence {
+export function pagingOf(state: StoreState, resource: string): Evidence {
+  const { settings, coverage, policies, clock, inference, sampling } = state;
   const record = coverage.of(resource);
   return judgePaging(record, {
     ...policies.factsOf(resource),
     isTraceAsked: settings.trace !== 'off',
     isWatchAsked: settings.sampleMode === 'watch',
     isNormallyReleased: record.habits.isAnyReleased(clock.wallMs()),
+    notes: sampling?.notes?.state,
+    mayHaveSidecars: record.reportsElsewhere && mayHaveSidecars(state),
     lateHolders: inference?.reach.lateHolders(resource),
   });
 }

@@ -5,6 +5,8 @@ import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import type { Paging } from '../../model/figures.js';
 import { LOSS_ALERTS, type LossAlert, OBSTACLES, type PagingReason } from '../../model/paging.js';
+import { NOTE_RIGHTS } from '../../redis/rights.js';
+import type { NoteStream } from '../../sources/notes/note-stream.js';
 import type { ResourceRecord } from './record.js';
 
 /** The policy of a resource, and whether it comes from the settings, from `--discover` or from the defaults. */
@@ -45,6 +47,10 @@ interface PagingFacts extends PolicyFacts {
   readonly isWatchAsked: boolean;
   /** Whether the holders of any of the resource's keys normally release them. */
   readonly isNormallyReleased: boolean;
+  /** Undefined for an exporter that reads no loss notes. */
+  readonly notes?: NoteStream['state'] | undefined;
+  /** Other exporters use this Redis. */
+  readonly mayHaveSidecars?: boolean;
   /** Undefined without the inference. */
   readonly lateHolders: LateHolderEvidence | undefined;
 }
@@ -86,6 +92,33 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   if (muted) return no('settings', muted);
   if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
   if (sources.includes('client')) return yes('its lock client reports losses');
+  const inferred = judgeInference(record, facts);
+  return record.isMarked && facts.notes ? judgeNotes(record, facts, inferred) : inferred;
+}
+
+/** Judges a lock client that does not report here. Its token does not show whether it leaves notes. */
+function judgeNotes({ hasNote }: ResourceRecord, facts: PagingFacts, inferred: Evidence): Evidence {
+  const { notes, mayHaveSidecars } = facts;
+  if (notes === 'ok' && hasNote) return yes('its lock client leaves a note of a loss in Redis');
+  if (notes === 'ok' && mayHaveSidecars)
+    return yes('by its lock client’s note in Redis; a client that leaves none needs its sidecar or shard');
+  if (inferred.pages === 'yes') return inferred;
+  if (notes === 'ok') {
+    const text = `if its lock client leaves a note in Redis, as it does unless it is old, lacks the rights or has lossNotes: false. Without a note: ${inferred.text}`;
+    return { ...inferred, pages: 'at_times', text };
+  }
+  const unread = `loss notes cannot be read${notes === 'refused' ? ` without ${NOTE_RIGHTS}` : ' now'}`;
+  return mayHaveSidecars
+    ? {
+        ...inferred,
+        pages: 'at_times',
+        text: `if its sidecar or shard gets the report and is scraped; ${unread}`,
+      }
+    : { ...inferred, text: `${unread}; ${inferred.text}` };
+}
+
+function judgeInference(record: ResourceRecord, facts: PagingFacts): Evidence {
+  const { sources = [] } = record;
   const token = facts.lateHolders?.byCommand;
   if (facts.policy.kind === 'cron') return judgeCron(token);
   if (token?.pages === 'yes') return token;

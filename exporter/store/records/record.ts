@@ -52,6 +52,8 @@ export class ResourceRecord {
   isUncounted = false;
   /** An application has posted a loss of this resource. */
   hasReportedLoss = false;
+  /** A lock client has left a note about one of the resource's keys. */
+  hasNote = false;
   /** The resource's most recently seen key. */
   key: string | undefined;
   /** When one of the resource's locks was last seen. */

@@ -24,7 +24,7 @@ const UNMATCHED = {
 export const UNHEARD = {
   statement: 'the reports of a lock client do not arrive at this exporter',
   advice:
-    'That is as intended if it reports to a sidecar or a shard, but none was seen on this Redis. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its locks are judged like those of any library, without overlaps and causes.',
+    'That is as intended if it reports to a sidecar or a shard, but none was seen on this Redis. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its losses are known from its notes in Redis, or else judged like those of any library, without overlaps.',
 };
 
 /** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */

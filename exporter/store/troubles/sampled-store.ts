@@ -26,6 +26,10 @@ export function sampledStore(state: SampledState): SampledStore | undefined {
   return state.sampling?.sampler.state().status === 'ok' ? locksOfSources(state, state.sampling) : undefined;
 }
 
+export function mayHaveSidecars({ inference, sampling }: SampledState): boolean {
+  return (inference?.reach.status().otherExporters ?? sampling?.names.otherExporters ?? 'none') !== 'none';
+}
+
 export function locksOfSources(state: SampledState, { view, names, blocks }: RedisSources): SampledStore {
   const { inference, policies, ledger } = state;
   const status = inference?.reach.status();
@@ -41,7 +45,7 @@ export function locksOfSources(state: SampledState, { view, names, blocks }: Red
     knowsCalls: (resource) =>
       status?.trace.mode === 'always' && inference?.reach.knowsCalls(resource) === true,
     hasTwin: status?.otherExporters === 'twin',
-    mayHaveSidecars: (status?.otherExporters ?? names.otherExporters ?? 'none') !== 'none',
+    mayHaveSidecars: mayHaveSidecars(state),
     hasReturned: (owner) => ledger.hasReturned(owner),
     monoMs: state.clock.monoMs(),
   };

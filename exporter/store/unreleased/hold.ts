@@ -9,7 +9,10 @@ export type Tally = 'lost' | 'likely_lost' | 'unknown_end' | 'expiry' | 'overrun
 /** Record of one hold that ended without a release. It has no key and no name of a holder, which keeps it small. */
 export interface UnreleasedHold {
   readonly lock: string;
+  readonly owner: string | undefined;
   readonly resource: string;
+  /** The resource under which its loss counts. For our lock client it is the one that a sidecar names. */
+  readonly lostAs: string;
   /** Both by Redis's clock. An end that was read overrides a traced one, because signs of life are read too. */
   readonly sinceUs: number;
   endUs: number;

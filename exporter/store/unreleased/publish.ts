@@ -1,5 +1,6 @@
 // The one place that counts, lists and logs an unreleased hold, after each piece of evidence.
 
+import { isDropCause } from '../../findings/causes.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfObserved } from '../../findings/timeline.js';
 import type { ExpiredEvent } from '../../model/events.js';
@@ -35,9 +36,28 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
   if (end && endedByLease && isFirst(hold, 'timeline'))
     state.note(hold.lock, entryOfObserved(end, state.clock.wallMs()), end.key);
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
-  countOutcome(state, hold, outcome, evidence);
+  // The note of its lock client has counted and listed the loss, perhaps under a resource that the client chose.
+  const isNoted = state.reports.noteOf(hold.owner) !== undefined;
+  if (!isNoted) countOutcome(state, hold, outcome, evidence);
   countLength(state, hold, evidence);
-  updateFinding(state, hold, outcome, evidence);
+  if (isNoted) state.findings.amendNote(hold.lock, hold.owner, beyondNote(hold, evidence));
+  else updateFinding(state, hold, outcome, evidence);
+}
+
+/** The fields of a finding that Redis shows and a note lacks. */
+function beyondNote(
+  { facts, details, endUs }: UnreleasedHold,
+  { parties }: HoldEvidence,
+): Partial<ShownFinding> {
+  const { trace, suspectUntilUs } = details;
+  const cause = causeOf(facts);
+  return {
+    ...(facts.hasExpired && { suspectFromUs: endUs }),
+    ...(suspectUntilUs && { suspectUntilUs }),
+    ...(trace?.holder === 'came_back' && { trace }),
+    ...(cause && isDropCause(cause) && { cause }),
+    ...(parties?.other && parties),
+  };
 }
 
 /** Marks the hold as counted there, and returns whether it was not before. */
@@ -54,11 +74,11 @@ function countOutcome(
   { late }: HoldEvidence,
 ): void {
   const { metrics, policies } = state;
-  const { facts, resource } = hold;
+  const { facts, resource, lostAs } = hold;
   if (outcome === 'lost' && isFirst(hold, 'lost')) {
-    if (failoverOf(facts)) metrics.countLost(resource, 'failover');
-    else if (late) metrics.tracedLosses.record(late);
-    else metrics.countLost(resource, 'watch');
+    if (failoverOf(facts)) metrics.countLost(lostAs, 'failover');
+    else if (late) metrics.tracedLosses.record({ ...late, resource: lostAs });
+    else metrics.countLost(lostAs, 'watch');
   }
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !policies.mayBeData(resource));
   if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
@@ -115,7 +135,8 @@ function updateFinding(
   const judged = isExcused ? undefined : FINDINGS[outcome];
   const fields = { ...judged, ...detailsOf(hold), ...parties };
   if (end && judged && (late || judged.kind !== before?.kind)) {
-    const finding = findings.addUnreleased({ ...end, lock }, fields, clock.wallMs(), before?.id);
+    const resource = outcome === 'lost' ? hold.lostAs : end.resource;
+    const finding = findings.addUnreleased({ ...end, lock, resource }, fields, clock.wallMs(), before?.id);
     hold.finding = withoutNames(finding);
     findingLog.write(finding, clock.monoMs());
   } else if (before) {

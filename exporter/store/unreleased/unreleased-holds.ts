@@ -50,7 +50,7 @@ export class UnreleasedHolds {
 
   add(hold: UnreleasedHold, evidence: HoldEvidence): void {
     const { facts = {}, details, end } = evidence;
-    this.#joinReport(hold, end);
+    if (!this.#state.reports.noteOf(hold.owner)) this.#joinReport(hold, end);
     hold.facts = withFacts(hold.facts, facts);
     hold.details = { ...hold.details, ...details };
     if (evidence.isWaitOver) {
@@ -103,7 +103,9 @@ export class UnreleasedHolds {
   #create(lock: string, end: ExpiredEvent): UnreleasedHold {
     return {
       lock,
+      owner: end.owner,
       resource: end.resource,
+      lostAs: this.#state.clientNames.ofSeenLoss(end, this.#state),
       sinceUs: end.sinceUs,
       endUs: end.serverUs,
       facts: { meaning: this.#meaningOf(end) },

@@ -8,8 +8,10 @@ import {
   type LockConnection,
 } from '../../../client/index.js';
 import { Warnings } from '../../../client/warnings.js';
+import { MAX_NOTES, NOTE_FIELD, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { BINDINGS } from '../../../lua/bindings.js';
 import type { ScriptArgument } from '../../../lua/connection.js';
+import { NOTE_SCRIPT } from '../../../lua/note-script.js';
 import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
 import { callTime, modelScript, type ScriptCall } from '../redis/script.js';
 import type { EmitterState } from '../scenario.js';
@@ -77,6 +79,14 @@ const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
   return 'released';
 });
 
+/** Leaves out the limit for each resource, which takes a storm of losses. */
+const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], [group = '', note = '']) => {
+  call('XREVRANGE', key, '+', '-', 'COUNT', '100');
+  call('XADD', key, 'MAXLEN', String(MAX_NOTES), '*', NOTE_FIELD, note, 'group', group);
+  call('PEXPIRE', key, String(NOTES_TTL_MS));
+  return 1;
+});
+
 export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {
   const send = async (...words: ScriptArgument[]) => {
     const reply = await caller.send(...words.map(wordOf));
@@ -117,6 +127,7 @@ export function emitterOf(
     instance: clock.host,
   };
   return {
+    sender: { app: identity.app, instance: identity.instance },
     open: (source) =>
       new HttpChannel({
         identity,
@@ -173,7 +184,7 @@ export function ourClient(state: EmitterState): Recipe {
   return {
     keyOf: (resource, id) => `lock:${resource}:${id}`,
     lateSign: state === 'heard' ? 'report' : 'token',
-    scripts: [ACQUIRE, RENEW, RELEASE],
+    scripts: [ACQUIRE, RENEW, RELEASE, NOTE],
     open: (caller) => open(caller, state),
   };
 }

@@ -48,6 +48,22 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
       else server.keys.put(key, hash);
       return count;
     }),
+  // Only as the loss notes use them. A stream is kept like a hash, from each id to its fields as JSON.
+  xadd: (server, [key = '', , maxLength, , ...fields]) =>
+    withHash(server, key, (stream) => {
+      const id = `${server.nowMs()}-${[...stream.keys()].filter((one) => one.startsWith(`${server.nowMs()}-`)).length}`;
+      const entries = [...stream, [id, JSON.stringify(fields)] as const].slice(-Number(maxLength));
+      server.keys.put(key, new Map(entries), server.keys.peek(key)?.expiresMs);
+      return id;
+    }),
+  xrevrange: (server, [key = '', , from = '', , count]) =>
+    withHash(server, key, (stream) =>
+      [...stream]
+        .filter(([id]) => from === '-' || id.localeCompare(from, 'en', { numeric: true }) >= 0)
+        .reverse()
+        .slice(0, Number(count))
+        .map(([id, fields]) => [id, JSON.parse(fields)]),
+    ),
   // The queues of fair locks, which the exporter looks for and no recipe has.
   llen: () => 0,
   zcard: () => 0,

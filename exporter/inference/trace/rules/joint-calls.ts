@@ -6,13 +6,18 @@ import type { Script } from './operations.js';
 
 const ACQUIRE = nameScript(BINDINGS.acquire.source).sha;
 const RELEASE = nameScript(BINDINGS.release.source).sha;
+/** The script of this version, and those of released clients, which take the same arguments. */
+const JOINT_SHAS: ReadonlySet<unknown> = new Set([
+  JOINT_SCRIPT.sha,
+  'a95a72dd4db21e70bf71dc63dcdfa9b92204bac0',
+]);
 
 /**
  * Splits a command in which our lock client has joined several calls into the scripts that it would have sent one by
  * one. Undefined for any other script. `lua/joint-script.ts` describes the arguments.
  */
 export function splitJointCalls(command: ClientCommand, script: Script): ClientCommand[] | undefined {
-  if (script.id !== JOINT_SCRIPT.sha || command.isPartial || command.inner.length === 0) return undefined;
+  if (!JOINT_SHAS.has(script.id) || command.isPartial || command.inner.length === 0) return undefined;
   const [plan = '', tokens = '', ...settings] = script.args;
   const runs = runsByKey(command);
   const calls: ClientCommand[] = [];

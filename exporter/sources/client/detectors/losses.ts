@@ -1,8 +1,9 @@
 import { wasGrantedBeforeEnd } from '../../../../contract/later-grant.js';
 import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
+import type { Note } from '../../../../contract/wire/note.js';
 import { EARLY_END_US } from '../../../../contract/wire/outcomes.js';
 import type { Cause } from '../../../findings/causes.js';
-import type { Loss } from '../../../findings/finding.js';
+import type { Loss, LossFacts } from '../../../findings/finding.js';
 import { type Hold, partyOf } from '../hold.js';
 
 /** An event loop that stood still for this share of a lease explains that the lease ended. */
@@ -45,17 +46,46 @@ function hadTimeLeft({ grantUs, leaseEndUs }: Hold, { sinceGrantMs, leaseMs }: L
 /** A loss that a client reports, with what is known of its hold. @param serverId that the client talked to */
 export function describeLoss(hold: Hold, event: LostEvent, serverId: string | undefined): Loss {
   const { lock, resource } = hold;
-  const { by, sinceGrantMs, leaseMs, loopDelayMs } = event;
   const goneUs = hold.serverId === serverId ? event.serverUs : undefined;
   return {
     kind: 'lost',
     resource,
     lock,
     holder: partyOf(hold),
-    loss: { by, sinceGrantMs, leaseMs, loopDelayMs },
-    goneUs: goneUs ?? (by === 'deadline' ? goneBefore(hold) : undefined),
+    loss: factsOf(event),
+    goneUs: goneUs ?? (event.by === 'deadline' ? goneBefore(hold) : undefined),
     cause: causeOfLoss(hold, event, serverId),
   };
+}
+
+/** A loss of which only its note is known. */
+export function describeNote(note: Note): Loss {
+  const { event, grantUs, app, instance } = note;
+  const { lock, resource, owner, fence, traceId, serverId = note.serverId, sinceGrantMs, leaseMs } = event;
+  // The note does not show renewals. A process that stood still notices the end of its lease late.
+  const leaseEndMs = sinceGrantMs - Math.min(event.loopDelayMs, Math.max(0, sinceGrantMs - leaseMs));
+  return {
+    kind: 'lost',
+    resource,
+    lock,
+    holder: { owner, fence, grantUs, serverId, producer: undefined, app, instance, traceId },
+    loss: factsOf(event),
+    goneUs: event.serverUs ?? Math.round(grantUs + leaseEndMs * 1000),
+    cause: causeOfNote(note),
+  };
+}
+
+function causeOfNote({ event, watchdog }: Note): Cause {
+  const { by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold } = event;
+  const wasPaused = loopDelayMs >= leaseMs * PAUSE_SHARE;
+  // Redis answered before the client's own deadline, so the lease was still running.
+  if (by !== 'deadline' && (sinceGrantMs < leaseMs || (watchdog && !wasPaused))) return 'deleted';
+  if (wasPaused) return 'pause';
+  return watchdog && !isAfterMaxHold ? 'renewal_failed' : 'slow_work';
+}
+
+function factsOf({ by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold }: LostEvent): LossFacts {
+  return { by, sinceGrantMs, leaseMs, loopDelayMs, ...(isAfterMaxHold && { isAfterMaxHold }) };
 }
 
 /** When the lock of a hold whose lease is over was gone at the latest: its end, or a sample that found it gone before. */

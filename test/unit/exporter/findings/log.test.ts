@@ -64,12 +64,12 @@ const loss: Loss = {
   cause: 'slow_work',
 };
 
-it('a loss is one line of level info that names its lock, its holder and what was measured', () => {
+it('a loss is one warning that names its lock, its holder and what was measured', () => {
   const { write, told } = logged();
   write(loss, 0);
   expect(told()).toMatchObject([
     {
-      level: 'info',
+      level: 'warn',
       msg: 'lost: a lease was over or gone while the work went on',
       lock: '0123456789abcdef',
       holder: 'aaaaaaaaaaaaaaaa',
@@ -87,7 +87,10 @@ it('a flood of losses leaves room for what is worse', () => {
   const { write, told } = logged();
   for (let at = 0; at < 100; at += 1) write(loss, at);
   write(abandoned(true), 100);
-  expect(told().map(({ level }) => level)).toEqual([...Array(20).fill('info'), 'warn']);
+  expect(told().map(({ msg }) => String(msg).split(':')[0])).toEqual([
+    ...Array(20).fill('lost'),
+    'taken over',
+  ]);
 });
 
 const { resource, lock, holder } = loss;

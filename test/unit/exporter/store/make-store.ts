@@ -31,6 +31,8 @@ export interface TestStoreOptions {
   firstIncrementHoldMs?: number;
   resourceCap?: number;
   memory?: MemoryLimits;
+  notes?: RedisSources['notes'];
+  selects?: RedisSources['selects'];
   sampledKeys?: () => SweptKey[];
   onInternalError?: (error: unknown) => void;
 }
@@ -62,7 +64,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     ...(options.resourceCap !== undefined && { resourceCap: options.resourceCap }),
   });
   const lines: Record<string, unknown>[] = [];
-  const redis = { isWatched: true, status: 'ok' };
+  const redis = { isWatched: true, status: 'ok', failoverMs: undefined as number | undefined };
   const trace = { mode: 'off', sinceUs: undefined as number | undefined, follows: false, reach: 'whole' };
   const tracing = {
     state: () => ({ mode: trace.mode, reason: 'ok' }),
@@ -79,6 +81,7 @@ export function makeStore(options: TestStoreOptions = {}) {
       watches: () => redis.isWatched,
       openHolds: () => [],
       lastStallOf: () => undefined,
+      lastFailoverMs: () => redis.failoverMs,
     },
     tracing,
     watchedSinceMs: () => 0,
@@ -108,7 +111,8 @@ export function makeStore(options: TestStoreOptions = {}) {
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         resourceOf: (name: string) => name.split(':')[0],
-        selects: () => true,
+        selects: options.selects ?? (() => true),
+        notes: options.notes,
         view: { restore() {}, all: () => [], values: () => [], find() {} },
         setFound() {},
         holdsReported() {},

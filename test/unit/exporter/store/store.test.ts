@@ -153,17 +153,17 @@ it('how many findings were not logged is told by the tick after their minute', a
   loseMany(21);
   await clock.advance(59_000);
   store.tick();
-  expect(warnings()).toEqual([]);
+  expect(warnings()).toHaveLength(20);
   await clock.advance(1000);
   store.tick();
-  expect(warnings()).toEqual(['further findings were not logged; /api/v1/findings has them']);
+  expect(warnings().slice(20)).toEqual(['further findings were not logged; /api/v1/findings has them']);
 });
 
 it('how many findings were not logged is told when the exporter stops', () => {
   const { store, loseMany, warnings } = makeBench();
   loseMany(21);
   store.freeze();
-  expect(warnings()).toEqual(['further findings were not logged, and are forgotten']);
+  expect(warnings().slice(20)).toEqual(['further findings were not logged, and are forgotten']);
 });
 
 it('the loss of a lock that a person freed is on the timeline, and is counted and reported nowhere', async () => {

@@ -1192,3 +1192,16 @@ describe('memory is bounded', () => {
     expect(bench.ledger.size()).toMatchObject({ ended: 3000, locks: 3000, evicted: { ended: 0 } });
   });
 });
+
+it('a lost hold that its living client never releases ends after an hour', () => {
+  const bench = new LedgerBench();
+  bench.send('producer-a', { events: [acquired(), lost()] });
+  const holdsAfter = (minutes: number) => {
+    for (let minute = 0; minute < minutes; minute += 1) {
+      bench.wait(60_000);
+      bench.send('producer-a');
+    }
+    return bench.ledger.size().holds;
+  };
+  expect([holdsAfter(59), holdsAfter(3)]).toEqual([1, 0]);
+});

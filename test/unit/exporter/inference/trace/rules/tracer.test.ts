@@ -148,6 +148,15 @@ describe('with a selection', () => {
       'granted released granted released',
     ],
     [
+      'the same by the script of a released client',
+      [
+        `0 1 ${take(A)}`,
+        `9 1 evalsha a95a72dd4db21e70bf71dc63dcdfa9b92204bac0 2 k k TrTLa ${A}${B} ${A.length} ${B.length} 1000 0 | get k | del k | get k | set k ${B} PX 1000`,
+        `20 1 ${release(B)}`,
+      ],
+      'granted released granted released',
+    ],
+    [
       'SETNX, then EXPIRE',
       [`0 1 setnx k ${A}`, '1 1 expire k 5', `9 1 ${release(A)}`],
       'separate_expire granted released',
