@@ -90,7 +90,7 @@ inhibit_rules:
     target_matchers: ['alertname=~"RedisLock.+"', 'severity="info"']
     equal: [cluster, namespace, store, resource, subject]
 
-  # The holders of a failover's lost locks go on to fail at their releases. Other losses still page.
+  # The holders of a failover's lost locks go on to fail at their releases.
   - source_matchers: ['alertname="RedisLockFailover"', 'severity="critical"']
     target_matchers: ['alertname="RedisLockReleaseNotOwned"']
     equal: [cluster, namespace, store]
@@ -98,11 +98,15 @@ inhibit_rules:
   - source_matchers: ['alertname="RedisLockSplitBrain"']
     target_matchers: ['alertname=~"RedisLock(Failover|Lost)"']
     equal: [cluster, namespace, store, team]
-  # Many losses at once: one page for the store instead of one for each resource.
+  # One page for an incident of Redis instead of one for each resource. Another team still gets its own page, and so
+  # does a loss more than five minutes later, which the rules label with after_incident.
+  - source_matchers: ['alertname=~"RedisLock(MassLost|Failover)"', 'severity="critical"']
+    target_matchers: ['alertname="RedisLockLost"', 'after_incident=""']
+    equal: [cluster, namespace, store, team]
   - source_matchers: ['alertname="RedisLockMassLost"']
     target_matchers:
-      - 'alertname=~"RedisLock(Lost|ReleaseNotOwned|GhostHolder|AbandonedTakenOver|RenewalFailures|HoldBeyondLease|HoldNearLease|LastHoldNearLease)"'
-    equal: [cluster, namespace, store]
+      - 'alertname=~"RedisLock(ReleaseNotOwned|GhostHolder|AbandonedTakenOver|RenewalFailures|HoldBeyondLease|HoldNearLease|LastHoldNearLease)"'
+    equal: [cluster, namespace, store, team]
   # A Redis that refuses every lock is one page, however many resources fail.
   - source_matchers: ['alertname="RedisLockRedisRefusing"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock(Acquire(Failing|FailureRateHigh)|NotAcquired)"']

@@ -6,6 +6,7 @@ import { ownershipAlerts } from './alerts-ownership.js';
 import { redisAlerts } from './alerts-redis.js';
 import { lastGrantRule } from './not-acquired.js';
 import { duration, indent, policy } from './promql.js';
+import { recentEventRules } from './recent-events.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleOptions, Scope } from './rule.js';
 import { seenBy, shellWord, whomToAsk } from './seen-by.js';
 import type { Thresholds } from './thresholds.js';
@@ -23,7 +24,7 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): AlertR
  * work that hangs or fails, and a blind exporter.
  */
 const STARTERS = [
-  ...['Lost', 'Failover', 'LikelyLost', 'Overrun', 'LocksExpired'],
+  ...['Lost', 'Failover', 'MassLost', 'LikelyLost', 'Overrun', 'LocksExpired'],
   ...['Overlap', 'SplitBrain', 'FenceRegression', 'DuplicateExecution'],
   ...['WithoutExpiry', 'HoldNearLease', 'AcquireFailing'],
   ...['Deadlock', 'WatchdogRunaway', 'RedisRefusing'],
@@ -47,9 +48,21 @@ export function alertSpecs(thresholds: Thresholds, options: RuleOptions): AlertS
   ];
 }
 
-/** Recording rules that keep state between evaluations. `alert-rules.yml` includes them. */
+/** Recording rules that alerts read. Each stands in the group of its readers. */
 export function alertMemory(thresholds: Thresholds): RecordingRule[] {
-  return [lastGrantRule(thresholds)];
+  return [...recentEventRules(thresholds), lastGrantRule(thresholds)];
+}
+
+/**
+ * Seconds for which an alert remembers the policy and the team of an exporter that is gone. Without `keep_firing_for`
+ * they are joined for as long as the alert is open, and it would notify again if it lost them.
+ */
+export function policyMemory(
+  { event, keep = 0 }: AlertSpec,
+  { durations }: Thresholds,
+  options: RuleOptions,
+): number {
+  return durations.policyWindow + (event && options.lacksKeepFiringFor ? keep : 0);
 }
 
 /**
@@ -60,8 +73,7 @@ export function toRules(given: AlertSpec, thresholds: Thresholds, options: RuleO
   const spec = options.lacksKeepFiringFor ? withoutKeep(given, thresholds) : given;
   if (spec.severity !== 'critical') return [toRule(spec, spec.expr, 'false', thresholds, options)];
   if (spec.scope !== 'resource') return [toRule(spec, spec.expr, 'true', thresholds, options)];
-  const { policyWindow } = thresholds.durations;
-  const noPage = policy('page="false"', policyWindow);
+  const noPage = policy('page="false"', policyMemory(given, thresholds, options));
   return [
     toRule(spec, `${spec.expr}\nunless\n${noPage}`, 'true', thresholds, options),
     toRule(spec, `(\n  ${indent(spec.expr)}\n)\nand\n${noPage}`, 'false', thresholds, options),
@@ -169,19 +181,16 @@ function findings(scope: Scope, exporter: string | undefined): Record<string, st
   };
 }
 
-/** Who has counted the event. A page also says how to ask a sidecar, which knows more than the exporter beside Redis. */
+/** Who has seen the event. A page also says how to ask them. */
 function witnesses(
-  { seenBy: counter, scope }: AlertSpec,
+  { seenBy: counter, event, scope }: AlertSpec,
   page: 'true' | 'false',
   window: number,
 ): { ending?: string; annotations: Record<string, string> } {
-  if (counter === undefined) return { annotations: {} };
   const own = ownMatchers(scope);
-  const annotations = { seen_by: own + seenBy(counter, window) };
-  if (page === 'false') return { annotations };
+  const seen = counter === undefined ? undefined : { counter, event, window };
+  const annotations = seen ? { seen_by: own + seenBy(seen) } : {};
+  if (page === 'false' || event === undefined) return { annotations };
   const { command = '' } = findings(scope, undefined);
-  return {
-    ending: own + whomToAsk(counter, window, command),
-    annotations,
-  };
+  return { ending: own + whomToAsk(command, window, seen), annotations };
 }

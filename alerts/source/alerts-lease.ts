@@ -110,7 +110,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
       labels: { sign: 'max_hold' },
       expr: `${increases(counted('givenUp'), eventWindow)} > 0\n${noLeader}`,
       keep: eventKeep,
-      says: `a hold reached maxHoldMs and was ended by its client.`,
+      says: 'a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long.',
     },
     {
       ...common,

@@ -1,15 +1,6 @@
-import {
-  counted,
-  duration,
-  FAILOVER_LOSSES,
-  increases,
-  indent,
-  policy,
-  RESOURCE,
-  SINGLE_LOSSES,
-  STORE,
-  sidecarsFirst,
-} from './promql.js';
+import type { PagingEvent } from '../../exporter/model/paging-events.js';
+import { counted, duration, increases, indent, policy, RESOURCE, STORE } from './promql.js';
+import { EVENT_COUNTERS, LOSSES_BY_INCIDENT, MASS_LOSSES, recent, timesWithin } from './recent-events.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -22,14 +13,20 @@ export const LOSS_TEXTS = {
 
 /** Alerts on the one thing a lock is for: that there is one holder, and the storage hears the right one. */
 export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] {
-  const { eventWindow, eventKeep, eventPageKeep, massWindow, policyWindow } = durations;
+  const { eventWindow, eventKeep, eventPageKeep, incidentKeep, incidentWindow, policyWindow } = durations;
   const event = { subject: 'ownership', signal: 'event', scope: 'resource', keep: eventKeep } as const;
   const happened = (counter: string, by = RESOURCE) => `${increases(counter, eventWindow, by)} > 0`;
+  const pagesFor = (kind: PagingEvent, expr = `${recent(kind)} > 0`) => ({
+    event: kind,
+    expr,
+    seenBy: EVENT_COUNTERS[kind],
+  });
   const failover = (operator: 'and' | 'unless') => {
-    const resources = `${happened(FAILOVER_LOSSES)}\n${operator}\n${policy('page="false"', policyWindow)}`;
+    const resources = `${recent('failover')}\n${operator}\n${policy('page="false"', policyWindow)}`;
     return {
       ...event,
       name: 'Failover',
+      event: 'failover',
       needs: 'watch',
       scope: 'store',
       expr: `count by (${STORE}) (\n  ${indent(resources)}\n) > 0`,
@@ -44,22 +41,20 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'client',
       severity: 'critical',
       keep: durations.overlapKeep,
-      expr: happened('overlaps_total'),
+      ...pagesFor('overlap'),
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
       says: `a second holder got the lock while the first still worked. Treat what both wrote as suspect.`,
-      seenBy: 'overlaps_total',
     },
     {
       ...event,
       name: 'SplitBrain',
       needs: 'client',
       severity: 'critical',
-      keep: durations.overlapKeep,
+      keep: durations.splitBrainKeep,
       scope: 'store',
-      expr: happened(counted('splitBrains'), STORE),
+      ...pagesFor('split_brain'),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
       says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
-      seenBy: counted('splitBrains'),
     },
     {
       ...event,
@@ -67,23 +62,24 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'trace',
       severity: 'critical',
       keep: eventPageKeep,
-      expr: `sum by (${RESOURCE}) (\n  ${indent(sidecarsFirst(SINGLE_LOSSES, eventWindow, durations.sidecarWait))}\n) > 0`,
+      ...pagesFor('lost', `${LOSSES_BY_INCIDENT} > 0`),
       ...LOSS_TEXTS,
-      seenBy: SINGLE_LOSSES,
     },
-    { ...failover('unless'), severity: 'critical', keep: eventPageKeep },
+    { ...failover('unless'), severity: 'critical', keep: incidentKeep },
     { ...failover('and'), severity: 'warning' },
     {
       ...event,
       name: 'MassLost',
       needs: 'trace',
       severity: 'critical',
-      keep: durations.massLostKeep,
+      keep: incidentKeep,
       scope: 'store',
-      expr: `count by (${STORE}) (\n  ${increases(SINGLE_LOSSES, massWindow)} > 0\n  unless\n  ${indent(policy('page="false"', policyWindow))}\n) >= ${limits.massLostResources}`,
+      ...pagesFor(
+        'lost',
+        `count by (${STORE}) (${timesWithin(MASS_LOSSES, eventWindow)}) >= ${limits.massLostResources}`,
+      ),
       summary: 'Many Redis locks were lost at once: a failover, a flush or an eviction',
-      says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(massWindow)}. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.`,
-      seenBy: SINGLE_LOSSES,
+      says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(incidentWindow)}. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.`,
     },
     {
       ...event,
@@ -102,10 +98,9 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       subject: 'fencing',
-      expr: happened('fence_regressions_total'),
+      ...pagesFor('fence_regression'),
       summary: 'Fencing numbers of a Redis lock went backwards',
       says: `a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
-      seenBy: 'fence_regressions_total',
     },
     {
       ...event,
@@ -114,10 +109,9 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       subject: 'fencing',
-      expr: happened(counted('duplicates')),
+      ...pagesFor('duplicate'),
       summary: 'A business action under a Redis lock ran twice',
       says: `an action ran twice and nothing made the second one harmless. Reconcile the data now.`,
-      seenBy: counted('duplicates'),
     },
     {
       ...event,

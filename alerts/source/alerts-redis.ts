@@ -13,10 +13,9 @@ import {
   RESOURCE,
   RESOURCE_AT,
   ratio,
-  SINGLE_LOSSES,
   STORE,
-  sidecarsFirst,
 } from './promql.js';
+import { recent } from './recent-events.js';
 import type { AlertSpec } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -334,8 +333,8 @@ function ofListedMutexes(counts: string, policyWindow: number): string {
  * not begin while RedisLockLost fires. Two inhibitions would mute both alerts when they arrive together.
  */
 function overrun({ durations }: Thresholds): AlertSpec {
-  const { eventWindow, eventPageKeep, policyWindow, sidecarWait } = durations;
-  const counts = sidecarsFirst('overruns_total', eventWindow, sidecarWait);
+  const { eventPageKeep, policyWindow } = durations;
+  const lost = `last_over_time(${recent('lost')}[${duration(eventPageKeep)}])`;
   return {
     name: 'Overrun',
     needs: 'watch',
@@ -343,7 +342,8 @@ function overrun({ durations }: Thresholds): AlertSpec {
     subject: 'foreign',
     signal: 'event',
     scope: 'resource',
-    expr: `${ofListedMutexes(counts, policyWindow)}\nunless\n${increases(SINGLE_LOSSES, eventWindow + eventPageKeep)} > 0`,
+    event: 'overrun',
+    expr: `${ofListedMutexes(recent('overrun'), policyWindow)}\nunless\non (${RESOURCE}) ${lost}`,
     keep: durations.overrunKeep,
     ...LOSS_TEXTS,
   };

@@ -1,23 +1,39 @@
 import { stringify } from 'yaml';
-import { alertMemory, alertSpecs, isStarter, toRules } from './alert-rules.js';
+import { alertMemory, alertSpecs, isStarter, policyMemory, toRules } from './alert-rules.js';
 import { duration } from './promql.js';
 import { dailyRules, recordingRules } from './recording-rules.js';
-import type { AlertRule, AlertSpec, RecordingRule, Rule, RuleGroup, RuleOptions, Subject } from './rule.js';
+import {
+  type AlertRule,
+  type AlertSpec,
+  type RecordingRule,
+  type Rule,
+  type RuleGroup,
+  type RuleOptions,
+  readBy,
+  type Subject,
+} from './rule.js';
 import { withTeam } from './team.js';
 import type { Thresholds } from './thresholds.js';
 
+const about =
+  (...subjects: Subject[]) =>
+  ({ subject }: AlertSpec) =>
+    subjects.includes(subject);
+const isAboutHolders = about('ownership', 'foreign');
+
 /**
- * The subjects of each group, by the end of the group's name. Mimir takes at most 20 rules in a group. Groups are
- * evaluated at different moments, so the alerts about one loss, which mute each other, share the first one.
+ * The alerts of each group, by the end of the group's name. Mimir takes at most 20 rules in a group. Groups are
+ * evaluated at different moments, so the pages about one loss, which mute each other, share the first one.
  */
-const GROUPS = {
-  '': ['ownership', 'foreign'],
-  '-fencing': ['fencing'],
-  '-leases': ['lease', 'renewal', 'expiry'],
-  '-calls': ['acquire', 'hot', 'schedule'],
-  '-redis': ['redis', 'access'],
-  '-exporter': ['events', 'exporter'],
-} as const satisfies Record<string, readonly Subject[]>;
+const GROUPS: Readonly<Record<string, (spec: AlertSpec) => boolean>> = {
+  '': (spec) => isAboutHolders(spec) && spec.event !== undefined,
+  '-holders': (spec) => isAboutHolders(spec) && spec.event === undefined,
+  '-fencing': about('fencing'),
+  '-leases': about('lease', 'renewal', 'expiry'),
+  '-calls': about('acquire', 'hot', 'schedule'),
+  '-redis': about('redis', 'access'),
+  '-exporter': about('events', 'exporter'),
+};
 
 /** Labels that an alert gets from its series. A fixed value only fills in for a missing one, so that alerts stay distinct. */
 const FALLBACK_LABELS = ['team', 'cluster', 'namespace'];
@@ -43,7 +59,7 @@ export function starterGroups(thresholds: Thresholds, options: RuleOptions): Rul
   return [...starterAlertGroups(thresholds, options), ...[...recordingFiles(options).values()].flat()];
 }
 
-/** The starter alerts alone, which read no recorded series. */
+/** The starter alerts with the recording rules that they read. */
 export function starterAlertGroups(thresholds: Thresholds, options: RuleOptions): RuleGroup<Rule>[] {
   const specs = alertSpecs(thresholds, options).filter(isStarter);
   return alertGroups('redis-lock-starter', specs, thresholds, options);
@@ -79,19 +95,20 @@ function alertGroups(
   thresholds: Thresholds,
   options: RuleOptions,
 ): RuleGroup<Rule>[] {
-  const { evaluation, policyWindow } = thresholds.durations;
-  const finish = (rule: AlertRule, { scope }: AlertSpec): AlertRule => ({
+  const { evaluation } = thresholds.durations;
+  const finish = (rule: AlertRule, spec: AlertSpec): AlertRule => ({
     ...rule,
-    expr: withTeam(rule.expr, scope, policyWindow),
+    expr: withTeam(rule.expr, spec.scope, policyMemory(spec, thresholds, options)),
     labels: { ...rule.labels, ...fixedLabels(options.labels) },
   });
-  return Object.entries<readonly Subject[]>(GROUPS).flatMap(([suffix, subjects]) => {
+  return Object.entries(GROUPS).flatMap(([suffix, isMember]) => {
     const alerts = specs
-      .filter(({ subject }) => subjects.includes(subject))
+      .filter(isMember)
       .flatMap((spec) => toRules(spec, thresholds, options).map((rule) => finish(rule, spec)));
     // A recording rule comes before its reader in the same group, so that the alert reads a fresh value.
-    const memory = alertMemory(thresholds).filter(({ record }) =>
-      alerts.some(({ expr }) => expr.includes(record)),
+    const memory = readBy(
+      alerts.map(({ expr }) => expr),
+      alertMemory(thresholds),
     );
     const interval = duration(options.intervalS ?? evaluation);
     return alerts.length > 0 ? [{ name: `${name}${suffix}`, interval, rules: [...memory, ...alerts] }] : [];

@@ -22,9 +22,6 @@ export function counted(name: CountName): string {
 }
 
 export const LOSSES = counted('lost');
-/** The losses of a failover are one page for their store, so the alerts on single losses leave them out. */
-export const FAILOVER_LOSSES = 'lost_total{detected_by="failover"}';
-export const SINGLE_LOSSES = LOSSES.replace('}', ',detected_by!="failover"}');
 
 /** Seconds as Prometheus writes them: 300 → `5m`, 90 → `90s`, 1.5 → `1500ms`. */
 export function duration(seconds: number): string {
@@ -61,17 +58,6 @@ export function increasesOnce(counter: string, window: number): string {
 export function besideSidecars(window: number): string {
   const clients = bridged('resource_source_info{source="client"}', window);
   return `(${bridged('resource_info', window)} and on (${RESOURCE}) ${clients} unless on (${RESOURCE_AT}) ${clients})`;
-}
-
-/**
- * The increase of each series of a counter of losses. That of an exporter beside sidecars counts only after `wait`, so
- * that a sidecar's count comes first and the page names its pod.
- */
-export function sidecarsFirst(counter: string, window: number, wait: number): string {
-  const counts = `redis_lock_${counter}[${duration(window)}]`;
-  const isOld = `increase(${counts} offset ${duration(wait)}) > 0`;
-  const waiting = `${besideSidecars(window)}\nunless on (${RESOURCE_AT}) ${isOld}`;
-  return `increase(${counts})\nunless on (${RESOURCE_AT}) (\n  ${indent(waiting)}\n)`;
 }
 
 /** As `increases`, per second. */

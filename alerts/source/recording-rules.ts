@@ -25,6 +25,8 @@ import { THRESHOLDS } from './thresholds.js';
 import { verdictRule } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
+/** A new sidecar shows its first count this late: `--first-increment-hold`, and a scrape. */
+const FIRST_COUNT_DELAY = 75;
 const HOUR = 60 * 60;
 const HOURS_A_DAY = 24;
 const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
@@ -91,11 +93,11 @@ function eventRules(): RecordingRule[] {
 
 /** The window of the reports is wider, because a client may report the same loss sooner or later. */
 function unreportedLosses(): string {
-  const { eventWindow, sidecarWait } = THRESHOLDS.durations;
+  const { eventWindow } = THRESHOLDS.durations;
   const wider = duration(2 * eventWindow);
   const clients = `on (${RESOURCE_AT}) last_over_time(redis_lock_resource_source_info{source="client"}[${wider}])`;
   const seen = (counter: string) =>
-    `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(sidecarWait)}))`;
+    `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(FIRST_COUNT_DELAY)}))`;
   const reported = `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`;
   // An overrun is another proof of the same loss, so the larger count is taken. Its label only keeps the two apart.
   const counts = [

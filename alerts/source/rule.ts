@@ -1,3 +1,5 @@
+import type { PagingEvent } from '../../exporter/model/paging-events.js';
+
 /** An alerting rule in the form of Prometheus's rule files. */
 export interface AlertRule {
   readonly alert: string;
@@ -15,6 +17,19 @@ export interface RecordingRule {
 }
 
 export type Rule = AlertRule | RecordingRule;
+
+/**
+ * The recording rules that these texts read, also through other rules.
+ * @param rules each before its readers
+ */
+export function readBy(texts: readonly string[], rules: readonly RecordingRule[]): RecordingRule[] {
+  const read: RecordingRule[] = [];
+  for (const rule of [...rules].reverse()) {
+    const readers = [...texts, ...read.map(({ expr }) => expr)];
+    if (readers.some((text) => text.includes(rule.record))) read.unshift(rule);
+  }
+  return read;
+}
 
 /** One group; its rules are evaluated in their order. */
 export interface RuleGroup<Rule> {
@@ -74,6 +89,8 @@ export interface AlertSpec {
   readonly labels?: Readonly<Record<string, string>>;
   /** The counter whose exporters are named in the annotation `seen_by`, without its prefix. */
   readonly seenBy?: string;
+  /** The event that it pages for. Such an alert reads the rules of `recent-events.ts`. */
+  readonly event?: PagingEvent;
 }
 
 /** Where the pages and dashboards are published, without a slash at the end. */

@@ -25,10 +25,8 @@ export const THRESHOLDS = {
      * `group_wait` of a page it stays below a scrape interval of 15 s, so that a page leaves within two of them.
      */
     evaluation: 5,
-    /** Increments of event alerts. Longer than a scrape outage of ten minutes, so that a loss within it is seen after it. */
+    /** How long an event is news. Longer than a scrape outage of ten minutes, so that a loss within it is seen after it. */
     eventWindow: 15 * MINUTE,
-    /** A loss that only the exporter beside sidecars has counted pages this much later: a new sidecar's first minute, and a scrape. */
-    sidecarWait: 75,
     /** At least the window, so that two of them within half an hour are one alert, not two. */
     eventKeep: 15 * MINUTE,
     /**
@@ -38,14 +36,18 @@ export const THRESHOLDS = {
     eventPageKeep: 20 * MINUTE,
     /** Step of the subquery that stands in for `keep_firing_for`. Each step evaluates the alert once more. */
     keepStep: 30,
-    /** An overlap or a split brain mutes the loss that is part of it. */
+    /** An overlap mutes the loss that is part of it. */
     overlapKeep: 25 * MINUTE,
     /** An overrun stops holding when the same loss is reported, and from then on must outlast the page that it mutes. */
     overrunKeep: 40 * MINUTE,
-    /** Counted from the end of its own, shorter window it still outlives every single loss that it mutes. */
-    massLostKeep: 35 * MINUTE,
     /** A failover or flush is noticed by every holder within its lease; five minutes cover most leases. */
-    massWindow: 5 * MINUTE,
+    incidentWindow: 5 * MINUTE,
+    /** A mass loss or a failover outlasts the last loss that it mutes: `incidentWindow`, `eventPageKeep` and a minute. */
+    incidentKeep: 26 * MINUTE,
+    /** By then the page of an incident has ended: `incidentWindow`, `eventWindow`, `incidentKeep` and two slow evaluations. */
+    incidentOpen: 50 * MINUTE,
+    /** A split brain mutes the failover that ends it. */
+    splitBrainKeep: 31 * MINUTE,
     /** Bridges failed scrapes of a gauge: one at an interval of a minute, seven at fifteen seconds. */
     bridge: 2 * MINUTE,
     /** A resource's policy outlives its exporter by twice the window of an event alert. */

@@ -31,6 +31,7 @@ import {
   ratio,
   STORE,
 } from './promql.js';
+import { lastEvent, timesWithin } from './recent-events.js';
 import type { RecordingRule } from './rule.js';
 
 const VERDICT = 'redis_lock_verdict';
@@ -45,7 +46,7 @@ type Case = readonly [reason: ReasonRow, when: string];
 /** The most urgent reason of each resource: from the verdicts of its exporters, and from what only Prometheus knows. */
 export function verdictRule(job: string): RecordingRule {
   // The most urgent first, because `or` keeps the first of two series with the same labels.
-  const cases = [...ofCounters(), ...ofSums(), ...ofPrometheus(job)]
+  const cases = [...ofEvents(), ...ofCounters(), ...ofSums(), ...ofPrometheus(job)]
     .sort(([a], [b]) => b.rank - a.rank)
     .map(([{ rank }, when]) => `${rank} * group by (${RESOURCE}) (${indent(when)})`);
   const parts = [...ofExporters(), ...cases];
@@ -67,6 +68,15 @@ function ofExporters(): string[] {
 function overruled(): string {
   const ofSidecars = `${VERDICT}{reason=~"${SHARE_REASONS}"} and on (${AT_EXPORTER}) ${PARTIAL}`;
   return `(${ofSidecars} and on (${RESOURCE}) ${VERDICT}{reason=~"safe|safe_since_start"})`;
+}
+
+/** The events that page. As for the page, one scrape is enough. */
+function ofEvents(): Case[] {
+  const others = ['overlap', 'split_brain', 'duplicate', 'fence_regression'] as const;
+  return [
+    [REASONS.lost, timesWithin(lastEvent('lost', 'failover', 'overrun'), RECENT_S)],
+    ...others.map((event): Case => [REASONS[event], timesWithin(lastEvent(event), RECENT_S)]),
+  ];
 }
 
 /** The counts that clients and applications report. They stay in the verdict when their exporter is gone. */

@@ -48,6 +48,62 @@ tests:
       - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
         eval_time: 106m
         exp_samples: []
+  - name: "fires: one scrape of its time, from a pod that is then gone"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: _x70 1 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="fencing", page="false"}
+            value: 1
+  - name: "fires: Prometheus finds it 13 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 3420x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: _x70 1x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="fencing", page="false"}
+            value: 1
+  - name: "fires: two exporters have its time, and one clock is 30 s ahead"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 4200x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.2:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 4230x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="fencing", page="false"}
+            value: 1
+  - name: "fires: the exporter’s clock is 20 minutes behind"
+    interval: 1m
+    input_series:
+      - series: redis_lock_duplicate_executions_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", absorbed="false"}
+        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 3000x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="fencing", page="false"}
+            value: 1
   - name: "fires: the exporter counted five before"
     interval: 1m
     input_series:
@@ -122,6 +178,76 @@ tests:
     input_series:
       - series: redis_lock_duplicate_executions_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", absorbed="false"}
         values: "0x150"
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus, or a restarted exporter, finds it 16 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="duplicate"}
+        values: _x70 3240x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: _x70 1x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockDuplicateExecution", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the time of another kind of event"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="overlap"}
+        values: _x70 4200x80
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# One event is enough. It is seen for the window of 15 minutes, and kept for another 20.
+# One event is enough. It is seen for the window of 15 minutes, and kept for another 26.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -41,13 +41,61 @@ tests:
               dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
-        eval_time: 102m
+        eval_time: 108m
         exp_samples:
           - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
             value: 1
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
-        eval_time: 106m
+        eval_time: 112m
         exp_samples: []
+  - name: "fires: one scrape of its time, from a pod that is then gone"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 4200 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: Prometheus finds it 13 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 3420x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: two exporters have its time, and one clock is 30 s ahead"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 4200x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.2:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 4230x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: the exporter’s clock is 20 minutes behind"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="failover"}
+        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 3000x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockFailover", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
   - name: "fires: the exporter counted five before"
     interval: 1m
     input_series:
@@ -130,6 +178,72 @@ tests:
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus, or a restarted exporter, finds it 16 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="failover"}
+        values: _x70 3240x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the time of another kind of event"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="overlap"}
+        values: _x70 4200x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockFailover", alertstate="firing"}
         eval_time: 60m

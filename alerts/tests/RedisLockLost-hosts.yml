@@ -31,6 +31,8 @@ tests:
         values: 1x150
       - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", resource="stock", source="client"}
         values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
     alert_rule_test:
       - eval_time: 68m
         alertname: RedisLockLost
@@ -53,7 +55,7 @@ tests:
               page: "true"
             exp_annotations:
               summary: A Redis lock was lost while its work went on
-              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.2:9722, exporter 10.0.2.3:9722. Run: redis-lock-exporter findings --store='main' --resource='stock' --exporter='10.0.2.2:9722'"
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.2:9722, exporter 10.0.2.3:9722. Run: redis-lock-exporter findings --store='main' --resource='stock' --exporter='10.0.2.2:9722' || redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.2.2:9722, exporter 10.0.2.3:9722
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
@@ -95,6 +97,8 @@ tests:
         values: 1x64 stale _x9 1x75
       - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", resource="stock", source="client"}
         values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x64 stale _x9 1x75
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
         eval_time: 76m
@@ -127,6 +131,8 @@ tests:
       - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", mode="held"}
         values: 1x114 stale 1x34
       - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", resource="stock", source="client"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
         values: 1x114 stale 1x34
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
@@ -165,6 +171,8 @@ tests:
         values: 1x150
       - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", resource="stock", source="client"}
         values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
         eval_time: 70m
@@ -197,6 +205,8 @@ tests:
       - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", mode="held"}
         values: 1x150
       - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.3:9722", store="main", resource="stock", source="client"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep"}
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# Only the exporter beside the sidecars has counted the loss. It waits for them, and then fires.
+# Only the exporter beside Redis knows of the loss. The page waits for no sidecar.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -7,11 +7,15 @@ tests:
   - name: fires, and not before its time
     interval: 1m
     input_series:
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
-        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
       - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
         values: 1x150
       - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
         values: 1x150
@@ -21,10 +25,10 @@ tests:
       - eval_time: 68m
         alertname: RedisLockLost
         exp_alerts: []
-      - eval_time: 71m
+      - eval_time: 69m
         alertname: RedisLockLost
         exp_alerts: []
-      - eval_time: 72m
+      - eval_time: 70m
         alertname: RedisLockLost
         exp_alerts:
           - exp_labels:
@@ -39,20 +43,83 @@ tests:
               page: "true"
             exp_annotations:
               summary: A Redis lock was lost while its work went on
-              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: kubectl exec --namespace='shop' 'beside-main' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
               dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 102m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 106m
+        exp_samples: []
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x65 stale _x9 4200x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x64 stale _x9 1x75
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x44 stale 4200x34
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x114 stale 1x34
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 130m
+        exp_samples: []
   - name: fires without a label cluster
     interval: 1m
     input_series:
-      - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
-        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
       - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
         values: 1x150
       - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
         values: 1x150
@@ -60,48 +127,7 @@ tests:
         values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 72m
+        eval_time: 70m
         exp_samples:
           - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
             value: 1
-  - name: "silent: no traffic"
-    interval: 1m
-    input_series:
-      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
-        values: "0x150"
-      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
-        values: 1x150
-      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
-        values: 1x150
-      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
-        values: 1x150
-      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
-        values: 1x150
-    promql_expr_test:
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 60m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 70m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 75m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 90m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 100m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 110m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 118m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 125m
-        exp_samples: []
-      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
-        eval_time: 149m
-        exp_samples: []

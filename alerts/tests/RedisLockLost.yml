@@ -46,6 +46,54 @@ tests:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
         eval_time: 106m
         exp_samples: []
+  - name: "fires: one scrape of its time, from a pod that is then gone"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+  - name: "fires: Prometheus finds it 13 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 3420x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+  - name: "fires: two exporters have its time, and one clock is 30 s ahead"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.2:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4230x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+  - name: "fires: the exporter’s clock is 20 minutes behind"
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
+        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 3000x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
   - name: "fires: the exporter counted five before"
     interval: 1m
     input_series:
@@ -112,6 +160,72 @@ tests:
     input_series:
       - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", detected_by="deadline"}
         values: "0x150"
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus, or a restarted exporter, finds it 16 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 3240x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the time of another kind of event"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="overlap"}
+        values: _x70 4200x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
         eval_time: 60m

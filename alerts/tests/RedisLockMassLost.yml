@@ -42,7 +42,7 @@ tests:
               signal: event
             exp_annotations:
               summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
-              description: "Store main (job redis-lock): 5 resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted. Run: redis-lock-exporter findings --store='main'"
+              description: "Store main (job redis-lock): 5 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams. Run: redis-lock-exporter findings --store='main'"
               seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
@@ -50,13 +50,74 @@ tests:
               dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
-        eval_time: 107m
+        eval_time: 109m
         exp_samples:
           - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
             value: 1
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
-        eval_time: 111m
+        eval_time: 112m
         exp_samples: []
+  - name: "fires: one scrape of their times"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", kind="lost"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", kind="lost"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", kind="lost"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="lost"}
+        values: _x70 4200 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
+            value: 1
+  - name: "fires: Prometheus was away for ten minutes"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 3600x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", kind="lost"}
+        values: _x70 3720x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", kind="lost"}
+        values: _x70 3780x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="lost"}
+        values: _x70 3840x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
+            value: 1
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
+            value: 1
   - name: "silent: a restart long after"
     interval: 1m
     input_series:
@@ -124,6 +185,88 @@ tests:
         values: 1x150
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus finds five losses that were minutes apart"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 3480x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", kind="lost"}
+        values: _x70 3840x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", kind="lost"}
+        values: _x70 4020x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="lost"}
+        values: _x70 4200x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus finds them 16 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 3240x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", kind="lost"}
+        values: _x70 3240x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", kind="lost"}
+        values: _x70 3240x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", kind="lost"}
+        values: _x70 3240x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="lost"}
+        values: _x70 3240x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
         eval_time: 60m

@@ -1,5 +1,5 @@
 # Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
-# One event is enough. It is seen for the window of 15 minutes, and kept for another 25.
+# One event is enough. It is seen for the window of 15 minutes, and kept for another 31.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
@@ -38,13 +38,61 @@ tests:
               dashboard_url: https://grafana.example.com/d/redis-lock-overview?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 107m
+        eval_time: 113m
         exp_samples:
           - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
             value: 1
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 111m
+        eval_time: 117m
         exp_samples: []
+  - name: "fires: one scrape of its time, from a pod that is then gone"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 4200 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: Prometheus finds it 13 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 3420x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: two exporters have its time, and one clock is 30 s ahead"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 4200x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.2:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 4230x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
+  - name: "fires: the exporter’s clock is 20 minutes behind"
+    interval: 1m
+    input_series:
+      - series: redis_lock_split_brains_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", certain="true"}
+        values: 0x69 1x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 3000x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", signal="event", severity="critical", page="true", subject="ownership"}
+            value: 1
   - name: "fires: the exporter counted five before"
     interval: 1m
     input_series:
@@ -84,16 +132,16 @@ tests:
     interval: 1m
     input_series:
       - series: redis_lock_split_brains_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", certain="true"}
-        values: 0x69 1x44 0x35
+        values: 0x69 1x46 0x33
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 116m
+        eval_time: 118m
         exp_samples: []
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 120m
+        eval_time: 122m
         exp_samples: []
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
-        eval_time: 130m
+        eval_time: 132m
         exp_samples: []
   - name: fires without a label cluster
     interval: 1m
@@ -111,6 +159,72 @@ tests:
     input_series:
       - series: redis_lock_split_brains_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", certain="true"}
         values: "0x150"
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a new Prometheus, or a restarted exporter, finds it 16 minutes later"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="split_brain"}
+        values: _x70 3240x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: the time of another kind of event"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="overlap"}
+        values: _x70 4200x80
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockSplitBrain", alertstate="firing"}
         eval_time: 60m

@@ -1,6 +1,7 @@
-import { UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
+import { PARTIAL, UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
-import { anyOf, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
+import { anyOf, groupBy, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup } from './metrics.js';
 
 /** `shown`: the whole time shown. `bar`: the time since the bar before. */
@@ -32,9 +33,12 @@ export function counted(name: CountName, period: Period): string {
   return once(events(name, period), period);
 }
 
-/** @param proofs further counts of the same events by an exporter that reads Redis */
-function once(each: string, period: Period, ...proofs: string[]): string {
-  const reported = sumBy(ONE_RESOURCE, `${each}\nand ${REPORTERS}`);
+/**
+ * @param proofs further counts of the same events by an exporter that reads Redis
+ * @param reports the series of `each` that may add up
+ */
+function once(each: string, period: Period, proofs: string[] = [], reports = each): string {
+  const reported = sumBy(ONE_RESOURCE, `${reports}\nand ${REPORTERS}`);
   if (period === 'bar')
     return maxBy(
       ONE_RESOURCE,
@@ -58,7 +62,30 @@ export function unmatched(period: Period): string {
 
 /** The lost locks of each resource. As in the web UI, an overrun is another proof of the same loss. */
 export function lost(period: Period): string {
-  return once(events('lost', period), period, events('overruns', period));
+  const each = events('lost', period);
+  // An exporter that gets some reports itself also reads the notes of the losses that sidecars count.
+  const notes = `increase(${lookup('lost_total', 'detected_by="note"')}[$__range] @ end())`;
+  const withSidecars = `on (cluster, namespace, store) last_over_time(${PARTIAL}[$__range] @ end())`;
+  const proofs = [events('overruns', period), ...(period === 'shown' ? [sumBy(AT_TARGET, each)] : [])];
+  const counts = once(each, period, proofs, `${each}\nunless (${notes} and ${withSidecars})`);
+  return maxBy(ONE_RESOURCE, anyOf(counts, uncountedLoss(period)));
+}
+
+/**
+ * 1 for a resource whose last loss is in the period. A counter needs two scrapes and may miss the loss, while its time
+ * pages after one. The label `job` only keeps this apart from the counts.
+ */
+function uncountedLoss(period: Period): string {
+  const by = [...ONE_RESOURCE, 'job'];
+  const times = family(LAST_EVENT_METRIC, 'kind=~"lost|failover|overrun"');
+  if (period === 'shown') return groupBy(by, `time() - max_over_time(${times}[$__range]) < $__range_s`);
+  const age = `time() - ${maxBy(by, `max_over_time(${times}[$__range] @ end())`)}`;
+  // A count may come in a later bar than the time, and the loss would be drawn twice.
+  const unlessCounted = (['lost', 'overruns'] as const).map((name) => {
+    const counter = lookup(COUNTS[name].metrics[0], ...matchersOf(COUNTS[name]));
+    return `\nunless on (${ONE_RESOURCE.join(', ')}) increase(${counter}[$__range] @ end()) > 0`;
+  });
+  return groupBy(by, `${age} >= 0 < $__interval_ms / 1000${unlessCounted.join('')}`);
 }
 
 /** Keeps the counts above 0, and shows 0 only where a source would see a loss now. */

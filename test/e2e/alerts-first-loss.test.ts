@@ -6,6 +6,8 @@ import { httpPost } from '../support/http.js';
 
 const HOLD_MS = 60_000;
 const LOSSES = 'redis_lock_lost_total{resource="mail"}';
+/** The lines that an older exporter lacks. */
+const TIMES = /^redis_lock_last_event_.*\n/gm;
 const PAGE = '/page firing RedisLockLost orders mail';
 
 /** The loss is the first event of its resource, so no scrape can have seen a 0 before it. */
@@ -25,12 +27,12 @@ async function reportLoss({ localUrl }: StillExporter): Promise<void> {
 
 // increase() misses the first event of a series that is born at 1
 // (prometheus/prometheus#1673, #13570; JiRaska/open-bank-oss#4396; aptible/supercronic#83; prometheus/client_js#63).
-it.concurrent('the first loss pages; a target that returns or restarts does not; the first loss after that pages again', async (context) => {
+it.concurrent('with counters alone, the first loss pages; a target that returns or restarts does not; the first loss after that pages again', async (context) => {
   const start = () => startStillExporter(context, `store: orders\nfirst-increment-hold: ${HOLD_MS}ms`);
   const first = await start();
   let scraped: StillExporter | undefined = first;
   const script = await AlertScript.start(context, {
-    page: async () => (await scraped?.metrics()) ?? Promise.reject(),
+    page: async () => (await scraped?.metrics())?.replace(TIMES, '') ?? Promise.reject(),
   });
   const { desk } = script;
   // Another resource pages all the time, so that Alertmanager always has a firing alert in this store.
@@ -67,7 +69,7 @@ it.concurrent('the first loss pages; a target that returns or restarts does not;
   await desk.expectNothingElse();
 });
 
-it.concurrent('without the hold, Prometheus sees no increase for the first loss', async (context) => {
+it.concurrent('a loss from before the first scrape pages by its time, although Prometheus sees no increase', async (context) => {
   const exporter = await startStillExporter(context, 'store: orders\nfirst-increment-hold: 0s');
   await reportLoss(exporter);
   const script = await AlertScript.start(context, { page: exporter.metrics });
@@ -76,4 +78,6 @@ it.concurrent('without the hold, Prometheus sees no increase for the first loss'
   expect(await script.monitoring.prometheus.query(`sum(increase(${LOSSES}[15m]))`)).toMatchObject([
     { value: 0 },
   ]);
+  await script.desk.notified(PAGE);
+  await script.desk.expectNothingElse();
 });

@@ -67,7 +67,7 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
   const flush = await desk.notified('/page firing RedisLockMassLost flushed');
   expect(flush.labels).toEqual({ ...alertLabels('MassLost', 'flushed'), ...PAGE, ...OWNERSHIP });
   expect(flush.annotations.description).toBe(
-    "Store flushed (job redis-lock): 8 resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted. Run: redis-lock-exporter findings --store='flushed'",
+    "Store flushed (job redis-lock): 8 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams. Run: redis-lock-exporter findings --store='flushed'",
   );
 
   const fence = await desk.notified('/page firing RedisLockFenceRegression orders ship');

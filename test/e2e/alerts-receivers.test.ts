@@ -163,6 +163,17 @@ Run: ${COMMAND}
     }
   });
 
+  it('gets the command for the pod beside Redis, where no sidecar is named', async () => {
+    const notify = await install('slack');
+    const annotations = { description: 'Lost. Run: kubectl exec beside -- findings', command: 'findings' };
+    const [{ text }] = (
+      await notify('[a] A loss (store main)', [
+        alert('Lost', 'A loss', { signal: 'event', store: 'main', resource: 'a' }, annotations),
+      ])
+    ).attachments;
+    expect(text).toMatch(/^Lost\.\nRun: kubectl exec beside -- findings\nRedisLockLost/);
+  });
+
   it('gets five alerts of a group, and is green only when all are resolved', async () => {
     const notify = await install('slack');
     const [all] = (await notify('[a] A deadlock (store main), and 6 more', GROUP)).attachments;

@@ -2,13 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { groupsText } from '../../alerts/source/groups.js';
+import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
 import { promtool } from '../support/promtool.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { groupsOf } from '../unit/alerts/shipped.js';
-import { HOUR, SECOND } from './clock.js';
+import { HOUR, SECOND, START_MS } from './clock.js';
 import { labelsOf, SCRAPE_MS, type Scrapes } from './scrapes.js';
 
-/** The alerts that the README installs. Its recording rules serve only the dashboards, and would slow promtool down. */
+/** The alerts that the README installs. The other groups serve only the dashboards, and would slow promtool down. */
 export const STARTER_RULES = groupsText(
   groupsOf('starter-rules.yml').filter(({ rules }) => rules.some((rule) => 'alert' in rule)),
 );
@@ -92,7 +93,16 @@ async function evaluate(scrapes: Scrapes, rules: string, first: number) {
 }
 
 function inputOf(scrapes: Scrapes, metrics: readonly string[], from: number, until: number) {
-  const scraped = scrapes.all().filter(({ metric }) => metrics.includes(metric));
+  // promtool's clock begins at 0 in each piece.
+  const startS = (START_MS + from * SCRAPE_MS) / SECOND;
+  const scraped = scrapes
+    .all()
+    .filter(({ metric }) => metrics.includes(metric))
+    .map((one) =>
+      one.metric.endsWith(LAST_EVENT_METRIC)
+        ? { ...one, values: one.values.map((atS) => atS - startS) }
+        : one,
+    );
   const input = scraped.map(({ text, values }) => ({
     series: text.includes('{') ? text.replace('{', `{${TARGET},`) : `${text}{${TARGET}}`,
     values: Array.from({ length: until - from }, (_, at) => sampleText(values, from + at)).join(' '),

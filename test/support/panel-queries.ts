@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { toSeconds } from '../../alerts/source/routing.js';
 import { ANNOTATIONS } from '../../dashboards/source/annotations.js';
 import { dashboardSources } from '../../dashboards/source/dashboards.js';
 import type { ClassicDashboard, QueryPanel } from '../../dashboards/source/grafana-types.js';
@@ -121,6 +122,7 @@ export function substitute(expr: string, times: Times, choice: Choice = {}): str
   return expr.replace(/\$([a-z_]\w*)/g, (_, name: string) => {
     if (name === '__rate_interval') return times.rateInterval;
     if (name === '__range') return times.range;
+    if (name === '__range_s') return String(toSeconds(times.range));
     if (name === '__interval') return `${times.intervalMs}ms`;
     if (name === '__interval_ms') return String(times.intervalMs);
     return chosen(choice[name]);

@@ -148,7 +148,7 @@ function expectFiring(proof: Proof, minute: number, fires: boolean, drop?: strin
   const series = seriesName('ALERTS', { alertname, alertstate: 'firing', ...labels });
   const others = proof.beside ? `, sign!="${proof.beside.labels.sign}"` : '';
   return {
-    expr: `ALERTS{alertname="${alertname}", alertstate="firing"${others}}`,
+    expr: `ALERTS{alertname="${alertname}", alertstate="firing"${others}${proof.only ? `, ${proof.only}` : ''}}`,
     eval_time: `${minute}m`,
     exp_samples: fires ? [{ labels: series, value: 1 }] : [],
   };

@@ -30,9 +30,11 @@ export interface Proof {
   readonly runbook?: string;
   /** Another sign of the same alert, which fires throughout. */
   readonly beside?: Pick<Proof, 'labels' | 'says'>;
+  /** A matcher for the alerts that the cases judge, where others of the same name fire too. */
+  readonly only?: string;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
-  /** The command in the description, if it asks a sidecar. */
+  /** The command in the description, if it names a sidecar or a pod. */
   readonly sidecarCommand?: string;
   /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */
   readonly silent: Readonly<Record<string, readonly Line[]>>;

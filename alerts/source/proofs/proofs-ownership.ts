@@ -1,6 +1,8 @@
+import type { PagingEvent } from '../../../exporter/model/paging-events.js';
 import { AT_RESOURCE, AT_STORE, counter, fault, type Line, ONSET, once } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
+import { eventTime, fromOnset, scrapedOnce, timeCases } from './time-lines.js';
 
 const NO_PAGE = { page: 'false' };
 
@@ -8,6 +10,7 @@ const NO_PAGE = { page: 'false' };
 export const OWNERSHIP_PROOFS: readonly Proof[] = [
   ...pageAndTicket({
     alert: 'Overlap',
+    kind: 'overlap',
     counter: 'redis_lock_overlaps_total',
     keepMinutes: 25,
     labels: { severity: 'critical', subject: 'ownership' },
@@ -15,6 +18,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
   }),
   ...pageAndTicket({
     alert: 'Lost',
+    kind: 'lost',
     counter: 'redis_lock_lost_total',
     more: { detected_by: 'deadline' },
     labels: { severity: 'critical', subject: 'ownership' },
@@ -31,12 +35,14 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
   massLost(),
   ...pageAndTicket({
     alert: 'FenceRegression',
+    kind: 'fence_regression',
     counter: 'redis_lock_fence_regressions_total',
     labels: { severity: 'critical', subject: 'fencing' },
     says: 'a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
   }),
   ...pageAndTicket({
     alert: 'DuplicateExecution',
+    kind: 'duplicate',
     counter: 'redis_lock_duplicate_executions_total',
     more: { absorbed: 'false' },
     labels: { severity: 'critical', subject: 'fencing' },
@@ -97,6 +103,8 @@ function goneEarly(line: Line): Line {
 interface EventCase extends Pick<Proof, 'alert' | 'labels' | 'says'> {
   variant?: string;
   counter: string;
+  /** The kind under which exporters publish its time. */
+  kind?: PagingEvent;
   /** How long it keeps firing after the window. Default 15. */
   keepMinutes?: number;
   /** Labels of the alert's scope. Default: those of a resource. */
@@ -110,6 +118,7 @@ interface EventCase extends Pick<Proof, 'alert' | 'labels' | 'says'> {
 function event(given: EventCase): Proof {
   const labels = { ...(given.at ?? AT_RESOURCE), ...given.more };
   const policy = given.policy ?? [];
+  const times = given.kind && timeCases(given.kind, policy);
   const keep = given.keepMinutes ?? 15;
   const line = (growth: (minute: number) => number) => counter(given.counter, labels, growth);
   return {
@@ -126,6 +135,7 @@ function event(given: EventCase): Proof {
     says: given.says,
     seenBy: 'exporter 10.0.0.1:9722',
     silent: {
+      ...times?.silent,
       'an old event, counted before': [line(() => 0)].map(({ values, ...rest }) => ({
         ...rest,
         values: values.map(() => 5),
@@ -135,6 +145,14 @@ function event(given: EventCase): Proof {
       ),
     },
     alsoFires: {
+      ...times?.fires,
+      ...(given.kind && {
+        'the exporter’s clock is 20 minutes behind': [
+          line(once()),
+          fromOnset(eventTime(given.kind, ONSET - 20)),
+          ...policy,
+        ],
+      }),
       'the exporter counted five before': [line((minute) => (minute === 1 ? 5 : once()(minute))), ...policy],
       ...(policy.length === 0
         ? {}
@@ -155,8 +173,9 @@ function splitBrain(): Proof {
     counter('redis_lock_split_brains_total', { ...AT_STORE, certain: String(certain) }, once());
   const proof = event({
     alert: 'SplitBrain',
+    kind: 'split_brain',
     counter: 'redis_lock_split_brains_total',
-    keepMinutes: 25,
+    keepMinutes: 31,
     at: AT_STORE,
     more: { certain: 'true' },
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },
@@ -173,6 +192,7 @@ function lostBy(by: string, resource = 'stock'): Line {
 function failover(): Proof[] {
   const common = {
     alert: 'Failover',
+    kind: 'failover' as const,
     counter: 'redis_lock_lost_total',
     more: { detected_by: 'failover' },
     says: 'a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.',
@@ -180,7 +200,7 @@ function failover(): Proof[] {
   const silent = { 'another loss': [lostBy('release')] };
   const page = event({
     ...common,
-    keepMinutes: 20,
+    keepMinutes: 26,
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },
     silent,
   });
@@ -205,19 +225,27 @@ function massLost(): Proof {
   const lost = (resource: string, growth = once()) =>
     counter('redis_lock_lost_total', { ...AT_STORE, resource, detected_by: 'renew' }, growth);
   const resources = (count: number) => Array.from({ length: count }, (_, n) => `r${n + 1}`);
+  const times = (...minutesBefore: number[]) =>
+    minutesBefore.map((minutes, n) => fromOnset(eventTime('lost', ONSET - minutes, `r${n + 1}`)));
   return {
     alert: 'MassLost',
     why: 'Five resources of one store within five minutes; four are still five pages or fewer.',
     lines: [...resources(5).map((name) => lost(name)), policyLine({}, 'r1'), policyLine(NO_PAGE, 'order')],
     notYet: ONSET - 1,
     firesAt: ONSET,
-    stillAt: ONSET + 37,
-    goneAt: ONSET + 41,
+    stillAt: ONSET + 39,
+    goneAt: ONSET + 42,
     labels: { severity: 'critical', page: 'true', subject: 'ownership', signal: 'event' },
     scope: 'store',
-    says: '5 resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.',
+    says: '5 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.',
     seenBy: 'exporter 10.0.0.1:9722',
+    alsoFires: {
+      'one scrape of their times': times(0, 0, 0, 0, 0).map(scrapedOnce),
+      'Prometheus was away for ten minutes': times(10, 9, 8, 7, 6),
+    },
     silent: {
+      'a new Prometheus finds five losses that were minutes apart': times(12, 9, 6, 3, 0),
+      'a new Prometheus finds them 16 minutes later': times(16, 16, 16, 16, 16),
       'four resources': resources(4).map((name) => lost(name)),
       'five resources, of which one must not page': [
         ...resources(5).map((name) => lost(name)),
@@ -234,6 +262,5 @@ function massLost(): Proof {
         counter('redis_lock_lost_total', { ...AT_STORE, resource, detected_by: 'max_hold' }, fault(0, 1)),
       ),
     },
-    skip: { gap: 'an outage longer than the window hides it; the single losses page instead' },
   };
 }

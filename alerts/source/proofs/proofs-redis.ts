@@ -15,6 +15,7 @@ import {
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar } from './sidecar-lines.js';
+import { eventTime, timeCases } from './time-lines.js';
 
 export const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
 const SECOND = { instance: '10.0.0.2:9722' };
@@ -499,6 +500,7 @@ function overrun(): Proof[] {
     scope: 'resource',
     says: `a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: ${page === 'true' ? '' : 'perhaps '}redis-py.`,
     alsoFires: {
+      ...timeCases('overrun', [LISTED, policyLine({ page })]).fires,
       'with page-on: overruns': [overruns(1), LISTED, OVERRUNS_ONLY, policyLine({ page })],
       'the loss is reported a minute later': [overruns(1), loss(ONSET + 1), LISTED, policyLine({ page })],
       'a failover lost another lock': [
@@ -515,6 +517,13 @@ function overrun(): Proof[] {
       ],
     },
     silent: {
+      ...timeCases('overrun', [LISTED, policyLine({ page })]).silent,
+      'one scrape has the times of both': [
+        eventTime('overrun'),
+        eventTime('lost'),
+        LISTED,
+        policyLine({ page }),
+      ],
       'the loss was reported 18 minutes earlier': [
         overruns(1),
         loss(ONSET - 18),

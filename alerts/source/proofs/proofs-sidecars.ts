@@ -1,44 +1,17 @@
-import { AT_RESOURCE, counter, type Line, ONSET, once, withoutLabel } from './lines.js';
+import { AT_RESOURCE, AT_STORE, counter, gauge, type Line, once, withoutLabel } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar, sourceLine } from './sidecar-lines.js';
-
-/** More proofs of the alerts on a single loss, made from those with one exporter. */
-export function sidecarProofs(proofs: readonly Proof[]): Proof[] {
-  const losses = proofs.filter(({ alert }) => alert === 'Lost' || alert === 'Overrun');
-  const pages = losses.filter(({ alert, labels }) => alert === 'Lost' && labels.page === 'true');
-  return [...losses.map(unreported), ...pages.flatMap(reported)];
-}
-
-function unreported({ stillAt: _, goneAt: _gone, ...proof }: Proof): Proof {
-  const page = proof.labels.page ?? '';
-  const lines = proof.lines.filter(({ metric }) => metric !== 'redis_lock_resource_info');
-  const beside = [...lines, policyLine({ page }), sourceLine('watch')];
-  const lost = counter(
-    'redis_lock_lost_total',
-    { ...AT_RESOURCE, detected_by: 'deadline' },
-    once(1, ONSET + 1),
-  );
-  return {
-    ...proof,
-    variant: `unreported${page === 'true' ? '' : '-no-page'}`,
-    why: 'Only the exporter beside the sidecars has counted the loss. It waits for them, and then fires.',
-    lines: [...beside, ...atSidecar(1)],
-    notYet: ONSET + 1,
-    firesAt: ONSET + 2,
-    ...(proof.seenBy !== undefined && { seenBy: '' }),
-    alsoFires: {},
-    silent:
-      proof.alert === 'Overrun'
-        ? { 'a sidecar counts it a minute later': [...beside, ...atSidecar(1, lost)] }
-        : {},
-    skip: { gap: 'the wait comes on top of the outage', restart: 'the proof with one exporter has it' },
-  };
-}
+import { eventTime, scrapedOnce } from './time-lines.js';
 
 const FINDINGS = "redis-lock-exporter findings --store='main' --resource='stock'";
+const inPod = (pod: string) =>
+  `kubectl exec --namespace='shop' '${pod}' -c redis-lock-exporter -- ${FINDINGS}`;
+const besideRedis = (store: string) =>
+  gauge('redis_lock_store_info', { ...AT_STORE, store, mode: 'sweep', pod: `beside-${store}` }, () => 1);
 
-function reported(proof: Proof): Proof[] {
+/** Whom the page of a loss names and asks, made from its proof with one exporter. */
+export function sidecarProofs(proof: Proof): Proof[] {
   const givenUp = counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once());
   const lines = [
     ...proof.lines,
@@ -58,18 +31,43 @@ function reported(proof: Proof): Proof[] {
     alsoFires: {},
     silent: {},
   });
+  const noted = [
+    eventTime('lost'),
+    policyLine({}),
+    sourceLine('watch'),
+    besideRedis('jobs'),
+    besideRedis('main'),
+  ];
+  const skip = { traffic: 'a time does not depend on traffic' };
   return [
+    {
+      ...naming(
+        'ended-pod',
+        [...noted, ...atSidecar(1, eventTime('lost')).map(scrapedOnce)],
+        'exporter 10.0.2.1:9722 in pod shop-1',
+        `${inPod('shop-1')} || ${inPod('beside-main')}`,
+      ),
+      why: 'The page names a pod that was scraped once, and its command falls back on the exporter beside Redis.',
+      firesAt: proof.firesAt + 1,
+      skip,
+    },
+    {
+      ...naming('unreported', [...noted, ...atSidecar(1)], '', inPod('beside-main')),
+      why: 'Only the exporter beside Redis knows of the loss. The page waits for no sidecar.',
+      says: proof.says,
+      skip,
+    },
     naming(
       'pods',
       lines,
       'exporter 10.0.2.2:9722 in pod shop-2, exporter 10.0.2.3:9722 in pod shop-3',
-      `kubectl exec --namespace='shop' 'shop-2' -c redis-lock-exporter -- ${FINDINGS}`,
+      inPod('shop-2'),
     ),
     naming(
       'hosts',
-      lines.map((line) => withoutLabel(line, 'pod')),
+      [...lines, besideRedis('main')].map((line) => withoutLabel(line, 'pod')),
       'exporter 10.0.2.2:9722, exporter 10.0.2.3:9722',
-      `${FINDINGS} --exporter='10.0.2.2:9722'`,
+      `${FINDINGS} --exporter='10.0.2.2:9722' || ${FINDINGS}`,
     ),
   ];
 }

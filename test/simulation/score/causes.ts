@@ -17,6 +17,9 @@ function wasActive({ grantedMs, end, done }: Hold, atMs: number, minutes: number
 const loss: Cause = ({ truth }, atMs) =>
   truth.losses.some((hold) => Number(hold.end?.atMs) <= atMs && wasActive(hold, atMs, 5));
 
+/** Apart from `loss`, because a page for the store is no proof that one resource's loss was noticed. */
+const oneOfManyLosses: Cause = (...given) => loss(...given);
+
 const hang: Cause = ({ truth }, atMs) => truth.holds.some((hold) => isHang(hold) && wasActive(hold, atMs, 5));
 
 const lateHolder: Cause = ({ truth }, atMs) =>
@@ -35,6 +38,7 @@ const noToken: Cause = ({ recipe }) => recipe.lateSign === 'command' || recipe.l
 const CAUSES: Readonly<Record<'page' | 'ticket', Readonly<Record<string, readonly Cause[]>>>> = {
   page: {
     RedisLockLost: [loss],
+    RedisLockMassLost: [oneOfManyLosses],
     RedisLockOverrun: [loss],
     RedisLockOverlap: [loss],
     RedisLockAcquireFailing: [hang],

@@ -124,6 +124,7 @@ describe('inhibition', () => {
     ['Lost', 'ReleaseNotOwned'],
     ['Lost', 'GhostHolder'],
     ['MassLost', 'Lost'],
+    ['Failover', 'Lost'],
     ['Failover', 'LikelyLost'],
     ['Failover', 'ReleaseNotOwned'],
     ['Overrun', 'LocksExpired'],
@@ -162,7 +163,6 @@ describe('inhibition', () => {
 
   it.each([
     ['Lost', 'Overlap'],
-    ['Failover', 'Lost'],
     ['Failover', 'Overrun'],
     ['LocksExpired', 'Overrun'],
     ['Lost', 'Overrun'],

@@ -66,6 +66,15 @@ describe.each(FORMS.map((flags) => ({ flags })))('rules $flags', ({ flags }) => 
     expect(early).toEqual([]);
   });
 
+  it('has the recording rules that an alert reads in its own group', async () => {
+    for (const { rules } of (await groupsOf(flags)).filter(({ rules }) =>
+      rules.some((rule) => 'alert' in rule),
+    )) {
+      const read = rules.flatMap(({ expr }) => expr.match(/\w+:redis_lock_\w+:\w+/g) ?? []);
+      expect(new Set(read)).toEqual(new Set(rules.flatMap((rule) => ('record' in rule ? rule.record : []))));
+    }
+  });
+
   it('has keep_firing_for unless it is told not to', async () => {
     expect((await printed(flags)).includes('keep_firing_for')).toBe(!flags.includes('--no-keep-firing-for'));
   });
@@ -110,6 +119,62 @@ it('promtool proves that a page lasts as long without keep_firing_for, and ends'
   for (const flags of [[], ['--no-keep-firing-for']])
     await prove(flags, '60s', [{ name: 'one loss', series: { [LOST]: '0x7 1x160' }, expects }]);
 });
+
+describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
+  'promtool proves, with $flags',
+  ({ flags }) => {
+    const timeOf = (kind: string, resource: string, instance?: string) =>
+      ofStock('last_event_timestamp_seconds', `kind="${kind}"`, instance).replace('stock', resource);
+    /** Events in these minutes, each of its own resource. */
+    const happen = (kind: string, minutes: Record<string, number>) =>
+      Object.fromEntries(
+        Object.entries(minutes).map(([resource, minute]) => [
+          timeOf(kind, resource),
+          `_x${4 * minute} ${60 * minute}x320`,
+        ]),
+      );
+    const ever = (labels: string, alerts: string) =>
+      `group by (${labels}) (last_over_time((${alerts})[80m:1m]))`;
+    const lost = 'ALERTS{alertname="RedisLockLost"}';
+
+    it('that the page of an incident outlasts its losses, and that later ones escape it once', () => {
+      const incident = 'ALERTS{alertname=~"RedisLock(MassLost|Failover)"}';
+      const unmuted = `${lost} unless on (store, after_incident) ${incident}`;
+      const later = happen('lost', { slow: 6, next: 7, unrelated: 11, last: 40 });
+      const paged = ['next', 'unrelated', 'last'].map(
+        (name) => `{resource="${name}", after_incident="true"}`,
+      );
+      const expects: Story['expects'] = [
+        [ever('resource, after_incident', unmuted), 78, paged],
+        [pagesBy('alertname'), 78, []],
+      ];
+      return prove(flags, '60s', [
+        {
+          name: 'a restart',
+          series: { ...happen('lost', { a: 1, b: 1, c: 1, d: 1, e: 1 }), ...later },
+          expects,
+        },
+        { name: 'a failover', series: { ...happen('failover', { a: 1 }), ...later }, expects },
+      ]);
+    });
+
+    it('that a pod with one scrape gives its team and policy to the one alert of two exporters', () => {
+      const series = {
+        [timeOf('lost', 'stock', 'pod')]: '_x3 40 stale',
+        [ofStock('resource_info', 'page="false", team="shop"', 'pod')]: '_x3 1 stale',
+        // The exporter beside Redis restarts twice, and reads the note again.
+        [timeOf('lost', 'stock')]: '_x4 42x30 stale _x4 43x120 stale 41x40',
+        [ofStock('resource_info', 'page="true"')]: '1x200',
+      };
+      const expects: Story['expects'] = [
+        [ever('page, team', lost), 45, ['{page="false", team="shop"}']],
+        [`group(count_over_time(${lost}[34m]) >= 34)`, 35, ['{}']],
+        [lost, 45, []],
+      ];
+      return prove(flags, '60s', [{ name: 'one loss', series, expects }]);
+    });
+  },
+);
 
 describe('promtool proves that the team', () => {
   const owner = (labels: string, instance?: string) => ofStock('resource_info', labels, instance);

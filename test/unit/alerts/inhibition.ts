@@ -1,5 +1,6 @@
 import { toSeconds } from '../../../alerts/source/routing.js';
 import type { AlertRule } from '../../../alerts/source/rule.js';
+import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { parsePromql } from '../../support/promql.js';
 
 const WAS_DOWN = 'RedisLockRedisWasDown';
@@ -81,6 +82,11 @@ function lasts({ alert, expr, keep_firing_for = '0s' }: AlertRule): number {
     .selectors()
     .filter(({ name }) => !POLICIES.includes(name));
   // Redis is back with the first good sample, however long the bridge across failed scrapes is.
-  const windows = alert === WAS_DOWN ? [] : counters.map(({ range }) => toSeconds(range ?? '0s'));
+  const windows =
+    alert === WAS_DOWN
+      ? []
+      : counters.map(({ name, range }) =>
+          name.endsWith(':recent') ? THRESHOLDS.durations.eventWindow : toSeconds(range ?? '0s'),
+        );
   return Math.max(0, ...windows) + toSeconds(keep_firing_for);
 }

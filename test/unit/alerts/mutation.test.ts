@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePromql } from '../../support/promql.js';
 import type { KnownFamily } from './known-families.js';
 import { LINTS } from './lints/all.js';
-import type { Pack } from './lints/lint.js';
+import { type Pack, withRecorded } from './lints/lint.js';
 import { WITH_FIRST_LOSS } from './lints/seeded-words.js';
 import { findKillers, survivors } from './mutant-search.js';
 import { partMutants, thresholdMutants } from './mutations.js';
@@ -52,7 +52,9 @@ describe('a deletion that no lint would notice', () => {
 
   it('is none of a seeded zero that an event alert asks for, or of all of a family', () => {
     const events = pack.alerts.filter(({ labels }) => labels.signal === 'event');
-    const selectors = events.flatMap(({ expr }) => parsePromql(expr).selectors());
+    const selectors = events
+      .flatMap(({ expr }) => withRecorded(expr, pack))
+      .flatMap((expr) => parsePromql(expr).selectors());
     const mutants = pack.families.flatMap((family) => {
       const asked = selectors.filter(({ name }) => name === family.name).flatMap(({ matchers }) => matchers);
       if (family.type !== 'counter' || !selectors.some(({ name }) => name === family.name)) return [];

@@ -4,6 +4,7 @@ import {
   DEFAULT_OPTIONS,
   type RecordingRule,
   type Rule,
+  readBy,
 } from '../../../alerts/source/rule.js';
 import { THRESHOLDS, type Thresholds } from '../../../alerts/source/thresholds.js';
 import { parsePromql } from '../../support/promql.js';
@@ -79,17 +80,25 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   // A policy's window shows where there is a policy; anything else in the rule that pages.
   const page = name.startsWith('policyWindow') ? 'either' : 'true';
   const memory = alertMemory(thresholds);
-  const isMemoryTouched = JSON.stringify(memory) !== JSON.stringify(MEMORY);
-  const alerts = new Set([...touched.map(({ alert }) => alert), ...(isMemoryTouched ? [REMEMBERS] : [])]);
+  const recorded = MEMORY.filter((rule, n) => rule.expr !== memory[n]?.expr);
+  const alerts = new Set([
+    ...touched.map(({ alert }) => alert),
+    ...recorded.flatMap((rule) => readersOf(rule, shipped)),
+  ]);
   return [...alerts].map((alert) => {
     const rules = [...memory, ...rulesOf(mixed, alert)];
     return { name, alert, rules, page, look: lookFor(name) };
   });
 }
 
-/** The alert that reads what the recording rules beside the alerts remember. */
-const REMEMBERS = 'RedisLockNotAcquired';
 const MEMORY = alertMemory(THRESHOLDS);
+
+/** The alerts that read a recording rule, those that name it themselves first. */
+function readersOf(rule: RecordingRule, shipped: readonly AlertRule[]): string[] {
+  const direct = shipped.filter(({ expr }) => expr.includes(rule.record));
+  const all = shipped.filter(({ expr }) => readBy([expr], MEMORY).includes(rule));
+  return [...new Set([...direct, ...all].map(({ alert }) => alert))];
+}
 
 /** A bridge shows across a failed scrape, a wait in what fires when; a window or limit may show in any case. */
 function lookFor(name: string): Mutant['look'] {
@@ -105,15 +114,17 @@ export function partMutants(shipped: readonly AlertRule[]): Mutant[] {
 }
 
 function memoryPartMutants(rule: RecordingRule, shipped: readonly AlertRule[]): Mutant[] {
-  return expressionsWithoutPart(rule.expr)
-    .filter(([part]) => !(`${REMEMBERS}: ${part}` in UNTOLD))
-    .map(([part, expr]) => ({
-      name: `${rule.record}: ${part}`,
-      alert: REMEMBERS,
-      page: 'either',
-      rules: [{ ...rule, expr }, ...rulesOf(shipped, REMEMBERS)],
-      look: 'all',
-    }));
+  return expressionsWithoutPart(rule.expr).flatMap(([part, expr]) =>
+    readersOf(rule, shipped).map(
+      (alert): Mutant => ({
+        name: `${rule.record}: ${part}`,
+        alert,
+        page: 'either',
+        rules: [...MEMORY.map((one) => (one === rule ? { ...rule, expr } : one)), ...rulesOf(shipped, alert)],
+        look: 'all',
+      }),
+    ),
+  );
 }
 
 function alertPartMutants(shipped: readonly AlertRule[]): Mutant[] {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Rule } from '../../../alerts/source/rule.js';
+import { type Rule, readBy } from '../../../alerts/source/rule.js';
 import { promtool } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { readAlertsFile } from './shipped.js';
@@ -64,7 +64,11 @@ function writeCase(root: string, index: string, { rules, test }: PromtoolCase): 
 /** Leaves out the recording rules that neither an alert nor the test reads, because they cost more than most alerts. */
 function withoutUnread(rules: readonly Rule[], test: string): Rule[] {
   const readers = [test, ...rules.filter((rule) => 'alert' in rule).map((rule) => JSON.stringify(rule))];
-  return rules.filter((rule) => 'alert' in rule || readers.some((text) => text.includes(rule.record)));
+  const read = readBy(
+    readers,
+    rules.filter((rule) => 'record' in rule),
+  );
+  return rules.filter((rule) => 'alert' in rule || read.includes(rule));
 }
 
 /** @returns each path that failed, with all that promtool said */

@@ -13,13 +13,12 @@ describe('the shipped files', () => {
     expect(readAlertsFile(name)).toBe(ruleFiles().get(name));
   });
 
-  it('starter-rules.yml has some of the proven alerts, which read no recorded series', () => {
+  it('starter-rules.yml has some of the proven alerts', () => {
     expect(readAlertsFile('starter-rules.yml')).toBe(starterFile());
     const rules = alertsOf('starter-rules.yml');
     const names = new Set(rules.map(({ alert }) => alert));
-    expect(names.size).toBe(23);
+    expect(names.size).toBe(24);
     expect(rules).toEqual(alertsOf('alert-rules.yml').filter(({ alert }) => names.has(alert)));
-    expect(rules.filter(({ expr }) => /\w:redis_lock/.test(expr))).toEqual([]);
   });
 
   it('the tests of promtool are what the generator writes, and none is left over', () => {
@@ -67,7 +66,8 @@ describe('promtool proves', () => {
 describe('rules for a live proof', () => {
   it('have every duration divided by the factor, and the same limits', () => {
     const fast = ruleFiles(scaleDurations(THRESHOLDS, 10), DEFAULT_OPTIONS).get('alert-rules.yml') ?? '';
-    expect(fast).toContain('increase(redis_lock_overlaps_total[90s])) > 0');
+    expect(fast).toContain('increase(redis_lock_overlaps_total[90s]) > 0');
+    expect(fast).toContain('[90s]) > time() - 90\n');
     expect(fast).toContain('keep_firing_for: 90s');
     expect(fast).toContain('[12s]');
     expect(fast).toContain('> 1.001');

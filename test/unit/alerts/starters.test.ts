@@ -8,13 +8,13 @@ const starters = pagesOf('starter-rules.yml');
 const isMissing = (name: string) => !starters.some(({ alert }) => alert === name);
 const alertsIn = (text: string): string[] => text.match(/RedisLock\w+/g) ?? [];
 
-it('the starter rules have every page, except the two that the list of runbooks names, which sum up single losses', () => {
+it('the starter rules have every page, except the one that the list of runbooks names, which sums up single losses', () => {
   const missing = new Set(
     pagesOf('alert-rules.yml')
       .map(({ alert }) => alert)
       .filter(isMissing),
   );
-  expect([...missing]).toEqual(['RedisLockMassLost', 'RedisLockHoldBeyondLease']);
+  expect([...missing]).toEqual(['RedisLockHoldBeyondLease']);
   const [, named = ''] = /every alert that pages, except ([^,]+)/.exec(readAlertsFile('README.md')) ?? [];
   expect(alertsIn(named)).toEqual([...missing]);
 });
@@ -28,6 +28,8 @@ it('every alert under "What pages" is a page of the starter rules', () => {
 
 it.each([
   ['a late holder', ['Overrun', 'Lost']],
+  ['a restart of Redis', ['MassLost', 'Lost']],
+  ['a failover', ['Failover', 'Lost']],
   ['two holders', ['Overlap', 'Lost']],
   ['a failover with two masters', ['SplitBrain', 'Failover', 'Lost']],
   ['an order that two holders charged', ['Overlap', 'Lost', 'DuplicateExecution']],
@@ -42,5 +44,7 @@ it.each([
 
 it('the starter rules have each recording rule of the dashboards once', () => {
   const separate = ['recording-rules.yml', 'recording-rules-daily.yml'].flatMap(recordingsOf);
-  expect(recordingsOf('starter-rules.yml')).toEqual(separate);
+  expect(recordingsOf('starter-rules.yml').filter(({ record }) => !record.endsWith(':recent'))).toEqual(
+    separate,
+  );
 });

@@ -84,7 +84,7 @@ function ofAggregate(node: SyntaxNode, text: string): Measure {
   const op = node.getChild('AggregateOp');
   const name = op ? text.slice(op.from, op.to) : '';
   if (name === 'count') return THINGS;
-  if (name === 'group') return NOTHING;
+  if (name === 'group') return 'number';
   return measure(lastArgument(node), text);
 }
 

@@ -19,6 +19,8 @@ const one = (name: string, labels: string, values = ALWAYS) => ({
 const source = (name: string, of = lock(), values = ALWAYS) =>
   one('resource_source_info', `${of}, source="${name}"`, values);
 const once = (name: string, of = lock()) => one(`${name}_total`, of, ONCE);
+const timeOf = (kind: string, of: string, values: string) =>
+  one('last_event_timestamp_seconds', `${of}, kind="${kind}"`, values);
 const info = (of = lock(), labels = 'kind="mutex"') => one('resource_info', `${of}, ${labels}`);
 const says = (reason: ReasonCode, of = lock(), times = 'x20') =>
   one('verdict', `${of}, reason="${reason}"`, `${REASONS[reason].rank}${times}`);
@@ -129,6 +131,45 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       ...one('lost_total', lock(), '0x9 1x9 2'),
     },
     { 'Lost locks': 1, Lost: { stock: 2 } },
+  ],
+  'one scrape of a loss, from a pod that is gone': [
+    {
+      ...TRACED,
+      ...held('b', '_x19 1 stale'),
+      ...one('lost_total', lock('b'), '_x19 1 stale'),
+      ...timeOf('lost', lock('b'), '_x19 560 stale'),
+    },
+    { [TILE]: LOST, 'Lost locks': 1, Lost: { stock: 1 }, 'Resources / Lost': { stock: 1 } },
+  ],
+  'one scrape of an overlap': [
+    { ...WATCHED, ...timeOf('overlap', lock('b'), '_x10 290 stale') },
+    { [TILE]: REASONS.overlap.text },
+  ],
+  'the time of a loss long ago': [
+    { ...TRACED, ...timeOf('lost', lock(), '-1000x20') },
+    { [TILE]: SAFE, 'Lost locks': 0, Lost: {} },
+  ],
+  'a loss that a sidecar has counted, and the exporter beside Redis has read from a note': [
+    {
+      ...WATCHED,
+      ...once('lost', `${lock()}, detected_by="note"`),
+      ...timeOf('lost', lock(), '_x10 291x10'),
+      ...held('b'),
+      ...once('lost', lock('b')),
+      ...timeOf('lost', lock('b'), '_x10 290x10'),
+    },
+    { [TILE]: LOST, Lost: { stock: 1 }, 'Resources / Lost': { stock: 1 } },
+  ],
+  'that loss, and one that a Job has posted to the exporter beside Redis': [
+    {
+      ...WATCHED,
+      ...source('client'),
+      ...once('lost', `${lock()}, detected_by="note"`),
+      ...once('lost', `${lock()}, detected_by="deadline"`),
+      ...held('b'),
+      ...once('lost', lock('b')),
+    },
+    { Lost: { stock: 2 } },
   ],
   'calls get no lock for every kind of reason': [
     Object.assign(
@@ -329,7 +370,7 @@ it('without the rules nothing is safe and nothing pages, but trouble is still sh
   await expectOfRules(inputOf(series), shows(shown), []);
 });
 
-it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10'])(
+it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
   'one loss is one bar of height 1, with the counter %s',
   async (values) => {
     const { expr } = queryOf('Lost locks');
@@ -341,6 +382,7 @@ it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10'])(
       ...TRACED,
       ...one('lost_total', lock(), values),
       ...one('overruns_total', lock(), values),
+      ...timeOf('lost', lock(), '_x8 230x12'),
     };
     await expectOfRules(inputOf(series), queries, []);
   },

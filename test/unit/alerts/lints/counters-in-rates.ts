@@ -2,7 +2,7 @@ import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../known-families.js';
 import { expressions, type Lint, type Pack, withAlert } from './lint.js';
 
-const RATES = ['rate', 'increase'];
+const RATES = ['rate', 'irate', 'increase'];
 
 /** A counter alone says nothing, and falls with each restart; a sum before the rate makes a spike of it. */
 export const countersInRates: Lint = {
@@ -20,6 +20,8 @@ function bare(expr: string, { families }: Pack): string[] {
     .selectors()
     .flatMap(({ name, within }) => {
       const family = familyOf(name, families);
+      // The time of a sample does not depend on its value.
+      if (within[0] === 'timestamp') return [];
       const counts = family?.type === 'counter' || family?.type === 'histogram';
       if (counts && !RATES.includes(within[0] ?? '')) return [`${name} is not right inside rate or increase`];
       return family?.type === 'gauge' && RATES.includes(within[0] ?? '') ? [`${name} is no counter`] : [];

@@ -1,4 +1,4 @@
-import type { AlertRule, RecordingRule } from '../../../../alerts/source/rule.js';
+import { type AlertRule, type RecordingRule, readBy } from '../../../../alerts/source/rule.js';
 import type { KnownFamily } from '../known-families.js';
 
 /** What the lints judge: one shipped pack of rules, or a broken one that proves that a lint can fail. */
@@ -27,6 +27,11 @@ export interface Lint {
 export function withAlert(pack: Pack, name: string, change: Partial<AlertRule>): Pack {
   const alerts = pack.alerts.map((rule) => (rule.alert === name ? { ...rule, ...change } : rule));
   return { ...pack, alerts };
+}
+
+/** An alert's expression, and those of the recording rules that it reads. */
+export function withRecorded(expr: string, { memory }: Pack): string[] {
+  return [expr, ...readBy([expr], memory).map((rule) => rule.expr)];
 }
 
 /** Name and expression of every rule. */

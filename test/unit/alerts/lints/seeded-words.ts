@@ -1,6 +1,6 @@
 import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../known-families.js';
-import type { Lint, Pack } from './lint.js';
+import { type Lint, type Pack, withRecorded } from './lint.js';
 
 /** A seed would show 0 losses where only the watch runs. Such a series begins at 0 by `--first-increment-hold`. */
 export const WITH_FIRST_LOSS = ['failover'];
@@ -11,7 +11,11 @@ export const seededWords: Lint = {
   check: (pack) =>
     pack.alerts
       .filter(({ labels }) => labels.signal === 'event')
-      .flatMap(({ alert, expr }) => unseeded(expr, pack).map((fault) => `${alert}: ${fault}`)),
+      .flatMap(({ alert, expr }) =>
+        withRecorded(expr, pack)
+          .flatMap((one) => unseeded(one, pack))
+          .map((fault) => `${alert}: ${fault}`),
+      ),
   broken: (pack) => ({
     ...pack,
     families: pack.families.map((family) =>

@@ -3,39 +3,102 @@ groups:
   - name: redis-lock-alerts
     interval: 5s
     rules:
+      - record: resource:redis_lock_lost:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="lost"}[15m]) > time() - 900
+            or timestamp(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"})
+              and irate(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[2m]) > 0
+              unless on (cluster, namespace, job, store, resource, instance) redis_lock_last_event_timestamp_seconds{kind="lost"}
+            or resource:redis_lock_lost:recent
+              and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
+      - record: resource:redis_lock_failover:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="failover"}[15m]) > time() - 900
+            or timestamp(redis_lock_lost_total{detected_by="failover"})
+              and irate(redis_lock_lost_total{detected_by="failover"}[2m]) > 0
+              unless on (cluster, namespace, job, store, resource, instance) redis_lock_last_event_timestamp_seconds{kind="failover"}
+            or resource:redis_lock_failover:recent
+              and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
+      - record: resource:redis_lock_overrun:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m]) > 0)
+      - record: resource:redis_lock_overlap:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
+      - record: store:redis_lock_split_brain:recent
+        expr: |-
+          max by (cluster, namespace, job, store) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900
+          )
+          or time() * group by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+      - record: resource:redis_lock_mass_lost:recent
+        expr: |-
+          resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          and on (cluster, namespace, job, store) count by (cluster, namespace, job, store) (
+            resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
+            unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          ) >= 5
+      - record: store:redis_lock_incident:recent
+        expr: |-
+          max by (cluster, namespace, job, store) (
+            min by (cluster, namespace, job, store) (resource:redis_lock_mass_lost:recent)
+            or resource:redis_lock_failover:recent
+              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+          )
+      - record: resource_incident:redis_lock_lost:recent
+        expr: |-
+          label_replace(
+            resource:redis_lock_lost:recent
+            and (resource:redis_lock_lost:recent - on (cluster, namespace, job, store) group_left () max by (cluster, namespace, job, store) (max_over_time(store:redis_lock_incident:recent[65m]))) > 300 < 3000,
+            "after_incident", "true", "", ""
+          )
+          or ignoring (after_incident) resource:redis_lock_lost:recent
       - alert: RedisLockOverlap
         expr: |-
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                resource:redis_lock_overlap:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                resource:redis_lock_overlap:recent > 0
               )[25m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[55m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                resource:redis_lock_overlap:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                resource:redis_lock_overlap:recent > 0
               )[25m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
           )
         labels:
           severity: critical
@@ -44,8 +107,8 @@ groups:
           signal: event
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -56,20 +119,20 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                  resource:redis_lock_overlap:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                  resource:redis_lock_overlap:recent > 0
                 )[25m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[55m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -77,16 +140,16 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                  resource:redis_lock_overlap:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m])) > 0
+                  resource:redis_lock_overlap:recent > 0
                 )[25m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
           )
         labels:
           severity: critical
@@ -96,7 +159,7 @@ groups:
         annotations:
           summary: "Two holders of one Redis lock: mutual exclusion was violated"
           description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
@@ -106,29 +169,29 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+                store:redis_lock_split_brain:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
-              )[25m:30s])
+                store:redis_lock_split_brain:recent > 0
+              )[31m:30s])
             )
           )
           * on (cluster, namespace, job, store) group_left (team)
           topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[61m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
+                store:redis_lock_split_brain:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m])) > 0
-              )[25m:30s])
+                store:redis_lock_split_brain:recent > 0
+              )[31m:30s])
             )
           )
         labels:
@@ -138,8 +201,8 @@ groups:
           signal: event
         annotations:
           summary: "Two Redis masters grant the same lock: an old master still answers clients"
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='split_brain'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='split_brain'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
@@ -149,58 +212,34 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (
-                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                  )
-                ) > 0
+                resource_incident:redis_lock_lost:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (
-                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                  )
-                ) > 0
+                resource_incident:redis_lock_lost:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (
-                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                  )
-                ) > 0
+                resource_incident:redis_lock_lost:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (
-                  increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                  )
-                ) > 0
+                resource_incident:redis_lock_lost:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -209,8 +248,8 @@ groups:
           signal: event
         annotations:
           summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }}{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }}{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -221,32 +260,20 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (
-                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                    unless on (cluster, namespace, job, store, resource, instance) (
-                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                    )
-                  ) > 0
+                  resource_incident:redis_lock_lost:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (
-                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                    unless on (cluster, namespace, job, store, resource, instance) (
-                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                    )
-                  ) > 0
+                  resource_incident:redis_lock_lost:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -254,28 +281,16 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (
-                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                    unless on (cluster, namespace, job, store, resource, instance) (
-                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                    )
-                  ) > 0
+                  resource_incident:redis_lock_lost:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (
-                    increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m])
-                    unless on (cluster, namespace, job, store, resource, instance) (
-                      (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                      unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m] offset 75s) > 0
-                    )
-                  ) > 0
+                  resource_incident:redis_lock_lost:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -285,7 +300,7 @@ groups:
         annotations:
           summary: A Redis lock was lost while its work went on
           description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
@@ -296,7 +311,7 @@ groups:
             (
               (
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   unless
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -304,16 +319,16 @@ groups:
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   unless
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
-              )[20m:30s])
+              )[26m:30s])
             )
           )
           * on (cluster, namespace, job, store) group_left (team)
           topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[56m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -321,7 +336,7 @@ groups:
             (
               (
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   unless
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -329,11 +344,11 @@ groups:
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   unless
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
-              )[20m:30s])
+              )[26m:30s])
             )
           )
         labels:
@@ -343,7 +358,7 @@ groups:
           signal: event
         annotations:
           summary: A Redis failover lost locks that were held
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
+          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }} Run: {{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
@@ -354,7 +369,7 @@ groups:
             (
               (
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   and
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -362,7 +377,7 @@ groups:
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   and
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -371,7 +386,7 @@ groups:
           )
           * on (cluster, namespace, job, store) group_left (team)
           topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[45m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -379,7 +394,7 @@ groups:
             (
               (
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   and
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -387,7 +402,7 @@ groups:
               or
               last_over_time((
                 count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m])) > 0
+                  resource:redis_lock_failover:recent
                   and
                   on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
                 ) > 0
@@ -411,45 +426,29 @@ groups:
           (
             (
               (
-                count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) >= 5
+                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
               )
               or
               last_over_time((
-                count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) >= 5
-              )[35m:30s])
+                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
+              )[26m:30s])
             )
           )
           * on (cluster, namespace, job, store) group_left (team)
           topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[56m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) >= 5
+                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
               )
               or
               last_over_time((
-                count by (cluster, namespace, job, store) (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m])) > 0
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) >= 5
-              )[35m:30s])
+                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
+              )[26m:30s])
             )
           )
         labels:
@@ -459,12 +458,159 @@ groups:
           signal: event
         annotations:
           summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): {{ $value | printf \"%.0f\" }} resources lost locks within 5m. Check Redis first: a failover, FLUSHALL, eviction or a clock jump; the single losses are muted.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): {{ $value | printf \"%.0f\" }} resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
           dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      - alert: RedisLockOverrun
+        expr: |-
+          (
+            (
+              (
+                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                and
+                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                and
+                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                unless
+                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+              )
+              or
+              last_over_time((
+                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                and
+                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                and
+                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                unless
+                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+              )[40m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[70m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                and
+                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                and
+                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                unless
+                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+              )
+              or
+              last_over_time((
+                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                and
+                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                and
+                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                unless
+                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+              )[40m:30s])
+            )
+            unless
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
+          )
+        labels:
+          severity: critical
+          page: "true"
+          subject: foreign
+          signal: event
+        annotations:
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }}{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }} Run: {{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      - alert: RedisLockOverrun
+        expr: |-
+          (
+            (
+              (
+                (
+                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                  and
+                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                  and
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+                )
+                or
+                last_over_time((
+                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                  and
+                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                  and
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+                )[40m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
+          )
+          * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[70m]),
+            "team", "$1", "exported_team", "(.+)"
+          )))
+          or ignoring (team)
+          (
+            (
+              (
+                (
+                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                  and
+                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                  and
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+                )
+                or
+                last_over_time((
+                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
+                  and
+                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
+                  and
+                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+                  unless
+                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
+                )[40m:30s])
+              )
+            )
+            and
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
+          )
+        labels:
+          severity: critical
+          page: "false"
+          subject: foreign
+          signal: event
+        annotations:
+          summary: A Redis lock was lost while its work went on
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
+          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - name: redis-lock-alerts-holders
+    interval: 5s
+    rules:
       - alert: RedisLockLikelyLost
         expr: |-
           (
@@ -755,182 +901,6 @@ groups:
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
           dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockOverrun
-        expr: |-
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                unless on (cluster, namespace, job, store, resource, instance) (
-                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                )) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                unless on (cluster, namespace, job, store, resource, instance) (
-                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                )) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-              )[40m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                unless on (cluster, namespace, job, store, resource, instance) (
-                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                )) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                unless on (cluster, namespace, job, store, resource, instance) (
-                  (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                  unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                )) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-              )[40m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockOverrun
-        expr: |-
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                  )) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                  )) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-                )[40m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                  )) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])
-                  unless on (cluster, namespace, job, store, resource, instance) (
-                    (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
-                    unless on (cluster, namespace, job, store, resource, instance) increase(redis_lock_overruns_total[15m] offset 75s) > 0
-                  )) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[35m])) > 0
-                )[40m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
       - alert: RedisLockLocksExpired
         expr: |-
           (
@@ -1161,39 +1131,51 @@ groups:
   - name: redis-lock-alerts-fencing
     interval: 5s
     rules:
+      - record: resource:redis_lock_fence_regression:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
+      - record: resource:redis_lock_duplicate:recent
+        expr: |-
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900
+          )
+          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
       - alert: RedisLockFenceRegression
         expr: |-
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                resource:redis_lock_fence_regression:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                resource:redis_lock_fence_regression:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                resource:redis_lock_fence_regression:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                resource:redis_lock_fence_regression:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -1202,8 +1184,8 @@ groups:
           signal: event
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
@@ -1214,20 +1196,20 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                  resource:redis_lock_fence_regression:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                  resource:redis_lock_fence_regression:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -1235,16 +1217,16 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                  resource:redis_lock_fence_regression:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m])) > 0
+                  resource:redis_lock_fence_regression:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -1254,7 +1236,7 @@ groups:
         annotations:
           summary: Fencing numbers of a Redis lock went backwards
           description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
@@ -1264,34 +1246,34 @@ groups:
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                resource:redis_lock_duplicate:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                resource:redis_lock_duplicate:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
           (
             (
               (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                resource:redis_lock_duplicate:recent > 0
               )
               or
               last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                resource:redis_lock_duplicate:recent > 0
               )[20m:30s])
             )
             unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -1300,8 +1282,8 @@ groups:
           signal: event
         annotations:
           summary: A business action under a Redis lock ran twice
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): an action ran twice and nothing made the second one harmless. Reconcile the data now.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ else }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): an action ran twice and nothing made the second one harmless. Reconcile the data now.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
@@ -1312,20 +1294,20 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                  resource:redis_lock_duplicate:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                  resource:redis_lock_duplicate:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
           * on (cluster, namespace, job, store, resource) group_left (team)
           topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
             "team", "$1", "exported_team", "(.+)"
           )))
           or ignoring (team)
@@ -1333,16 +1315,16 @@ groups:
             (
               (
                 (
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                  resource:redis_lock_duplicate:recent > 0
                 )
                 or
                 last_over_time((
-                  sum by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m])) > 0
+                  resource:redis_lock_duplicate:recent > 0
                 )[20m:30s])
               )
             )
             and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
+            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
           )
         labels:
           severity: critical
@@ -1352,7 +1334,7 @@ groups:
         annotations:
           summary: A business action under a Redis lock ran twice
           description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) (increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
+          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
@@ -1745,7 +1727,7 @@ groups:
           sign: max_hold
         annotations:
           summary: A Redis lock is held far longer than usual
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a hold reached maxHoldMs and was ended by its client.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
           command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
           findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
           runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md

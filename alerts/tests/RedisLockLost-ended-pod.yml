@@ -1,0 +1,141 @@
+# Generated from alerts/source/proofs/ by `npm run alerts`; the tests compare. Do not edit.
+# The page names a pod that was scraped once, and its command falls back on the exporter beside Redis.
+rule_files:
+  - ../alert-rules.yml
+evaluation_interval: 1m
+tests:
+  - name: fires, and not before its time
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x150
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", kind="lost", pod="shop-1"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: _x70 1 stale _x79
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: _x70 1 stale _x79
+    alert_rule_test:
+      - eval_time: 68m
+        alertname: RedisLockLost
+        exp_alerts: []
+      - eval_time: 69m
+        alertname: RedisLockLost
+        exp_alerts: []
+      - eval_time: 71m
+        alertname: RedisLockLost
+        exp_alerts:
+          - exp_labels:
+              cluster: eu1
+              namespace: shop
+              job: redis-lock
+              store: main
+              resource: stock
+              signal: event
+              severity: critical
+              subject: ownership
+              page: "true"
+            exp_annotations:
+              summary: A Redis lock was lost while its work went on
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.1:9722 in pod shop-1. Run: kubectl exec --namespace='shop' 'shop-1' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock' || kubectl exec --namespace='shop' 'beside-main' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'"
+              seen_by: exporter 10.0.2.1:9722 in pod shop-1
+              command: redis-lock-exporter findings --store='main' --resource='stock'
+              findings_url: https://exporter.example.com/?store=main&resource=stock
+              runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+              dashboard_url: https://grafana.example.com/d/redis-lock-resource?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-store=main&var-resource=stock
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 102m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 106m
+        exp_samples: []
+  - name: fires after a scrape outage of ten minutes in which it happened
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x65 stale _x9 4200x75
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x64 stale _x9 1x75
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", kind="lost", pod="shop-1"}
+        values: _x65 stale _x85
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: _x65 stale _x85
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: _x65 stale _x85
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 76m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
+  - name: "silent: a restart long after"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x44 stale 4200x34
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x114 stale 1x34
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", kind="lost", pod="shop-1"}
+        values: _x70 4200 stale _x43 stale _x35
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: _x70 1 stale _x43 stale _x35
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: _x70 1 stale _x43 stale _x35
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 116m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 120m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 130m
+        exp_samples: []
+  - name: fires without a label cluster
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
+      - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="mutex", page="true", expiry="optional", events="expected"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", source="watch"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="jobs", mode="sweep", pod="beside-jobs"}
+        values: 1x150
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", mode="sweep", pod="beside-main"}
+        values: 1x150
+      - series: redis_lock_last_event_timestamp_seconds{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", kind="lost", pod="shop-1"}
+        values: _x70 4200 stale _x79
+      - series: redis_lock_store_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: _x70 1 stale _x79
+      - series: redis_lock_resource_source_info{namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: _x70 1 stale _x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing"}
+        eval_time: 71m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockLost", alertstate="firing", namespace="shop", job="redis-lock", store="main", resource="stock", signal="event", severity="critical", subject="ownership", page="true"}
+            value: 1
