@@ -48,6 +48,7 @@ const OTHERS = [
   '--sbom-format',
   '--omit',
   '--filename',
+  '--local',
   '--max-tasks-per-child',
   '--alertmanager',
   '--annotation',
