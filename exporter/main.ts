@@ -115,7 +115,7 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
   });
-  const finalScrape = new FinalScrape({ clock, log, metrics });
+  const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);
   const started = { startedAtMs: clock.wallMs(), startedMonoMs: clock.monoMs() };
   return {
@@ -242,7 +242,7 @@ class Exporter implements RunningExporter {
     const graceMs = how === 'at-once' ? 0 : this.#settings.shutdownGraceMs;
     const waitMs = how === 'after-scrape' ? this.#settings.finalScrapeWaitMs : 0;
     finalScrape.beginEnd({
-      countsMs: waitMs,
+      countsMs: Math.max(graceMs, waitMs),
       lossMs: waitMs > 0 ? lossWaitMsOf(this.#settings) : 0,
       expectsScraper: stores.all().every(({ settings }) => sampledBy(settings) !== 'sweep'),
     });

@@ -21,6 +21,7 @@ export interface FinalScrapeOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Pick<Metrics, 'render' | 'counted' | 'pagingEvents'>;
+  readonly firstIncrementHoldMs: number;
 }
 
 /** The longest waits for a last scrape, from the beginning of the end. */
@@ -38,6 +39,11 @@ export interface FinalWaits {
  * A scraper is an open connection that has fetched a page: Prometheus keeps its connection between two scrapes, so two
  * servers are two scrapers. One that opens a new connection each time is served too, but nobody waits for its second
  * page. Nor for a scraper that is due only after the end, because no lock is watched while the last scrapes are awaited.
+ *
+ * `increase()` sees a counter rise only after a scrape has shown it as 0. So when the end begins, a counter that this
+ * scraper saw as 0 shows its value at once. One that is younger than the last scrape shows 0 once more when another
+ * scrape can be expected before the end. Otherwise it shows its value: `increase()` misses it, but it is stored, and a
+ * 0 would lose it for good.
  */
 export class FinalScrape {
   readonly #options: FinalScrapeOptions;
@@ -69,7 +75,7 @@ export class FinalScrape {
       pagingEvents: this.#options.metrics.pagingEvents(),
     };
     this.#begun.set(scraper, page);
-    return this.#options.metrics.render({ asOfMs: this.#until ? Infinity : startMs, shown: page.counts });
+    return this.#options.metrics.render({ asOfMs: this.#asOfMs(scraper, startMs), shown: page.counts });
   }
 
   /** To be called when the scraper's page was sent to its end. */
@@ -83,7 +89,7 @@ export class FinalScrape {
     this.#onChange();
   }
 
-  /** From now on pages hold back no count, because each may be the last one. */
+  /** From now on pages hold back as little as they can. */
   beginEnd({ countsMs, lossMs, expectsScraper }: FinalWaits): void {
     const nowMs = this.#options.clock.monoMs();
     const isScraped = nowMs - this.#seenMs < LONGEST_INTERVAL_MS;
@@ -159,6 +165,15 @@ export class FinalScrape {
       ([family, count]) => [family, count - (page?.counts.get(family) ?? 0)] as const,
     );
     return Object.fromEntries(missing.filter(([, count]) => count > 0));
+  }
+
+  /** As of when new counters show their value on a page that begins now. */
+  #asOfMs(scraper: Socket, nowMs: number): number {
+    if (this.#until === undefined) return nowMs;
+    const last = this.#scrapers.get(scraper) ?? this.#latest;
+    const nextMs = last === undefined ? Number.POSITIVE_INFINITY : nowMs + (nowMs - last.startMs);
+    if (last === undefined || nextMs > this.#until.countsMs) return Number.POSITIVE_INFINITY;
+    return Math.max(nowMs, last.startMs + this.#options.firstIncrementHoldMs);
   }
 
   #forget(scraper: Socket): void {

@@ -17,7 +17,7 @@ function makeBench() {
   const metrics = makeMetrics({ clock, firstIncrementHoldMs: HOLD_MS });
   const lines: string[] = [];
   const log = createLog('info', (line) => lines.push(line), clock);
-  const last = new FinalScrape({ clock, log, metrics });
+  const last = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs: HOLD_MS });
   /** One whole page; returns what it says about lost locks, undefined without a series. */
   const scrape = async (scraper: Socket) => {
     let text = '';
@@ -138,13 +138,34 @@ describe('the end of an exporter waits for', () => {
   });
 });
 
-it('a counter that is younger than the last scrape shows its value at the end', async () => {
-  const { scrape, end, lose } = makeBench();
-  const prometheus = connection();
-  await scrape(prometheus);
-  lose();
-  end(20_000);
-  expect(await scrape(prometheus)).toBe('1');
+describe('a counter that is younger than the last scrape', () => {
+  it('shows 0 once more when another scrape fits, so that increase() sees it rise', async () => {
+    const { clock, scrape, end, lose } = makeBench();
+    const prometheus = connection();
+    await scrape(prometheus);
+    await clock.advance(4000);
+    lose();
+    const state = end(20_000);
+    await clock.advance(1000);
+    expect(await scrape(prometheus)).toBe('0');
+    await clock.advance(5000);
+    expect(state.isOver).toBe(false);
+    expect(await scrape(prometheus)).toBe('1');
+  });
+
+  it('shows its value at once when none fits, or when nobody can say', async () => {
+    const seldom = makeBench();
+    const prometheus = connection();
+    await seldom.scrape(prometheus);
+    await seldom.clock.advance(14_000);
+    const never = makeBench();
+    for (const { clock, end, lose, scrape } of [seldom, never]) {
+      lose();
+      end(20_000);
+      await clock.advance(6000);
+      expect(await scrape(prometheus)).toBe('1');
+    }
+  });
 });
 
 describe.each([
