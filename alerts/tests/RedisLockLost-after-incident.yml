@@ -460,6 +460,41 @@ tests:
       - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
         eval_time: 149m
         exp_samples: []
+  - name: "silent: a failover in another cluster"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="us1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="failover"}
+        values: _x60 3600x90
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="lost"}
+        values: _x70 4200x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockLost", alertstate="firing", after_incident="true"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: a late holder of a mass loss"
     interval: 1m
     input_series:

@@ -19,6 +19,8 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", detected_by="renew"}
+        values: 0x69 1x80
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     alert_rule_test:
@@ -76,6 +78,27 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
             value: 1
+  - name: "fires: another cluster has a later loss"
+    interval: 1m
+    input_series:
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r2", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r3", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r4", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r5", kind="lost"}
+        values: _x70 3660x80
+      - series: redis_lock_last_event_timestamp_seconds{cluster="us1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="lost"}
+        values: _x70 4200x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockMassLost", alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="RedisLockMassLost", alertstate="firing", cluster="eu1", namespace="shop", job="redis-lock", store="main", severity="critical", page="true", subject="ownership", signal="event"}
+            value: 1
   - name: "fires: Prometheus was away for ten minutes"
     interval: 1m
     input_series:
@@ -110,6 +133,8 @@ tests:
         values: 0x64 stale _x9 1x75
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x64 stale _x9 1x75
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", detected_by="renew"}
+        values: 0x64 stale _x9 1x75
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x64 stale _x9 1x75
     promql_expr_test:
@@ -133,6 +158,8 @@ tests:
         values: 0x69 1x44 0x35
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x114 stale 1x34
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", detected_by="renew"}
+        values: 0x69 1x44 0x35
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x114 stale 1x34
     promql_expr_test:
@@ -160,6 +187,8 @@ tests:
         values: 0x69 1x80
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", detected_by="renew"}
+        values: 0x69 1x80
       - series: redis_lock_resource_info{namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:
@@ -183,6 +212,8 @@ tests:
         values: "0x150"
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="r1", kind="mutex", page="true", expiry="optional", events="expected"}
         values: 1x150
+      - series: redis_lock_lost_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", detected_by="renew"}
+        values: "0x150"
       - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="order", kind="mutex", page="false", expiry="optional", events="expected"}
         values: 1x150
     promql_expr_test:

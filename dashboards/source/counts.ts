@@ -1,7 +1,7 @@
 import { PARTIAL, UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
-import { anyOf, groupBy, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { anyOf, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup } from './metrics.js';
 
 /** `shown`: the whole time shown. `bar`: the time since the bar before. */
@@ -60,32 +60,34 @@ export function unmatched(period: Period): string {
   return `${maxBy([...ONE_RESOURCE, 'cause'], events('unmatched', period))} > 0`;
 }
 
+/** A counter needs two scrapes and may miss a loss, while its time pages after one. */
+const LOSS_TIMES = family(LAST_EVENT_METRIC, 'kind=~"lost|failover|overrun"');
+
 /** The lost locks of each resource. As in the web UI, an overrun is another proof of the same loss. */
 export function lost(period: Period): string {
-  const each = events('lost', period);
+  const [each, overruns] = [events('lost', period), events('overruns', period)];
+  if (period === 'bar') return once(each, period, [overruns]);
+  const atLeastOne = `sgn(max_over_time(${LOSS_TIMES}[$__range]) > time() - $__range_s)`;
   // An exporter that gets some reports itself also reads the notes of the losses that sidecars count.
-  const notes = `increase(${lookup('lost_total', 'detected_by="note"')}[$__range] @ end())`;
-  const withSidecars = `on (cluster, namespace, store) last_over_time(${PARTIAL}[$__range] @ end())`;
-  const proofs = [events('overruns', period), ...(period === 'shown' ? [sumBy(AT_TARGET, each)] : [])];
-  const counts = once(each, period, proofs, `${each}\nunless (${notes} and ${withSidecars})`);
-  return maxBy(ONE_RESOURCE, anyOf(counts, uncountedLoss(period)));
+  const notes = `increase(${lookup('lost_total', 'detected_by="note"')}[$__range])`;
+  const repeats = `${notes} and on (cluster, namespace, store) last_over_time(${PARTIAL}[$__range])`;
+  return once(
+    each,
+    period,
+    [overruns, atLeastOne],
+    `${each}\nunless on (instance, store, detected_by) (${repeats})`,
+  );
 }
 
-/**
- * 1 for a resource whose last loss is in the period. A counter needs two scrapes and may miss the loss, while its time
- * pages after one. The label `job` only keeps this apart from the counts.
- */
-function uncountedLoss(period: Period): string {
-  const by = [...ONE_RESOURCE, 'job'];
-  const times = family(LAST_EVENT_METRIC, 'kind=~"lost|failover|overrun"');
-  if (period === 'shown') return groupBy(by, `time() - max_over_time(${times}[$__range]) < $__range_s`);
-  const age = `time() - ${maxBy(by, `max_over_time(${times}[$__range] @ end())`)}`;
-  // A count may come in a later bar than the time, and the loss would be drawn twice.
+/** A bar at the last loss of each resource whose counters show none. A count may come in a later bar than its time. */
+export function uncountedLoss(): string {
+  const last = maxBy(ONE_RESOURCE, `max_over_time(${LOSS_TIMES}[$__range] @ end())`);
   const unlessCounted = (['lost', 'overruns'] as const).map((name) => {
     const counter = lookup(COUNTS[name].metrics[0], ...matchersOf(COUNTS[name]));
-    return `\nunless on (${ONE_RESOURCE.join(', ')}) increase(${counter}[$__range] @ end()) > 0`;
+    const risen = maxBy(ONE_RESOURCE, `increase(${counter}[$__range] @ end())`);
+    return `unless on (${ONE_RESOURCE.join(', ')}) ${risen} > 0`;
   });
-  return groupBy(by, `${age} >= 0 < $__interval_ms / 1000${unlessCounted.join('')}`);
+  return `count(\n  ${[`time() - ${last} >= 0 < $__interval_ms / 1000`, ...unlessCounted].join('\n  ')}\n)`;
 }
 
 /** Keeps the counts above 0, and shows 0 only where a source would see a loss now. */

@@ -1,6 +1,6 @@
 import { AT_EXPORTER, PARTIAL } from '../../exporter/model/across-exporters.js';
 import { attempts, NAMED } from './common-queries.js';
-import { lost, zeroIfMeasured } from './counts.js';
+import { lost, uncountedLoss, zeroIfMeasured } from './counts.js';
 import {
   anyOf,
   BY_RESOURCE,
@@ -114,7 +114,10 @@ function losses(): PanelSource {
     width: 8,
     bars: true,
     steps: ANY('bad'),
-    queries: [{ legend: 'lost', meaning: 'bad', expr: sumBy([], zeroIfMeasured(lost('bar'))) }],
+    queries: [
+      { legend: 'lost', meaning: 'bad', expr: sumBy([], zeroIfMeasured(lost('bar'))) },
+      { legend: 'lost, but not counted', meaning: 'bad', expr: uncountedLoss(), due: 'trouble' },
+    ],
   });
 }
 

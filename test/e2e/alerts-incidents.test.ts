@@ -22,7 +22,7 @@ const events = (kind: string, resources: readonly string[], agoS: number): Value
 
 it.concurrent.for([
   { alert: 'MassLost', lost: SIX, failedOver: [] },
-  { alert: 'Failover', lost: ['a', 'b'], failedOver: ['a'] },
+  { alert: 'Failover', lost: ['a'], failedOver: ['a'] },
 ])(
   '$alert mutes the losses of its incident, but not another team’s, nor those ten minutes later',
   async ({ alert, lost, failedOver }, context) => {
@@ -51,7 +51,7 @@ it.concurrent.for([
       const { labels } = await desk.notified(`/page firing RedisLockLost main ${resource}`);
       expect(labels).toMatchObject({ after_incident: 'true', team: 'shop' });
     }
-    await desk.muted(RegExp(alert), 'RedisLockLost', 'b');
+    await desk.muted(RegExp(alert), 'RedisLockLost', 'slow');
     await desk.expectNothingElse();
   },
 );

@@ -1,7 +1,7 @@
 import { APPLICATION, AT_RESOURCE, counter, type Line, ONSET, once } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
-import { eventTime } from './time-lines.js';
+import { eventTime, inOtherCluster } from './time-lines.js';
 
 const failover = (minutesBefore: number) => eventTime('failover', ONSET - minutesBefore, 'order');
 const losses = (...minutesBefore: number[]) =>
@@ -47,6 +47,7 @@ export function afterIncident(lost: Proof): Proof {
         { ...failover(10), labels: { ...failover(10).labels, store: 'jobs' } },
         loss,
       ],
+      'a failover in another cluster': [inOtherCluster(failover(10)), loss],
       'a late holder of a mass loss': [...losses(4, 4, 4, 4, 4), loss],
       'four losses are no incident': [...losses(10, 10, 10, 10), loss],
     },

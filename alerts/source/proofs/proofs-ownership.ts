@@ -2,7 +2,7 @@ import type { PagingEvent } from '../../../exporter/model/paging-events.js';
 import { AT_RESOURCE, AT_STORE, counter, fault, type Line, ONSET, once } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
-import { eventTime, fromOnset, scrapedOnce, timeCases } from './time-lines.js';
+import { eventTime, fromOnset, inOtherCluster, scrapedOnce, timeCases } from './time-lines.js';
 
 const NO_PAGE = { page: 'false' };
 
@@ -230,7 +230,12 @@ function massLost(): Proof {
   return {
     alert: 'MassLost',
     why: 'Five resources of one store within five minutes; four are still five pages or fewer.',
-    lines: [...resources(5).map((name) => lost(name)), policyLine({}, 'r1'), policyLine(NO_PAGE, 'order')],
+    lines: [
+      ...resources(5).map((name) => lost(name)),
+      policyLine({}, 'r1'),
+      lost('order'),
+      policyLine(NO_PAGE, 'order'),
+    ],
     notYet: ONSET - 1,
     firesAt: ONSET,
     stillAt: ONSET + 39,
@@ -241,6 +246,7 @@ function massLost(): Proof {
     seenBy: 'exporter 10.0.0.1:9722',
     alsoFires: {
       'one scrape of their times': times(0, 0, 0, 0, 0).map(scrapedOnce),
+      'another cluster has a later loss': [...times(9, 9, 9, 9, 9), ...times(0).map(inOtherCluster)],
       'Prometheus was away for ten minutes': times(10, 9, 8, 7, 6),
     },
     silent: {

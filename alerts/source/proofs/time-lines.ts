@@ -8,6 +8,11 @@ export function eventTime(kind: PagingEvent, minute = ONSET, resource = 'stock')
   return during(line, (now) => now >= Math.floor(minute));
 }
 
+/** The line in another cluster, which has the same names. */
+export function inOtherCluster(line: Line): Line {
+  return { ...line, labels: { ...line.labels, cluster: 'us1' } };
+}
+
 /** The line of a pod that is gone after one scrape, at the onset. */
 export function scrapedOnce(line: Line): Line {
   return during(line, (now) => now === ONSET);

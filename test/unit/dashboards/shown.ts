@@ -29,7 +29,11 @@ export function queryOf(place: string, choice: Choice = {}) {
   const words = Object.entries(
     (mappings as { options: Record<string, { text: string }> }[])[0]?.options ?? {},
   );
-  return { expr: substitute(target.expr, TIMES, choice), words };
+  return {
+    expr: substitute(target.expr, TIMES, choice),
+    words,
+    all: panel.targets.map(({ expr }) => substitute(expr, TIMES, choice)),
+  };
 }
 
 /** Tests for promtool, which pass if the panels show exactly this. */

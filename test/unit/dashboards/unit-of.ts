@@ -84,7 +84,7 @@ function ofAggregate(node: SyntaxNode, text: string): Measure {
   const op = node.getChild('AggregateOp');
   const name = op ? text.slice(op.from, op.to) : '';
   if (name === 'count') return THINGS;
-  if (name === 'group') return 'number';
+  if (name === 'group') return NOTHING;
   return measure(lastArgument(node), text);
 }
 
@@ -98,6 +98,7 @@ function ofCall(node: SyntaxNode, text: string): Measure {
       return times(measure(lastArgument(node), text), PER_SECOND);
     case 'count_over_time':
       return NOTHING;
+    case 'sgn':
     case 'changes':
       return THINGS;
     case 'histogram_quantile':

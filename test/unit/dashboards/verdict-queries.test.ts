@@ -139,7 +139,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       ...one('lost_total', lock('b'), '_x19 1 stale'),
       ...timeOf('lost', lock('b'), '_x19 560 stale'),
     },
-    { [TILE]: LOST, 'Lost locks': 1, Lost: { stock: 1 }, 'Resources / Lost': { stock: 1 } },
+    { [TILE]: LOST, Lost: { stock: 1 }, 'Resources / Lost': { stock: 1 } },
   ],
   'one scrape of an overlap': [
     { ...WATCHED, ...timeOf('overlap', lock('b'), '_x10 290 stale') },
@@ -373,7 +373,9 @@ it('without the rules nothing is safe and nothing pages, but trouble is still sh
 it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
   'one loss is one bar of height 1, with the counter %s',
   async (values) => {
-    const { expr } = queryOf('Lost locks');
+    const expr = queryOf('Lost locks')
+      .all.map((bars) => `(${bars} or vector(0))`)
+      .join(' + ');
     const queries = ['sum', 'max'].map((how) => ({
       expr: `${how}_over_time((${expr})[10m:1m])`,
       exp_samples: [{ labels: '{}', value: 1 }],

@@ -1,3 +1,4 @@
+import { THRESHOLDS } from '../../../../alerts/source/thresholds.js';
 import { parsePromql } from '../../../support/promql.js';
 import { type Lint, withAlert } from './lint.js';
 
@@ -45,7 +46,9 @@ function windows(expr: string): number[] {
   const selectors = parsePromql(expr).selectors();
   return selectors
     .filter(({ name }) => !name.startsWith('redis_lock_resource_'))
-    .map(({ range }) => seconds(range ?? '0s'));
+    .map(({ name, range }) =>
+      name.endsWith(':recent') ? THRESHOLDS.durations.eventWindow : seconds(range ?? '0s'),
+    );
 }
 
 function seconds(text: string): number {

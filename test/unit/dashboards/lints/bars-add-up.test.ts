@@ -17,6 +17,8 @@ const lint: Lint = (dashboard) =>
         .filter(({ expr }) =>
           parsePromql(expr)
             .selectors()
+            // Inside `count`, an increase only chooses series, and is not drawn.
+            .filter(({ within }) => !within.includes('count'))
             .some(({ within, range }) => within[0] === 'increase' && range !== '$__interval'),
         )
         .map(({ refId }) => `${dashboard.uid} / ${title} / ${refId}: bars count twice`),
