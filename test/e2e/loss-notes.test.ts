@@ -58,6 +58,7 @@ async function pod(redis: Redis | Cluster) {
     instance: 'pod-7',
     url: `unix:${tempPath()}/none.sock`,
     exitFlushMs: 0,
+    onWarning() {},
   });
   const locks = new LockClient({ redis, emitter, onWarning() {} });
   onTestFinished(async () => void (await locks.close()));
