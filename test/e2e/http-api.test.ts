@@ -82,6 +82,7 @@ describe('the fields of the JSON pages', () => {
     // These fields need servers or histories of their own, and have their own tests.
     const { connections: _, failover: _failover, isLibraryGuessed: _guess, ...others } = FINDING_FIELDS;
     const { usualHoldMs: _usual, shortenedToMs: _shortened, ...fields } = others;
+    const { isAfterMaxHold: _afterMaxHold, ...lossFields } = LOSS_FIELDS;
     expectFields([...shown, ...overruns, traced], fields);
     expectFields(
       [...shown, traced].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
@@ -89,7 +90,7 @@ describe('the fields of the JSON pages', () => {
     );
     expectFields(
       shown.flatMap(({ loss }) => (loss === null ? [] : [loss as Json])),
-      LOSS_FIELDS,
+      lossFields,
     );
     expectFields(
       shown.flatMap(({ hold }) => (hold === null ? [] : [hold as Json])),

@@ -17,7 +17,7 @@ const DELETE_IT = `Find out who else writes ${NOTES_KEY}, and delete that key.`;
 const PROBLEMS: Readonly<Record<NoteProblem, Notice>> = {
   refused: {
     statement: `${UNREAD}, because Redis refuses that`,
-    advice: `Give the exporter’s Redis user ${NOTE_RIGHTS}, so that a loss also pages if its process or pod ends. The exporter tries again after 15 minutes, or at a reload.`,
+    advice: `Give the exporter’s Redis user ${NOTE_RIGHTS}, so that a loss also pages if its process or pod ends. A user with ~* needs only the command. The exporter tries again after 15 minutes, or at a reload.`,
   },
   wrong_type: { statement: `${UNREAD}, because their key is no stream`, advice: DELETE_IT },
   too_large: { statement: `${UNREAD}, because their stream is too large`, advice: DELETE_IT },

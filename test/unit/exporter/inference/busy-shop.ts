@@ -57,10 +57,11 @@ export async function busyShop(...flags: string[]) {
   };
 
   /** A process with our lock client. */
-  const pod = (name: string, state: EmitterState, to = exporter) => {
+  const pod = (name: string, state: EmitterState, to = exporter, { lossNotes = true } = {}) => {
     const process = new AppProcess(server, `10.2.0.${name.charCodeAt(0)}`, chance.uuid());
     const own = process.connect();
     const client = new LockClient({
+      lossNotes,
       redis: connectionOf({ send: (...words) => process.sleep(1).then(() => server.execute(own, words)) }),
       emitter: emitterOf({ process, report: to.receive, chance: chance.of(name) }, state),
       clock: process,

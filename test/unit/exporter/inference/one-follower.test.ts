@@ -128,13 +128,24 @@ describe('beside a lock client that is heard', () => {
 
   it('still finds the late holder of a client that is not heard, with its whole lease', async () => {
     const { pod, pass, total, exporter } = await shop();
-    const take = pod('b', 'unheard');
+    const take = pod('b', 'unheard', exporter, { lossNotes: false });
     await pass(3 * SECOND + 123);
     take('lock:order:1000000', LEASE_MS + 4000);
     await pass(15 * SECOND);
     expect(await total('overruns_total')).toBe(1);
     const [finding] = exporter.answers().findings().findings;
     expect(finding?.hold?.leaseMs).toBeCloseTo(LEASE_MS, -2);
+  });
+
+  it('counts the late holder of a client that is not heard by its note, and not also as an overrun', async () => {
+    const { pod, pass, total } = await shop();
+    const take = pod('b', 'unheard');
+    await pass(3 * SECOND + 123);
+    take('lock:order:1000000', LEASE_MS + 4000);
+    await pass(15 * SECOND);
+    expect([await total('lost_total', { detected_by: 'note' }), await total('overruns_total')]).toEqual([
+      1, 0,
+    ]);
   });
 });
 
