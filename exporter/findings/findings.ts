@@ -183,7 +183,13 @@ export class Findings {
 
   /** Adds what Redis shows of a hold to the finding of its note. */
   amendNote(lock: string, owner: string | undefined, facts: Partial<ShownFinding>): void {
-    this.#change('lost', lock, owner, (shown) => ({ ...shown, ...facts }));
+    const kept = this.#find('lost', lock, owner);
+    if (kept === undefined) return;
+    kept.shown = { ...kept.shown, ...facts };
+    if (!facts.other) return;
+    // The trace has shown the other holder's grant.
+    const { timelineOf, leaseOf } = this.#options;
+    kept.evidence.collect({ ...kept.shown, source: 'trace' }, timelineOf(lock), leaseOf);
   }
 
   /** The work of a hold that had lost its lock has settled, by the clock of this server. */

@@ -181,7 +181,7 @@ describe('what the ledger tells of real processes', () => {
       },
     ]);
     const line = await exporter.process.stdout.next(new RegExp(`"msg":"lost: .*${lock}`));
-    expect(JSON.parse(line)).toMatchObject({ level: 'info', lock, holderFence: first.fence, by: 'deadline' });
+    expect(JSON.parse(line)).toMatchObject({ level: 'warn', lock, holderFence: first.fence, by: 'deadline' });
     await a.process.stop();
   });
 

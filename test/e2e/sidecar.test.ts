@@ -22,10 +22,10 @@ const findings = (address: string, ...args: string[]) =>
 
 function startPod(instance: string, url: string) {
   const patient = { commandTimeoutMs: 60_000, onWarning() {} };
-  const redis = createLockConnection({ url: server.url, ...patient });
+  const redis = createLockConnection({ url: server.url, commandTimeoutMs: patient.commandTimeoutMs });
   const locks = new LockClient({
     redis,
-    emitter: createHttpEmitter({ app: 'shop', instance, url, ...patient }),
+    emitter: createHttpEmitter({ app: 'shop', instance, url, onWarning() {} }),
     ...patient,
   });
   return { locks, redis, stop: () => locks.close().then(() => redis.disconnect()) };
@@ -52,8 +52,8 @@ beforeAll(async () => {
   const next = await b.locks.acquire(KEY, { leaseMs: 600_000, waitMs: 100_000 });
   await late.release();
   await next.release();
-  await waitFor(async () => / lost /.test((await findings(central.localUrl)).out), {
-    what: 'the traced loss',
+  await waitFor(async () => / lost .*pod-b/.test((await findings(central.localUrl)).out), {
+    what: 'the noted loss, and its next holder from the trace',
   });
   await Promise.all([a.stop(), b.stop()]);
 });
@@ -64,9 +64,10 @@ afterAll(async () => {
   dir.remove();
 });
 
-it('logs the facts of an overlap with digests, and no other warning', () => {
+it('logs the loss and the facts of its overlap with digests, and no other warning', () => {
   const log = sidecar.process.stdout.lines.map((line) => JSON.parse(line));
   expect(log.filter(({ level }) => level === 'warn')).toMatchObject([
+    { msg: expect.stringMatching(/^lost/) },
     {
       msg: expect.stringMatching(/^overlap/),
       resource: 'payment',
@@ -100,9 +101,7 @@ it('is not looked for on this host when its metrics are reached through a tunnel
 it('is named by the exporter beside Redis, which denies no overlap, also without --reveal-keys', async () => {
   const [{ id }] = JSON.parse((await findings(central.localUrl, '--json')).out).findings;
   const { out } = await findings(central.localUrl, id);
-  expect(out).toMatch(
-    /Holder +shop pod-a at .*sidecar or shard may have proof.*Next holder +shop pod-b at /s,
-  );
+  expect(out).toMatch(/Holder +shop pod-a .*sidecar or shard, that may have proof.*Other +shop pod-b at /s);
   expect(out).not.toMatch(/not proven|lock:payment/);
 });
 

@@ -1,3 +1,4 @@
+import { isCountedAsLost } from '../../findings/loss-report.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { sumBy } from '../../model/basics.js';
 import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
@@ -7,17 +8,20 @@ import type { LocksAnswer, ShownLock } from './locks-answer.js';
 
 /**
  * Merges the findings of several stores or exporters. An `expired` finding is left out if the same hold has a finding
- * of another kind, and a traced loss if its lock client has reported it.
+ * of another kind, and a traced or noted loss if its lock client has reported it.
  */
 export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswer {
   const all = answers.flatMap(({ findings }) => findings);
   const holdOf = ({ lock, holder }: ShownFinding) => `${lock} ${holder.owner}`;
   const reported = new Set(all.filter(({ kind }) => kind !== 'expired').map(holdOf));
-  const ofClients = new Set(
-    all.filter(({ source, kind }) => source === 'client' && ['lost', 'overlap'].includes(kind)).map(holdOf),
-  );
-  const isRepeat = (one: ShownFinding) =>
-    one.kind === 'expired' ? reported.has(holdOf(one)) : one.source === 'trace' && ofClients.has(holdOf(one));
+  const posted = all.filter(({ source, provenBy }) => source === 'client' && provenBy !== 'note');
+  const ofClients = new Set(posted.filter(({ kind }) => ['lost', 'overlap'].includes(kind)).map(holdOf));
+  const postedLosses = new Set(posted.filter(isCountedAsLost).map(holdOf));
+  const isRepeat = (one: ShownFinding) => {
+    if (one.kind === 'expired') return reported.has(holdOf(one));
+    if (one.provenBy === 'note') return postedLosses.has(holdOf(one));
+    return one.source === 'trace' && ofClients.has(holdOf(one));
+  };
   const findings = all.filter((one) => !isRepeat(one));
   const savings = answers.map(({ saving }) => saving);
   return {
@@ -89,7 +93,9 @@ function addHot(a: ShownHotLock, b: ShownHotLock): ShownHotLock {
 export function mergeTimelines(first: ShownTimeline, others: readonly ShownTimeline[]): ShownTimeline {
   const all = [first, ...others];
   const entries = all.flatMap((one) => one.entries);
-  const isObserved = ({ source }: (typeof entries)[number]) => source !== undefined && source !== 'client';
+  // A client's entry without a producer comes from its note.
+  const isObserved = ({ source, producer }: (typeof entries)[number]) =>
+    source === 'client' ? producer === undefined : source !== undefined;
   const reported = new Set(entries.filter((entry) => !isObserved(entry)).map(({ owner }) => owner));
   return {
     ...(all.find(({ key, keyBase64 }) => key ?? keyBase64) ?? first),
