@@ -14,7 +14,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
   shards: { reportsTo: 'shards', central: [] },
 };
 
-/** The panels and queries of the manual that may differ. Every rule is compared. */
+/** The panels and queries of the manual that may differ. Every alert is compared. */
 const MAY_DIFFER = {
   health: /redis_lock_(exporter_|sample_|trace_)|^(\w+\()?(up|redis_lock_(up|store_info))\b|source="watch"/,
   ofEachExporter: /^(?:time\(\) - |histogram_quantile\([\d.]+, )?\w+ by \((store, )?instance/,
@@ -28,6 +28,8 @@ const MAY_DIFFER = {
 
 function mayDiffer(name: string, { expr }: Answer): boolean {
   if (name.startsWith('redis-lock-exporter')) return true;
+  // Only an exporter that gets no reports infers an overrun. Its alert must not differ.
+  if (name === 'resource:redis_lock_overrun:recent') return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
 }
 
