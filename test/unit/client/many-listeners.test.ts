@@ -30,7 +30,10 @@ test('a signal that outlives its acquires keeps no listener', async () => {
 test('any number of clients on one connection has one set of listeners, until the last one is closed', async () => {
   const redis = fakeConnection('reconnecting');
   const { server, clock } = makeBench();
-  const clients = Array.from({ length: 30 }, () => new LockClient({ redis, clock, scripts: server.scripts }));
+  const clients = Array.from(
+    { length: 30 },
+    () => new LockClient({ redis, clock, scripts: server.scripts, onWarning: () => {} }),
+  );
   const calls = clients.map((client, at) => client.tryAcquire(`lock:${at}`, { leaseMs: 1000 }));
   for (const name of ['ready', 'close', 'end', 'error'])
     expect(redis.listenerCount(name)).toBeLessThanOrEqual(2);
