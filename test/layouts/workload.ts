@@ -110,7 +110,10 @@ export class Pod {
       redis: connectionOf({
         send: (...words) => process.sleep(1).then(() => server.execute(connection, words)),
       }),
-      emitter: { open: (source) => new ShardedChannel(source, shards) },
+      emitter: {
+        sender: { app: 'shop', instance: process.host },
+        open: (source) => new ShardedChannel(source, shards),
+      },
       clock: process,
       random: chance.of('client').random,
       fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
