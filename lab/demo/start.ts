@@ -76,11 +76,11 @@ function startExporter(redisUrl: string, flags: readonly string[]): Promise<List
   });
 }
 
-/** Overlaps and the like are what the demo makes: the summary counts them. */
+/** Losses, overlaps and the like are what the demo makes: the summary counts them. */
 function isExpected(line: string): boolean {
   return (
     line.includes('"level":"info"') ||
-    /"msg":"(overlap|ghost holder|fence regression|further findings)/.test(line)
+    /"msg":"(lost|overlap|ghost holder|fence regression|further findings)/.test(line)
   );
 }
 
