@@ -139,7 +139,7 @@ export const FINDING_FIELDS: Fields<ShownFinding> = {
   shortenedToMs: ['ms, or absent', 'A renewal had brought the expiry forward, and left this much time.'],
   hasEmitter: [
     'true, or absent',
-    'Redis showed this hold, and its lock client reports to some exporter. A sidecar or shard may know more.',
+    'Redis showed this hold or its note, and its lock client reports to some exporter. A sidecar or shard may know more.',
   ],
   isLibraryGuessed: [
     'true, or absent',

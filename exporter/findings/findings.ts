@@ -174,6 +174,8 @@ export class Findings {
     return this.#push(loss, atMs, earlier, {
       provenBy: 'note',
       certain: true,
+      // Only a client with an emitter writes notes.
+      hasEmitter: true,
       ...facts,
       ...(hold && { suspectFromUs }),
       ...(isDropCause(cause) && { cause }),

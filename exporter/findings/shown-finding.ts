@@ -50,7 +50,7 @@ export interface ShownFinding extends ShownKey {
   readonly connections?: ConnectionEvidence;
   /** Absent unless `library` is only guessed from the look of the token. */
   readonly isLibraryGuessed?: true;
-  /** Absent unless Redis showed the hold, and its lock client reports to some exporter. */
+  /** Absent unless Redis showed the hold or its note, and its lock client reports to some exporter. */
   readonly hasEmitter?: true;
   /** The longest hold of its resource that had been released by then. Absent until enough were seen. */
   readonly usualHoldMs?: number;

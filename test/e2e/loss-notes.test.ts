@@ -87,7 +87,7 @@ it('a note outlives its exporter, with a keyPrefix and auto-pipelining, and no s
 
   const next = await start(...flags);
   await next.shows(LAST_EVENT, { resource });
-  expect(await next.findings()).toMatchObject([{ id }]);
+  expect(await next.findings()).toMatchObject([{ id, hasEmitter: true }]);
   expect([await next.value(LOST), await sidecar.value(LAST_EVENT)]).toEqual([undefined, undefined]);
 });
 
