@@ -30,8 +30,10 @@ it('a policy covers the lock of its name, in events and samples; names that nobo
     undo.push(() => redis.disconnect());
     const locks = new LockClient({ redis, emitter });
     undo.push(() => locks.close());
-    for (const key of ['lock:nightly-report', 'lock:user@example.com'])
-      await locks.acquire(key, { leaseMs: 60_000 });
+    for (const key of ['lock:nightly-report', 'lock:user@example.com']) {
+      const lease = await locks.acquire(key, { leaseMs: 60_000 });
+      undo.push(() => lease.release());
+    }
   }
   const page = await waitFor(
     async () => {
