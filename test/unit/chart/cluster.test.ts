@@ -111,6 +111,17 @@ it('upgrades the first released chart, and still scrapes its sidecars', async ()
   expect(await cluster.list('networkpolicies,persistentvolumeclaims')).toHaveLength(2);
 });
 
+/** The one change that an upgrade makes to the pods. The keys are optional, so a Secret without them still works. */
+function withCommandLogin(specs: unknown): unknown {
+  const login = ['password', 'user'].map((key) => ({
+    name: `REDIS_LOCK_WEB_${key.toUpperCase()}`,
+    valueFrom: { secretKeyRef: { name: 'web', key, optional: true } },
+  }));
+  return JSON.parse(JSON.stringify(specs), (field, value) =>
+    field === 'env' ? [...value, ...login] : value,
+  );
+}
+
 it('upgrades the previous chart with its values, then opens the web UI and closes it again', async () => {
   const cluster = await restricted('previous');
   const upgrade = (values: object) => cluster.helm(['upgrade', 'locks', CHART, '--reuse-values'], values);
@@ -124,7 +135,7 @@ it('upgrades the previous chart with its values, then opens the web UI and close
     ...CASES.secrets,
     prometheusRule: { enabled: true },
   });
-  const before = await workloads();
+  const before = withCommandLogin(await workloads());
   await upgrade({});
   expect(await workloads()).toEqual(before);
   expect(await names('ingresses,prometheusrules')).toEqual([
