@@ -30,7 +30,7 @@ export class AcquireError extends RedisLockError {
   constructor(id: ErrorId, detail: string, label: LockLabel, failure: AcquireFailure) {
     const own = 'heldBy' in failure && failure.heldBy ? OWN_LOCK[failure.heldBy] : undefined;
     const text = `${own?.detail ?? detail} (resource ${label.resource}, lock ${label.lock})`;
-    const remedy = failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : own?.remedy;
+    const remedy = remedyOf(failure) ?? own?.remedy;
     super(id, text, { ...causeOf(failure), ...(remedy && { remedy }) });
     this.outcome = failure.outcome;
     this.reason = failure.outcome === 'contended' ? undefined : failure.reason;
@@ -215,6 +215,12 @@ function wordOf({ reason, redisCode, cause }: FailureFacts): string {
 
 function causeOf(failure: AcquireFailure): { cause?: unknown } {
   return 'cause' in failure && failure.cause !== undefined ? { cause: failure.cause } : {};
+}
+
+/** Undefined where the general remedy of the error fits. */
+function remedyOf(failure: AcquireFailure): string | undefined {
+  if (failure.outcome === 'aborted' && failure.reason === 'closed') return 'Stop taking work before close().';
+  return failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : undefined;
 }
 
 const SCRIPT_REMEDY =

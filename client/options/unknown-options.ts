@@ -42,7 +42,7 @@ function describe(name: string, known: OptionTable, owner: string): string {
   const names = Object.keys(known);
   const meant = names.find((one) => one === COUNTERPARTS.get(name) || stemOf(one) === stemOf(name));
   const advice = meant === undefined ? `Its options are ${names.join(', ')}.` : `Did you mean ${meant}?`;
-  return `${JSON.stringify(name.slice(0, MAX_SHOWN_LENGTH))} is no option of ${owner}, and is ignored. ${advice}`;
+  return `${JSON.stringify(name.slice(0, MAX_SHOWN_LENGTH))} is not an option of ${owner}, and is ignored. ${advice}`;
 }
 
 function stemOf(name: string): string {

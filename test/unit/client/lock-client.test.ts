@@ -226,6 +226,7 @@ test('closing ends waiting acquires, and gives up on a silent Redis in time', as
   await clock.advance(200);
   await closed;
   expect(await waiting).toMatchObject({ id: 'acquire_aborted', reason: 'closed' });
+  expect(await waiting).toHaveProperty('message', expect.stringContaining('Stop taking work before close()'));
   expect(log.closedWithin).toBe(200);
   // The release keeps its own time limit; then nothing is left.
   expect(client.stats.held).toBe(1);

@@ -4,10 +4,10 @@ import { createHttpEmitter, createLockConnection, judgeConnection } from '../../
 import { makeBench } from '../lock-bench.js';
 
 test.each([
-  [{ retryCount: 3 }, '"retryCount" is no option of this lock, and is ignored. Did you mean waitMs?'],
+  [{ retryCount: 3 }, '"retryCount" is not an option of this lock, and is ignored. Did you mean waitMs?'],
   [{ waitMS: 3 }, 'Did you mean waitMs?'],
   [{ max_hold: 3 }, 'Did you mean maxHoldMs?'],
-  [{ retry: { cap: 3 } }, '"cap" is no option of retry, and is ignored. Did you mean capMs?'],
+  [{ retry: { cap: 3 } }, '"cap" is not an option of retry, and is ignored. Did you mean capMs?'],
   [{ owner: 'secret' }, 'Its options are leaseMs, waitMs'],
 ])('%j gets one warning, and the lock', async (unknown, text) => {
   const { grant, warnings } = makeBench();
@@ -27,9 +27,9 @@ test('the client, its defaults and close() warn too', async () => {
   const { client, warnings } = makeBench({ driftFactor: 0.01, defaults: { resource: 'a' } } as object);
   await client.close({ timeout: 5 } as object);
   expect(warnings.map(({ message }) => message.split(',')[0])).toEqual([
-    '"driftFactor" is no option of the lock client',
-    '"resource" is no option of defaults',
-    '"timeout" is no option of close()',
+    '"driftFactor" is not an option of the lock client',
+    '"resource" is not an option of defaults',
+    '"timeout" is not an option of close()',
   ]);
 });
 
