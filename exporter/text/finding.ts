@@ -54,6 +54,8 @@ export function sidecarMayKnow({ hasEmitter, source }: ShownFinding): boolean {
 function alertText({ pages, text, joins }: FindingPaging, finding: ShownFinding): string {
   if (!pages && sidecarMayKnow(finding))
     return `none from this exporter, because ${text}. A sidecar’s count may page`;
+  if (!pages && finding.kind === 'abandoned')
+    return `none from this exporter, because ${text}. If the holder noted a loss in Redis, the exporter beside Redis lists it and may page`;
   if (!pages) return `none pages, because ${text}`;
   return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may bring no new notification` : ''}`;
 }
@@ -151,7 +153,7 @@ function failoverText({ kind, failover = 'missing', provenBy }: ShownFinding): s
 function meaningText(finding: ShownFinding): string {
   const { kind, trace, other, holderSeenAlive, holderAliveUs, suspectFromUs, cause } = finding;
   if (finding.provenBy === 'note')
-    return 'the lock client left a note of this loss in Redis. If it has a sidecar or shard, that may have proof of an overlap, under the same lock id';
+    return 'the lock client left a note of this loss in Redis. Its sidecar or shard may list an overlap under the same lock id';
   if (finding.source === 'report')
     return 'the application reported that it had lost the lock; the exporter saw no expiry, so the key was deleted, is not monitored, or has another name in Redis';
   if (finding.provenBy === 'report')

@@ -33,3 +33,15 @@ it('the timeline marks a hold as its finding does', async () => {
   expect(bar(timelineText(answers.timeline(first.lock)))).toBe(bar(barsText(first.entries, first)));
   expect(bar(barsText(first.entries, first))).toContain('#!');
 });
+
+it('a silent holder’s finding does not rule out the page of its note', async () => {
+  const { first } = await withOverruns(500);
+  const silent = {
+    ...first,
+    kind: 'abandoned' as const,
+    paging: { pages: false, text: 'no loss is proven' },
+  };
+  expect(Object.fromEntries(findingFacts(silent, 0)).Alert).toMatch(
+    /^none from this .*exporter beside Redis/,
+  );
+});
