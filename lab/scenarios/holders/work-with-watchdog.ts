@@ -6,6 +6,7 @@ import { startSite } from '../../harness/site.js';
 const KEY = 'lock:report:1';
 const LEASE_MS = 5000;
 const WORK_MS = 8000;
+const RELEASES = 2;
 
 export const scenario: Scenario = {
   title: 'Lease 5 s, work 8 s, with a watchdog: the second worker waits',
@@ -25,9 +26,10 @@ export const scenario: Scenario = {
     await second.release();
 
     const commands = await server.client().info('commandstats');
-    const renewalsInRedis = Number(/cmdstat_pexpire:calls=(\d+)/.exec(commands)?.[1]);
+    // Each release also sends one PEXPIRE, for the fence key.
+    const renewalsInRedis = Number(/cmdstat_pexpire:calls=(\d+)/.exec(commands)?.[1]) - RELEASES;
     await monitor.shows({
-      metrics: { release_total: 2, renewals_total: renewalsInRedis, lost_total: 0, overlaps_total: 0 },
+      metrics: { release_total: RELEASES, renewals_total: renewalsInRedis, lost_total: 0, overlaps_total: 0 },
     });
     lab.measure('B enters after', grantGapMs(first.fence, second.fence), 'ms');
     await monitor.recordTimeline(KEY);
