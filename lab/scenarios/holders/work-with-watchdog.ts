@@ -26,8 +26,9 @@ export const scenario: Scenario = {
     await second.release();
 
     const commands = await server.client().info('commandstats');
-    // Each release also sends one PEXPIRE, for the fence key.
-    const renewalsInRedis = Number(/cmdstat_pexpire:calls=(\d+)/.exec(commands)?.[1]) - RELEASES;
+    const expiries = Number(/cmdstat_pexpire:calls=(\d+)/.exec(commands)?.[1]);
+    // A renewal sets the expiries of the lock and its fence key, and a release only that of the fence key.
+    const renewalsInRedis = (expiries - RELEASES) / 2;
     await monitor.shows({
       metrics: { release_total: RELEASES, renewals_total: renewalsInRedis, lost_total: 0, overlaps_total: 0 },
     });
