@@ -13,6 +13,12 @@ const TAKE = `if redis.call('exists', KEYS[1]) == 0 or redis.call('hexists', KEY
 
 it('a deadlock is named in the metrics, the web UI and the commands, until a waiter is killed', async () => {
   const server = await startRedis();
+  // They connect first, because the exporter reads the names of connections at most every five seconds.
+  const threads = ['billing-1', 'shop-1'].map((connectionName) => ({
+    token: `${seededUuid()}:52`,
+    redis: server.client({ connectionName }),
+    listener: server.client(),
+  }));
   const flags = ['--redis-url', server.url, '--key-pattern', 'account:*'];
   const exporter = await startExporterProcess([
     ...[...flags, '--trace', 'always', '--reveal-keys', '--sample-schedule', '* * * * * *'],
@@ -22,11 +28,6 @@ it('a deadlock is named in the metrics, the web UI and the commands, until a wai
     await server.stop();
   });
   await waitFor(() => exporter.value('redis_lock_tracing', { mode: 'always' }), { what: 'the trace' });
-  const threads = ['billing-1', 'shop-1'].map((connectionName) => ({
-    token: `${seededUuid()}:52`,
-    redis: server.client({ connectionName }),
-    listener: server.client(),
-  }));
   for (const [n, { redis, token }] of threads.entries())
     await redis.eval(TAKE, 1, `account:${n}`, LEASE_MS, token);
   for (const [n, { redis, token, listener }] of threads.entries()) {
