@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
-import { REPORTING_MARK } from '../../../../contract/token-mark.js';
+import { ownerDigest } from '../../../../contract/lock-id.js';
 import type { LostEvent } from '../../../../contract/wire/event.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
 import type { ClientEvent } from '../../../../exporter/model/events.js';
@@ -10,32 +9,9 @@ import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, lost } from '../sources/client/events.js';
 import { inferenceOf, makeStore, START_MS, type TestStoreOptions } from './make-store.js';
+import { at, HOLD, KEY, LATE, TOKEN } from './marked-hold.js';
 
-const KEY = 'stock:1';
-const TOKEN = `${REPORTING_MARK}abcdefghijklmnopqrstuvwx`;
-const HOLD = { lock: lockId('orders', KEY), owner: ownerDigest(TOKEN), resource: 'stock' };
 const LOSS = lost({ ...HOLD, by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000 });
-const at = (ms: number) => (START_MS + ms) * 1000;
-const LATE = {
-  hold: {
-    ...HOLD,
-    db: 0,
-    key: KEY,
-    library: 'redis-lock-exporter',
-    ownerInfo: undefined,
-    client: '10.0.0.7:5100',
-    grantedUs: at(0),
-    leaseMs: 1000,
-    renewals: 0,
-    peakUse: 1.5,
-    isMarked: true,
-  },
-  lapse: { by: 'expired', atUs: at(1000) },
-  proof: 'token',
-  next: undefined,
-  isTaken: false,
-  atUs: at(1500),
-} as const;
 
 function noteOf(change: Partial<LostEvent> = {}): string {
   const sender = { v: 1, store: 'orders', app: BATCH.app, instance: BATCH.instance };

@@ -1,37 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { lockId, ownerDigest } from '../../../../contract/lock-id.js';
-import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import type { ClientEvent, ObservedEvent } from '../../../../exporter/model/events.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, lost, release } from '../sources/client/events.js';
 import { inferenceOf, makeStore, START_MS } from './make-store.js';
+import { at, HOLD, KEY, LATE, TOKEN } from './marked-hold.js';
 
-const KEY = 'stock:1';
-const TOKEN = `${REPORTING_MARK}abcdefghijklmnopqrstuvwx`;
-const HOLD = { lock: lockId('orders', KEY), owner: ownerDigest(TOKEN), resource: 'stock' };
-const at = (ms: number) => (START_MS + ms) * 1000;
 const held = (leftMs: number) =>
   ({ state: 'there', type: 'string', leftMs, owner: HOLD.owner, reply: Buffer.from(TOKEN) }) as const;
-const LATE = {
-  hold: {
-    ...HOLD,
-    db: 0,
-    key: KEY,
-    library: 'redis-lock-exporter',
-    ownerInfo: undefined,
-    client: '10.0.0.7:5100',
-    grantedUs: at(0),
-    leaseMs: 1000,
-    renewals: 0,
-    peakUse: 1.5,
-    isMarked: true,
-  },
-  lapse: { by: 'expired', atUs: at(1000) },
-  proof: 'token',
-  next: undefined,
-  isTaken: false,
-  atUs: at(1500),
-} as const;
 
 function bench(others = 'some') {
   const { store, clock, watch, conclude, metrics, answers, trace } = makeStore();
