@@ -101,7 +101,7 @@ it('is not looked for on this host when its metrics are reached through a tunnel
 it('is named by the exporter beside Redis, which denies no overlap, also without --reveal-keys', async () => {
   const [{ id }] = JSON.parse((await findings(central.localUrl, '--json')).out).findings;
   const { out } = await findings(central.localUrl, id);
-  expect(out).toMatch(/Holder +shop pod-a .*sidecar or shard, that may have proof.*Other +shop pod-b at /s);
+  expect(out).toMatch(/Holder +shop pod-a .*sidecar or shard may list an overlap.*Other +shop pod-b at /s);
   expect(out).not.toMatch(/not proven|lock:payment/);
 });
 
