@@ -124,7 +124,7 @@ export class ShownHolds implements Sparing {
     if (record === undefined) this.#examples.delete(resource);
     if (record === undefined || (record.shortestLeaseMs ?? 0) < WAIT.leastLeaseMs) return undefined;
     if (this.#options.isTracedAlways() && reach.showsHolds(resource)) return 'trace';
-    return record.hasClient && record.isMarked && !record.hearing.isUnheard ? 'client' : undefined;
+    return record.hasClient && record.isMarked && !record.delivery.isUnheard ? 'client' : undefined;
   }
 
   #lockIfShown(name: string): string | undefined {

@@ -97,8 +97,8 @@ export class ClientEvents implements ReportPort {
     const { coverage, reports, uses } = this.#state;
     const record = coverage.of(event.resource);
     record.hasClient = true;
-    record.hearing.standDown(wallMs);
-    if (mayLeaveGrant(event) && !record.hearing.isUnheard) record.hearing.heard(wallMs);
+    record.delivery.standDown(wallMs);
+    if (mayLeaveGrant(event) && !record.delivery.isUnheard) record.delivery.heard(wallMs);
     reports.apply(event, wallMs);
     if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
       record.ended('released');
@@ -109,7 +109,7 @@ export class ClientEvents implements ReportPort {
   /** Counts an event in the metrics, except for what Redis has shown first. */
   #count(event: ClientEvent, wallMs: number): void {
     const { metrics, coverage, leaseUse } = this.#state;
-    const wasUnheard = coverage.of(event.resource).hearing.stoodInAt(event.atMs);
+    const wasUnheard = coverage.of(event.resource).delivery.stoodInAt(event.atMs);
     if (wasUnheard && isShownByRedis(event)) return;
     if (event.kind === 'release') {
       const isCounted = event.lost && this.#unreleased.countedOf(event.lock, event.owner)?.lateRelease;

@@ -32,7 +32,7 @@ export class StoreHotKeys extends HotKeys {
     const isUnpublished = ({ resource, facts }: KnownKey) =>
       facts.reports === 'yes' &&
       coverage.of(resource).showsUnpublished &&
-      !coverage.of(resource).hearing.standsIn;
+      !coverage.of(resource).delivery.standsIn;
     this.unpublished = new HotKeys(startMs, DEFAULT_HOT_KEYS, contextOf(state, isUnpublished));
     this.#state = state;
     this.keys = new PublishedKeys({

@@ -120,7 +120,7 @@ export class CountHistory {
     const { store } = this.#context;
     const { periodMs, steps: allSteps } = this.recent(nowMs, listed);
     return listed.map(([resource, record]) => {
-      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing, isMarked } = record;
+      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, delivery, isMarked } = record;
       const steps = allSteps.get(resource) ?? [];
       return {
         store,
@@ -130,8 +130,8 @@ export class CountHistory {
         periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
-        ...(isMarked && hearing.isUnheard && { isUnheard: true }),
-        ...(reportsElsewhere && !hearing.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
+        ...(isMarked && delivery.isUnheard && { isUnheard: true }),
+        ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
         ...(record.isUncounted &&
           !record.hasClient && { isUncounted: true, holds: sumOf(steps, 'holds') || null, renewals: null }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),

@@ -3,7 +3,7 @@ import type { Observation, Source } from '../../model/events.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
 import { ResourceHabits } from '../uses/resource-habits.js';
-import { Hearing } from './hearing.js';
+import { ReportDelivery } from './delivery.js';
 
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
@@ -88,7 +88,7 @@ export class ResourceRecord {
   countedMs = NEVER;
 
   readonly ends: Ends = { released: 0, expired: 0 };
-  readonly hearing = new Hearing();
+  readonly delivery = new ReportDelivery();
   readonly habits = new ResourceHabits();
   /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
   guessedExpiryMs = NEVER;
@@ -113,7 +113,7 @@ export class ResourceRecord {
 
   /** Its lock clients certainly do not report here, so the web UI and the commands show what Redis shows of its holds. */
   get showsUnpublished(): boolean {
-    return this.hearing.isUnheard && !this.hasClient;
+    return this.delivery.isUnheard && !this.hasClient;
   }
 
   observed(
