@@ -60,7 +60,7 @@ export function connectInference(
     ...asPart('watch', shared),
     port: ports.watch,
     needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
-    sparing: shown,
+    readPolicy: shown,
     relief,
     streamOf: tools.streams.of(settings, shared.clock),
     sweepSoon,

@@ -2,7 +2,7 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { TracedEvent } from '../../model/traced-events.js';
 import { hasCompanionExpiry, isExclusive, type KnownKey } from '../../sources/keys/known-key.js';
-import type { ShownKey, Sparing } from '../watch/postponed.js';
+import type { ReadPolicy, ShownKey } from '../watch/postponed.js';
 import type { HoldsContext } from './context.js';
 
 /** A change waits for this share of its resource's shortest lease, so that the watch has a hold long before it expires. */
@@ -34,7 +34,7 @@ interface ShownHoldsOptions {
  * within the watch's wait is counted here, in all that otherwise only the watch feeds: the `observed_` counters, the
  * habits and the signs of life. A longer one is left to the watch.
  */
-export class ShownHolds implements Sparing {
+export class ShownHolds implements ReadPolicy {
   readonly #context: HoldsContext;
   readonly #options: ShownHoldsOptions;
   /** By resource: the source that shows its holds, as of the last review. */

@@ -9,7 +9,7 @@ import type { KeyspaceView } from '../../sources/keys/keyspace.js';
 import { ChangeRate, WatchAccount } from './budget.js';
 import { ChangeReader, type Message } from './change-reader.js';
 import type { Evictions } from './evictions.js';
-import type { Sparing } from './postponed.js';
+import type { ReadPolicy } from './postponed.js';
 
 /** Options of one store, for all its nodes. */
 export interface FollowerOptions {
@@ -29,7 +29,7 @@ export interface FollowerOptions {
   /** Whether a page may depend on the exact time of a grant. Default: always. */
   readonly needsCloseTiming?: () => boolean;
   /** Default: every change is read at once. */
-  readonly sparing?: Sparing | undefined;
+  readonly readPolicy?: ReadPolicy | undefined;
   /** Default: no work is given up. */
   readonly relief?: WatchRelief | undefined;
   /** Called when a resource costs too much, and is only swept for a while. */

@@ -16,7 +16,7 @@ type SharedOption =
   | 'port'
   | 'clock'
   | 'needsCloseTiming'
-  | 'sparing'
+  | 'readPolicy'
   | 'relief'
   | 'onInternalError';
 
