@@ -31,7 +31,7 @@ export interface FollowerOptions {
   /** Default: every change is read at once. */
   readonly readPolicy?: ReadPolicy | undefined;
   /** Default: no work is given up. */
-  readonly relief?: WatchRelief | undefined;
+  readonly shedding?: WatchShedding | undefined;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;
   /** Called when Redis refuses a subscription. */
@@ -45,7 +45,7 @@ export interface FollowerOptions {
 }
 
 /** The work of the watch that is given up while the exporter is short of CPU. */
-export interface WatchRelief {
+export interface WatchShedding {
   changed(resource: string): void;
   readonly givesUp: (work: GivenUp) => boolean;
   /** Resources whose healthy holds are not counted, and those among them that are not followed at all. */
@@ -131,7 +131,7 @@ export class Follower {
   }
 
   get isShortOfCpu(): boolean {
-    return this.#options.relief?.givesUp('search') ?? false;
+    return this.#options.shedding?.givesUp('search') ?? false;
   }
 
   /** Call it when Redis reports these prefixes. */
@@ -165,8 +165,8 @@ export class Follower {
   }
 
   /** Stops following the resources that are given up now, and follows those again that are not. */
-  applyRelief(): void {
-    const [before, now] = [this.#unfollowed, this.#options.relief?.unfollowed];
+  applyShedding(): void {
+    const [before, now] = [this.#unfollowed, this.#options.shedding?.unfollowed];
     if (now === undefined || now === before) return;
     this.#unfollowed = now;
     for (const resource of now) if (!before.has(resource)) this.reader.pause(resource);
@@ -241,7 +241,7 @@ export class Follower {
     if (isGiven && (message !== 'ttl' || !reader.isUnread(name))) this.#rates.locks.add(1);
     if (!isGiven) account.found.add(resource);
     account.changed(resource);
-    this.#options.relief?.changed(resource);
+    this.#options.shedding?.changed(resource);
     if (this.follows(resource)) reader.changed(name, message, resource);
   }
 }

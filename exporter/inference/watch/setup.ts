@@ -17,7 +17,7 @@ type SharedOption =
   | 'clock'
   | 'needsCloseTiming'
   | 'readPolicy'
-  | 'relief'
+  | 'shedding'
   | 'onInternalError';
 
 interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {
