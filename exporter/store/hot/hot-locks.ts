@@ -28,7 +28,7 @@ export interface HotKeysOptions {
 }
 
 /** A lock that is held now. */
-export interface HeldLock {
+export interface CurrentHold {
   readonly lock: string;
   readonly key: string;
   readonly resource: string;
@@ -43,7 +43,7 @@ export interface HotContext {
    * The locks that have been held the longest and are still held. Without this list, a lock that is neither acquired
    * nor renewed during a time window would be missing from that window's report.
    */
-  readonly longestHeld: () => readonly HeldLock[];
+  readonly longestHeld: () => readonly CurrentHold[];
   readonly isHeldByDesign: (resource: string, lock: string) => boolean;
   /** Whether MONITOR shows the failed attempts to acquire this resource's locks. */
   readonly knowsAttempts: (resource: string) => boolean;
@@ -73,7 +73,7 @@ export class HotKeys {
   /** When the exporter last finished reading the keys that lock clients report as held. */
   #lastSampleMs = Number.NEGATIVE_INFINITY;
   #report: HotReport;
-  #longestHeld: readonly HeldLock[] = [];
+  #longestHeld: readonly CurrentHold[] = [];
 
   /** @param startMonoMs the beginning of the first window, which may lie in the past */
   constructor(startMonoMs: number, options: HotKeysOptions = DEFAULT_HOT_KEYS, context = NO_CONTEXT) {
@@ -320,7 +320,7 @@ class HotWindow {
   }
 
   /** Counts a lock that is still held as busy since its hold began, if the window's events account for less time. */
-  applyHeld({ lock, resource, owner, heldMs, leftMs }: HeldLock, nowMs: number): void {
+  applyHeld({ lock, resource, owner, heldMs, leftMs }: CurrentHold, nowMs: number): void {
     const known = this.#find(lock);
     if (known?.isReported) return;
     const counts = known ?? this.#heaviest.add(lock, NO_ATTEMPT).facts;

@@ -2,7 +2,7 @@ import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { LongestHold, ResourceFigures } from '../../model/figures.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
-import type { HeldLock } from '../hot/hot-locks.js';
+import type { CurrentHold } from '../hot/hot-locks.js';
 import { countWaiters } from './lock-parties.js';
 import { type LockJudge, runningMs } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
@@ -19,7 +19,7 @@ export function isHeldByDesign({ kind }: ResourcePolicy): boolean {
 export function longestHeld(
   sampled: SampledStore | undefined,
   isChosen: (key: KnownKey) => boolean,
-): HeldLock[] {
+): CurrentHold[] {
   if (sampled === undefined) return [];
   const { store, sources, policyOf, monoMs } = sampled;
   return [...sources.view.values()]
