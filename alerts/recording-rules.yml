@@ -2,6 +2,7 @@
 groups:
   - name: redis-lock-recording
     rules:
+      # Share of the calls to acquire that failed, by resource and mode.
       - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -11,6 +12,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by resource.
       - record: resource:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -20,6 +22,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by store.
       - record: store:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -29,6 +32,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by job.
       - record: job:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -38,6 +42,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Lost locks in the last 15 minutes.
       - record: resource:redis_lock_lost:increase15m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
@@ -47,6 +52,7 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+      # Losses that Redis showed beyond those that lock clients reported.
       - record: resource:redis_lock_lost_unreported:increase15m
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -58,8 +64,10 @@ groups:
           )
           -
           sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+      # Overlaps in the last 15 minutes.
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
+      # Releases that found their lock gone in the last 15 minutes.
       - record: resource:redis_lock_release_not_owned:increase15m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
@@ -69,25 +77,39 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+      # Calls to acquire a second.
       - record: resource:redis_lock_acquire:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
+      # P99 of the wait for a lock.
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
+      # P99 of the hold time.
       - record: resource:redis_lock_hold_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
+      # P99 of hold time by lease, without renewed locks.
       - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
+      # P99 of the largest share of a lease that a hold used.
       - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m])))
+      # Renewals a second.
       - record: resource:redis_lock_renewals:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
+      # Mean renewals of a hold.
       - record: resource:redis_lock_renewals_per_hold:mean5m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
           /
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
+      # Mean number of locks held. With one lock, that is its busy share.
       - record: resource:redis_lock_busy:share_rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
+      # Series that one scrape of all exporters brings.
+      - record: job:redis_lock_samples:sum
+        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+  - name: redis-lock-verdict
+    rules:
+      # Share of the time for which each hot lock is held, over all exporters.
       - record: resource_lock:redis_lock_hot_busy_ratio:sum
         expr: |-
           last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
@@ -99,6 +121,7 @@ groups:
               unless on (cluster, namespace, job, store, instance) redis_lock_store_info
             ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
           ), 1))[30s:30s])
+      # Attempts at each hot lock, over all exporters.
       - record: resource_lock:redis_lock_hot_attempts:sum
         expr: |-
           last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
@@ -109,6 +132,7 @@ groups:
               unless on (cluster, namespace, job, store, instance) redis_lock_store_info
             ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
           ))[30s:30s])
+      # Rank of the most urgent reason of each resource.
       - record: resource:redis_lock_verdict:max
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -195,5 +219,3 @@ groups:
             or
             100 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}))
           )
-      - record: job:redis_lock_samples:sum
-        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})

@@ -3,6 +3,7 @@ groups:
   - name: redis-lock-starter
     interval: 5s
     rules:
+      # Time of the last event of the kind lost.
       - record: resource:redis_lock_lost:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -14,6 +15,7 @@ groups:
               and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
+      # Time of the last event of the kind failover.
       - record: resource:redis_lock_failover:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -25,24 +27,28 @@ groups:
               and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
+      # Time of the last event of the kind overrun.
       - record: resource:redis_lock_overrun:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m]) > 0)
+      # Time of the last event of the kind overlap.
       - record: resource:redis_lock_overlap:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
+      # Time of the last event of the kind split_brain.
       - record: store:redis_lock_split_brain:recent
         expr: |-
           max by (cluster, namespace, job, store) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+      # Time of each loss, where many resources had one at once.
       - record: resource:redis_lock_mass_lost:recent
         expr: |-
           resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
@@ -51,6 +57,7 @@ groups:
             resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
             unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           ) >= 5
+      # Time of a mass loss or a failover.
       - record: store:redis_lock_incident:recent
         expr: |-
           max by (cluster, namespace, job, store) (
@@ -58,6 +65,7 @@ groups:
             or resource:redis_lock_failover:recent
               unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
+      # Time of the last loss, marked if it came well after an incident.
       - record: resource_incident:redis_lock_lost:recent
         expr: |-
           label_replace(
@@ -658,12 +666,14 @@ groups:
   - name: redis-lock-starter-fencing
     interval: 5s
     rules:
+      # Time of the last event of the kind fence_regression.
       - record: resource:redis_lock_fence_regression:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
+      # Time of the last event of the kind duplicate.
       - record: resource:redis_lock_duplicate:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -1807,6 +1817,7 @@ groups:
           dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
   - name: redis-lock-recording
     rules:
+      # Share of the calls to acquire that failed, by resource and mode.
       - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -1816,6 +1827,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by resource.
       - record: resource:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -1825,6 +1837,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by store.
       - record: store:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -1834,6 +1847,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Share of the calls to acquire that failed, by job.
       - record: job:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
           (
@@ -1843,6 +1857,7 @@ groups:
           )
           /
           (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
+      # Lost locks in the last 15 minutes.
       - record: resource:redis_lock_lost:increase15m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
@@ -1852,6 +1867,7 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+      # Losses that Redis showed beyond those that lock clients reported.
       - record: resource:redis_lock_lost_unreported:increase15m
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -1863,8 +1879,10 @@ groups:
           )
           -
           sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+      # Overlaps in the last 15 minutes.
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
+      # Releases that found their lock gone in the last 15 minutes.
       - record: resource:redis_lock_release_not_owned:increase15m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
@@ -1874,25 +1892,39 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+      # Calls to acquire a second.
       - record: resource:redis_lock_acquire:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
+      # P99 of the wait for a lock.
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
+      # P99 of the hold time.
       - record: resource:redis_lock_hold_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
+      # P99 of hold time by lease, without renewed locks.
       - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
+      # P99 of the largest share of a lease that a hold used.
       - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m])))
+      # Renewals a second.
       - record: resource:redis_lock_renewals:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
+      # Mean renewals of a hold.
       - record: resource:redis_lock_renewals_per_hold:mean5m
         expr: |-
           sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
           /
           (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
+      # Mean number of locks held. With one lock, that is its busy share.
       - record: resource:redis_lock_busy:share_rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
+      # Series that one scrape of all exporters brings.
+      - record: job:redis_lock_samples:sum
+        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+  - name: redis-lock-verdict
+    rules:
+      # Share of the time for which each hot lock is held, over all exporters.
       - record: resource_lock:redis_lock_hot_busy_ratio:sum
         expr: |-
           last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
@@ -1904,6 +1936,7 @@ groups:
               unless on (cluster, namespace, job, store, instance) redis_lock_store_info
             ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
           ), 1))[30s:30s])
+      # Attempts at each hot lock, over all exporters.
       - record: resource_lock:redis_lock_hot_attempts:sum
         expr: |-
           last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
@@ -1914,6 +1947,7 @@ groups:
               unless on (cluster, namespace, job, store, instance) redis_lock_store_info
             ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
           ))[30s:30s])
+      # Rank of the most urgent reason of each resource.
       - record: resource:redis_lock_verdict:max
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -2000,18 +2034,19 @@ groups:
             or
             100 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}))
           )
-      - record: job:redis_lock_samples:sum
-        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
   - name: redis-lock-daily
     interval: 1h
     rules:
+      # Rise of redis_lock_acquire_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_acquire:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[1h])))
           unless
           last_over_time(resource:redis_lock_acquire:increase1h[59m])
+      # Rise of redis_lock_acquire_total in a day.
       - record: resource:redis_lock_acquire:increase1d
         expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
+      # Rise of redis_lock_lost_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_lost:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
@@ -2023,6 +2058,7 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])))
           unless
           last_over_time(resource:redis_lock_lost:increase1h[59m])
+      # Rise of redis_lock_lost_total in a day.
       - record: resource:redis_lock_lost:increase1d
         expr: |-
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
@@ -2032,31 +2068,40 @@ groups:
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
           or
           sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+      # Rise of redis_lock_overlaps_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_overlaps:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))
           unless
           last_over_time(resource:redis_lock_overlaps:increase1h[59m])
+      # Rise of redis_lock_overlaps_total in a day.
       - record: resource:redis_lock_overlaps:increase1d
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[24h]))
+      # Rise of redis_lock_release_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_release:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[1h])))
           unless
           last_over_time(resource:redis_lock_release:increase1h[59m])
+      # Rise of redis_lock_release_total in a day.
       - record: resource:redis_lock_release:increase1d
         expr: sum_over_time(resource:redis_lock_release:increase1h[1410m])
+      # Rise of redis_lock_hold_seconds_bucket in an hour, unless another copy of this rule has recorded it.
       - record: resource_le:redis_lock_hold_seconds_bucket:increase1h
         expr: |-
           (sum by (cluster, namespace, job, store, resource, le) (increase(redis_lock_hold_seconds_bucket[1h])))
           unless
           last_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[59m])
+      # P99 of the hold time over a day.
       - record: resource:redis_lock_hold_seconds:p99_1d
         expr: histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[1410m]))
+      # Mean number of locks held in an hour.
       - record: resource:redis_lock_busy:avg1h
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[1h]))
+      # Mean number of locks held in the busiest hour of a day.
       - record: resource:redis_lock_busy:peak_hour1d
         expr: max_over_time(resource:redis_lock_busy:avg1h[1410m])
+      # Busy share of the hottest lock in an hour.
       - record: resource:redis_lock_hot_busy_ratio:avg1h
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -2072,5 +2117,6 @@ groups:
           )
           / on (cluster, namespace, job, store) group_left ()
           (count_over_time(group by (cluster, namespace, job, store) (redis_lock_store_info)[1h:1m]) > 0)
+      # Busy share of the hottest lock in the busiest hour of a day.
       - record: resource:redis_lock_hot_busy_ratio:peak_hour1d
         expr: max_over_time(resource:redis_lock_hot_busy_ratio:avg1h[1410m])

@@ -1,7 +1,7 @@
-import { stringify } from 'yaml';
+import { Document, visit } from 'yaml';
 import { alertMemory, alertSpecs, isStarter, policyMemory, toRules } from './alert-rules.js';
 import { duration } from './promql.js';
-import { dailyRules, recordingRules } from './recording-rules.js';
+import { dailyRules, recordingGroups } from './recording-rules.js';
 import {
   type AlertRule,
   type AlertSpec,
@@ -67,13 +67,21 @@ export function starterAlertGroups(thresholds: Thresholds, options: RuleOptions)
 
 /** The text of a rule file. */
 export function groupsText(groups: readonly RuleGroup<object>[]): string {
-  return stringify({ groups }, { lineWidth: 0, aliasDuplicateObjects: false });
+  const file = new Document({ groups }, { aliasDuplicateObjects: false });
+  visit(file, {
+    Map(_, node) {
+      if (!node.has('comment')) return;
+      node.commentBefore = ` ${node.get('comment')}`;
+      node.delete('comment');
+    },
+  });
+  return file.toString({ lineWidth: 0 });
 }
 
 function recordingFiles(options: RuleOptions, hour = 3600): Map<string, RuleGroup<Rule>[]> {
   const daily = dailyRules(hour);
   return new Map([
-    ['recording-rules.yml', [recordingRules(options)]],
+    ['recording-rules.yml', recordingGroups(options)],
     ['recording-rules-daily.yml', [{ ...daily, rules: daily.rules.map((rule) => onceAnHour(rule, hour)) }]],
   ]);
 }

@@ -45,6 +45,7 @@ export function lastGrantRule({ durations }: Thresholds): RecordingRule {
   ].map(([source, expr]) => `label_replace(${expr}, "source", "${source}", "", "")`);
   const latest = `max by (${RESOURCE}) (\n  ${indent(known.join('\nor\n'))}\n)`;
   return {
+    comment: 'Time of the last grant of each scheduled job. It outlives the exporters.',
     record: LAST_GRANT,
     expr: `(\n  ${indent(`${latest}\nor\n0 * ${interval} + time()`)}\n)\nand\n${interval}`,
   };

@@ -44,10 +44,22 @@ export function lastEvent(...events: PagingEvent[]): string {
 export function recentEventRules(thresholds: Thresholds): RecordingRule[] {
   const { durations } = thresholds;
   return [
-    ...PAGING_EVENTS.map((event) => ({ record: recent(event), expr: timeOf(event, durations) })),
-    { record: MASS_LOSSES, expr: massLosses(thresholds) },
-    { record: INCIDENT, expr: incident(durations) },
-    { record: LOSSES_BY_INCIDENT, expr: lossesByIncident(durations) },
+    ...PAGING_EVENTS.map((event) => ({
+      comment: `Time of the last event of the kind ${event}.`,
+      record: recent(event),
+      expr: timeOf(event, durations),
+    })),
+    {
+      comment: 'Time of each loss, where many resources had one at once.',
+      record: MASS_LOSSES,
+      expr: massLosses(thresholds),
+    },
+    { comment: 'Time of a mass loss or a failover.', record: INCIDENT, expr: incident(durations) },
+    {
+      comment: 'Time of the last loss, marked if it came well after an incident.',
+      record: LOSSES_BY_INCIDENT,
+      expr: lossesByIncident(durations),
+    },
   ];
 }
 

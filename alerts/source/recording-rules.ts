@@ -22,7 +22,7 @@ import {
 } from './promql.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
 import { THRESHOLDS } from './thresholds.js';
-import { verdictRule } from './verdict-rule.js';
+import { verdictRules } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
 /** A new sidecar shows its first count this late: `--first-increment-hold`, and a scrape. */
@@ -33,20 +33,23 @@ const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
 /** Readers share a lock, so their times can add up to more than the whole. */
 const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 
-/** Rules for dashboards, in one group: what many panels ask for, worked out once. No alert depends on them. */
-export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
+/** Rules for dashboards: what many panels ask for, computed once. No alert depends on them. */
+export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[] {
   const rules = [
     ...failureRules(),
     ...eventRules(),
     ...leaseRules(),
-    ...hotRules(),
-    verdictRule(job),
     {
+      comment: 'Series that one scrape of all exporters brings.',
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
     },
   ];
-  return { name: 'redis-lock-recording', rules };
+  return [
+    { name: 'redis-lock-recording', rules },
+    // The verdict reads the busy share of hot locks.
+    { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
+  ];
 }
 
 function failureRules(): RecordingRule[] {
@@ -57,6 +60,7 @@ function failureRules(): RecordingRule[] {
     ['job', JOB],
   ] as const;
   return levels.map(([level, by]) => ({
+    comment: `Share of the calls to acquire that failed, by ${level.replace('_', ' and ')}.`,
     record: `${level}:redis_lock_acquire_failures:ratio_rate5m`,
     expr: failureRatio(by),
   }));
@@ -75,16 +79,22 @@ function increaseOf(counter: string, window: number, by = RESOURCE): string {
 }
 
 function eventRules(): RecordingRule[] {
-  const increase = (family: string) => ({
+  const increase = (family: string, what: string) => ({
+    comment: `${what} in the last 15 minutes.`,
     record: `resource:redis_lock_${family}:increase15m`,
     expr: increaseOf(`${family}_total`, 15 * 60),
   });
   return [
-    increase('lost'),
-    { record: UNREPORTED_RULE, expr: unreportedLosses() },
-    increase('overlaps'),
-    increase('release_not_owned'),
+    increase('lost', 'Lost locks'),
     {
+      comment: 'Losses that Redis showed beyond those that lock clients reported.',
+      record: UNREPORTED_RULE,
+      expr: unreportedLosses(),
+    },
+    increase('overlaps', 'Overlaps'),
+    increase('release_not_owned', 'Releases that found their lock gone'),
+    {
+      comment: 'Calls to acquire a second.',
       record: 'resource:redis_lock_acquire:rate5m',
       expr: rates('acquire_total', PAGE_WINDOW),
     },
@@ -109,28 +119,56 @@ function unreportedLosses(): string {
 }
 
 function leaseRules(): RecordingRule[] {
-  const p99 = (name: string, selector: string) => ({
+  const p99 = (name: string, selector: string, what: string) => ({
+    comment: `P99 of ${what}.`,
     record: `resource:redis_lock_${name}:p99_rate5m`,
     expr: quantile(0.99, selector, PAGE_WINDOW),
   });
   const mean = (family: string) =>
     `${rates(`${family}_sum`, PAGE_WINDOW)}\n/\n(${rates(`${family}_count`, PAGE_WINDOW)} > 0)`;
   return [
-    p99('acquire_wait_seconds', 'acquire_wait_seconds_bucket'),
-    p99('hold_seconds', 'hold_seconds_bucket'),
-    p99('hold_lease_ratio', 'hold_lease_ratio_bucket{renewed="false"}'),
-    p99('lease_peak_use_ratio', 'lease_peak_use_ratio_bucket'),
-    { record: 'resource:redis_lock_renewals:rate5m', expr: rates('renewals_total', PAGE_WINDOW) },
-    { record: 'resource:redis_lock_renewals_per_hold:mean5m', expr: mean('renewals_per_hold') },
-    // Seconds held per second: of a resource with one lock its busy share, else the mean number of locks held.
-    { record: 'resource:redis_lock_busy:share_rate5m', expr: rates('hold_seconds_sum', PAGE_WINDOW) },
+    p99('acquire_wait_seconds', 'acquire_wait_seconds_bucket', 'the wait for a lock'),
+    p99('hold_seconds', 'hold_seconds_bucket', 'the hold time'),
+    p99(
+      'hold_lease_ratio',
+      'hold_lease_ratio_bucket{renewed="false"}',
+      'hold time by lease, without renewed locks',
+    ),
+    p99(
+      'lease_peak_use_ratio',
+      'lease_peak_use_ratio_bucket',
+      'the largest share of a lease that a hold used',
+    ),
+    {
+      comment: 'Renewals a second.',
+      record: 'resource:redis_lock_renewals:rate5m',
+      expr: rates('renewals_total', PAGE_WINDOW),
+    },
+    {
+      comment: 'Mean renewals of a hold.',
+      record: 'resource:redis_lock_renewals_per_hold:mean5m',
+      expr: mean('renewals_per_hold'),
+    },
+    {
+      comment: 'Mean number of locks held. With one lock, that is its busy share.',
+      record: 'resource:redis_lock_busy:share_rate5m',
+      expr: rates('hold_seconds_sum', PAGE_WINDOW),
+    },
   ];
 }
 
 function hotRules(): RecordingRule[] {
   return [
-    { record: HOT_BUSY_RULE, expr: settled(BUSY) },
-    { record: 'resource_lock:redis_lock_hot_attempts:sum', expr: settled(hotTotal('hot_attempts', LOCKS)) },
+    {
+      comment: 'Share of the time for which each hot lock is held, over all exporters.',
+      record: HOT_BUSY_RULE,
+      expr: settled(BUSY),
+    },
+    {
+      comment: 'Attempts at each hot lock, over all exporters.',
+      record: 'resource_lock:redis_lock_hot_attempts:sum',
+      expr: settled(hotTotal('hot_attempts', LOCKS)),
+    },
   ];
 }
 
@@ -144,16 +182,18 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
   // Half an hour less than a day: Prometheus 2 counts a value at the very start of a window, Prometheus 3 does not.
   const day = duration((HOURS_A_DAY - 0.5) * hour);
   const hourly = (family: string, counter: string, level = 'resource', by = RESOURCE) => ({
+    comment: `Rise of redis_lock_${counter} in an hour, unless another copy of this rule has recorded it.`,
     record: `${level}:redis_lock_${family}:increase1h`,
     expr: increaseOf(counter, hour, by),
   });
   const daily = (family: string) => ({
+    comment: `Rise of redis_lock_${family}_total in a day.`,
     record: `resource:redis_lock_${family}:increase1d`,
     expr: `sum_over_time(resource:redis_lock_${family}:increase1h[${day}])`,
   });
   // An increment between the last scrape of one hour and the first of the next is in neither, and here every single one matters.
   const wholeDay = (family: string) => ({
-    record: daily(family).record,
+    ...daily(family),
     expr: increaseOf(`${family}_total`, HOURS_A_DAY * hour),
   });
   const counters = Object.entries({ acquire: daily, lost: wholeDay, overlaps: wholeDay, release: daily });
@@ -161,6 +201,7 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
     ...counters.flatMap(([family, ofDay]) => [hourly(family, `${family}_total`), ofDay(family)]),
     hourly('hold_seconds_bucket', 'hold_seconds_bucket', 'resource_le', `${RESOURCE}, le`),
     {
+      comment: 'P99 of the hold time over a day.',
       record: 'resource:redis_lock_hold_seconds:p99_1d',
       expr: `histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[${day}]))`,
     },
@@ -170,9 +211,10 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
 }
 
 function peakHours(hour: number, day: string): RecordingRule[] {
-  const peak = (name: string, expr: string) => [
-    { record: `resource:redis_lock_${name}:avg1h`, expr },
+  const peak = (name: string, expr: string, what: string) => [
+    { comment: `${what} in an hour.`, record: `resource:redis_lock_${name}:avg1h`, expr },
     {
+      comment: `${what} in the busiest hour of a day.`,
       record: `resource:redis_lock_${name}:peak_hour1d`,
       expr: `max_over_time(resource:redis_lock_${name}:avg1h[${day}])`,
     },
@@ -182,5 +224,8 @@ function peakHours(hour: number, day: string): RecordingRule[] {
   const held = `sum_over_time(${BUSY}${minutes})`;
   const monitored = `count_over_time(group by (${STORE}) (redis_lock_store_info)${minutes})`;
   const busyLock = `max by (${RESOURCE}) (\n  ${indent(held)}\n)\n/ on (${STORE}) group_left ()\n(${monitored} > 0)`;
-  return [...peak('busy', rates('hold_seconds_sum', hour)), ...peak('hot_busy_ratio', busyLock)];
+  return [
+    ...peak('busy', rates('hold_seconds_sum', hour), 'Mean number of locks held'),
+    ...peak('hot_busy_ratio', busyLock, 'Busy share of the hottest lock'),
+  ];
 }

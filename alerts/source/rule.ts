@@ -12,6 +12,8 @@ export interface AlertRule {
 
 /** A recording rule. */
 export interface RecordingRule {
+  /** What the series mean, in one line. It is printed above the rule. */
+  readonly comment: string;
   readonly record: string;
   readonly expr: string;
 }

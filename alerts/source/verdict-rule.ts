@@ -44,13 +44,19 @@ const CLIENTS = unfiltered('resource_source_info', 'source="client"');
 type Case = readonly [reason: ReasonRow, when: string];
 
 /** The most urgent reason of each resource: from the verdicts of its exporters, and from what only Prometheus knows. */
-export function verdictRule(job: string): RecordingRule {
+export function verdictRules(job: string): RecordingRule[] {
   // The most urgent first, because `or` keeps the first of two series with the same labels.
   const cases = [...ofEvents(), ...ofCounters(), ...ofSums(), ...ofPrometheus(job)]
     .sort(([a], [b]) => b.rank - a.rank)
     .map(([{ rank }, when]) => `${rank} * group by (${RESOURCE}) (${indent(when)})`);
   const parts = [...ofExporters(), ...cases];
-  return { record: VERDICT_RULE, expr: `max by (${RESOURCE}) (\n  ${indent(parts.join('\nor\n'))}\n)` };
+  return [
+    {
+      comment: 'Rank of the most urgent reason of each resource.',
+      record: VERDICT_RULE,
+      expr: `max by (${RESOURCE}) (\n  ${indent(parts.join('\nor\n'))}\n)`,
+    },
+  ];
 }
 
 /** An idle sidecar, or an exporter that only scans, leaves the answer to one that sees the locks. */

@@ -15,5 +15,5 @@ export const recordingNames: Lint = {
         .map(({ name }) => `${alert} depends on ${name}`),
     ),
   ],
-  broken: (pack) => ({ ...pack, recordings: [{ record: 'lock_failures', expr: 'vector(1)' }] }),
+  broken: (pack) => ({ ...pack, recordings: [{ comment: '', record: 'lock_failures', expr: 'vector(1)' }] }),
 };

@@ -3,6 +3,7 @@ groups:
   - name: redis-lock-alerts
     interval: 5s
     rules:
+      # Time of the last event of the kind lost.
       - record: resource:redis_lock_lost:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -14,6 +15,7 @@ groups:
               and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
+      # Time of the last event of the kind failover.
       - record: resource:redis_lock_failover:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -25,24 +27,28 @@ groups:
               and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
+      # Time of the last event of the kind overrun.
       - record: resource:redis_lock_overrun:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m]) > 0)
+      # Time of the last event of the kind overlap.
       - record: resource:redis_lock_overlap:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
+      # Time of the last event of the kind split_brain.
       - record: store:redis_lock_split_brain:recent
         expr: |-
           max by (cluster, namespace, job, store) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+      # Time of each loss, where many resources had one at once.
       - record: resource:redis_lock_mass_lost:recent
         expr: |-
           resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
@@ -51,6 +57,7 @@ groups:
             resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
             unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           ) >= 5
+      # Time of a mass loss or a failover.
       - record: store:redis_lock_incident:recent
         expr: |-
           max by (cluster, namespace, job, store) (
@@ -58,6 +65,7 @@ groups:
             or resource:redis_lock_failover:recent
               unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
           )
+      # Time of the last loss, marked if it came well after an incident.
       - record: resource_incident:redis_lock_lost:recent
         expr: |-
           label_replace(
@@ -1131,12 +1139,14 @@ groups:
   - name: redis-lock-alerts-fencing
     interval: 5s
     rules:
+      # Time of the last event of the kind fence_regression.
       - record: resource:redis_lock_fence_regression:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900
           )
           or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
+      # Time of the last event of the kind duplicate.
       - record: resource:redis_lock_duplicate:recent
         expr: |-
           max by (cluster, namespace, job, store, resource) (
@@ -2145,6 +2155,7 @@ groups:
   - name: redis-lock-alerts-calls
     interval: 5s
     rules:
+      # Time of the last grant of each scheduled job. It outlives the exporters.
       - record: resource:redis_lock_last_acquired_timestamp_seconds:remembered
         expr: |-
           (
