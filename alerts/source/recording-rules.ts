@@ -1,19 +1,19 @@
 import {
   HOT_BUSY_RULE,
+  hotMean,
   hotTotal,
+  RECORDED,
   settled,
   UNREPORTED_RULE,
   unfiltered,
 } from '../../exporter/model/across-exporters.js';
+import { COUNTS, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
 import {
-  counted,
   duration,
   EXPORTERS_ONLY,
   increases,
-  increasesOnce,
   indent,
   JOB,
-  orZero,
   quantile,
   RESOURCE,
   RESOURCE_AT,
@@ -36,9 +36,14 @@ const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 /** Rules for dashboards: what many panels ask for, computed once. No alert depends on them. */
 export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[] {
   const rules = [
+    ...callRules(),
     ...failureRules(),
     ...eventRules(),
-    ...leaseRules(),
+    {
+      comment: 'The team and the kind of each resource.',
+      record: RECORDED.resources,
+      expr: `group by (${RESOURCE}, team, kind) (redis_lock_resource_info)`,
+    },
     {
       comment: 'Series that one scrape of all exporters brings.',
       record: 'job:redis_lock_samples:sum',
@@ -47,8 +52,29 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
   ];
   return [
     { name: 'redis-lock-recording', rules },
+    { name: 'redis-lock-recording-holds', rules: leaseRules() },
     // The verdict reads the busy share of hot locks.
     { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
+  ];
+}
+
+function callRules(): RecordingRule[] {
+  return [
+    {
+      comment: 'Calls a second that got no lock, by mode and reason.',
+      record: RECORDED.failures,
+      expr: rates('acquire_failures_total', PAGE_WINDOW, `${RESOURCE}, mode, reason`),
+    },
+    {
+      comment: 'Calls to acquire a second, by mode.',
+      record: RECORDED.callsByMode,
+      expr: rates('acquire_total', PAGE_WINDOW, `${RESOURCE}, mode`),
+    },
+    {
+      comment: 'Calls to acquire a second.',
+      record: RECORDED.calls,
+      expr: `sum by (${RESOURCE}) (${RECORDED.callsByMode})`,
+    },
   ];
 }
 
@@ -68,9 +94,21 @@ function failureRules(): RecordingRule[] {
 
 /** Here, unlike in the alerts, a quiet resource has no value, and one without failures is 0. */
 function failureRatio(by: string): string {
-  const failures = rates(counted('failedCalls'), PAGE_WINDOW, by);
-  const calls = rates('acquire_total', PAGE_WINDOW, by);
-  return `(\n  ${orZero(failures, calls).replaceAll('\n', '\n  ')}\n)\n/\n(${calls} > 0)`;
+  const failures = `${RECORDED.failures}{${matchersOf(COUNTS.failedCalls)}}`;
+  return `sum by (${by}) (${failures} or 0 * ${RECORDED.callsByMode})\n/ (sum by (${by}) (${RECORDED.callsByMode}) > 0)`;
+}
+
+/**
+ * Losses, which a sidecar and the exporter beside Redis may both count. It is the larger of two sums: over the exporters
+ * that get reports, and over the others, which may have replaced each other within the window.
+ */
+function increasesOnce(counter: string, window: number): string {
+  const counts = `increase(redis_lock_${counter}[${duration(window)}])`;
+  const reporters = `last_over_time(redis_lock_resource_source_info{source=~"client|application"}[${duration(window)}])`;
+  const sumOf = (operator: string) =>
+    `sum by (${RESOURCE}) (${counts} ${operator} on (${RESOURCE_AT}) ${reporters})`;
+  // The label only keeps the two sums apart.
+  return `max by (${RESOURCE}) (\n  ${sumOf('and')}\n  or label_replace(${sumOf('unless')}, "from", "redis", "", "")\n)`;
 }
 
 function increaseOf(counter: string, window: number, by = RESOURCE): string {
@@ -93,11 +131,6 @@ function eventRules(): RecordingRule[] {
     },
     increase('overlaps', 'Overlaps'),
     increase('release_not_owned', 'Releases that found their lock gone'),
-    {
-      comment: 'Calls to acquire a second.',
-      record: 'resource:redis_lock_acquire:rate5m',
-      expr: rates('acquire_total', PAGE_WINDOW),
-    },
   ];
 }
 
@@ -134,14 +167,21 @@ function leaseRules(): RecordingRule[] {
       'hold_lease_ratio_bucket{renewed="false"}',
       'hold time by lease, without renewed locks',
     ),
-    p99(
-      'lease_peak_use_ratio',
-      'lease_peak_use_ratio_bucket',
-      'the largest share of a lease that a hold used',
-    ),
+    {
+      comment: 'Holds a second, by the largest share of a lease that they used.',
+      record: RECORDED.leaseUse,
+      expr: rates(`${LEASE_USE.metric}_bucket`, PAGE_WINDOW, `${RESOURCE}, le`),
+    },
+    {
+      comment: 'P99 of the largest share of a lease that a hold used.',
+      record: RECORDED.leaseUseP99,
+      expr: `histogram_quantile(0.99, ${RECORDED.leaseUse})`,
+    },
+    { comment: 'Mean wait for a lock.', record: RECORDED.meanWait, expr: mean('acquire_wait_seconds') },
+    { comment: 'Holds a second.', record: RECORDED.holds, expr: rates('hold_seconds_count', PAGE_WINDOW) },
     {
       comment: 'Renewals a second.',
-      record: 'resource:redis_lock_renewals:rate5m',
+      record: RECORDED.renewals,
       expr: rates('renewals_total', PAGE_WINDOW),
     },
     {
@@ -151,7 +191,7 @@ function leaseRules(): RecordingRule[] {
     },
     {
       comment: 'Mean number of locks held. With one lock, that is its busy share.',
-      record: 'resource:redis_lock_busy:share_rate5m',
+      record: RECORDED.held,
       expr: rates('hold_seconds_sum', PAGE_WINDOW),
     },
   ];
@@ -166,8 +206,18 @@ function hotRules(): RecordingRule[] {
     },
     {
       comment: 'Attempts at each hot lock, over all exporters.',
-      record: 'resource_lock:redis_lock_hot_attempts:sum',
+      record: RECORDED.hotAttempts,
       expr: settled(hotTotal('hot_attempts', LOCKS)),
+    },
+    {
+      comment: 'Holds of each hot lock in a minute, over all exporters.',
+      record: RECORDED.hotHolds,
+      expr: settled(hotTotal('hot_holds', LOCKS)),
+    },
+    {
+      comment: 'Share of the attempts at each hot lock that met a holder.',
+      record: RECORDED.hotContended,
+      expr: settled(hotMean('hot_contended_ratio', LOCKS)),
     },
   ];
 }

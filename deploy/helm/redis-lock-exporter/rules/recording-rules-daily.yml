@@ -15,25 +15,19 @@ groups:
       # Rise of redis_lock_lost_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_lost:increase1h
         expr: |-
-          (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])))
+          (max by (cluster, namespace, job, store, resource) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
+            or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])), "from", "redis", "", "")
+          ))
           unless
           last_over_time(resource:redis_lock_lost:increase1h[59m])
       # Rise of redis_lock_lost_total in a day.
       - record: resource:redis_lock_lost:increase1d
         expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+          max by (cluster, namespace, job, store, resource) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
+            or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h])), "from", "redis", "", "")
+          )
       # Rise of redis_lock_overlaps_total in an hour, unless another copy of this rule has recorded it.
       - record: resource:redis_lock_overlaps:increase1h
         expr: |-

@@ -2,56 +2,42 @@
 groups:
   - name: redis-lock-recording
     rules:
+      # Calls a second that got no lock, by mode and reason.
+      - record: resource_mode_reason:redis_lock_acquire_failures:rate5m
+        expr: sum by (cluster, namespace, job, store, resource, mode, reason) (rate(redis_lock_acquire_failures_total[5m]))
+      # Calls to acquire a second, by mode.
+      - record: resource_mode:redis_lock_acquire:rate5m
+        expr: sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
+      # Calls to acquire a second.
+      - record: resource:redis_lock_acquire:rate5m
+        expr: sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m)
       # Share of the calls to acquire that failed, by resource and mode.
       - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
-          (
-            sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
+          sum by (cluster, namespace, job, store, resource, mode) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+          / (sum by (cluster, namespace, job, store, resource, mode) (resource_mode:redis_lock_acquire:rate5m) > 0)
       # Share of the calls to acquire that failed, by resource.
       - record: resource:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
-          (
-            sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m])) > 0)
+          sum by (cluster, namespace, job, store, resource) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+          / (sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m) > 0)
       # Share of the calls to acquire that failed, by store.
       - record: store:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
-          (
-            sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m])) > 0)
+          sum by (cluster, namespace, job, store) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+          / (sum by (cluster, namespace, job, store) (resource_mode:redis_lock_acquire:rate5m) > 0)
       # Share of the calls to acquire that failed, by job.
       - record: job:redis_lock_acquire_failures:ratio_rate5m
         expr: |-
-          (
-            sum by (cluster, namespace, job) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
+          sum by (cluster, namespace, job) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+          / (sum by (cluster, namespace, job) (resource_mode:redis_lock_acquire:rate5m) > 0)
       # Lost locks in the last 15 minutes.
       - record: resource:redis_lock_lost:increase15m
         expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+          max by (cluster, namespace, job, store, resource) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+            or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
+          )
       # Losses that Redis showed beyond those that lock clients reported.
       - record: resource:redis_lock_lost_unreported:increase15m
         expr: |-
@@ -70,16 +56,18 @@ groups:
       # Releases that found their lock gone in the last 15 minutes.
       - record: resource:redis_lock_release_not_owned:increase15m
         expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-      # Calls to acquire a second.
-      - record: resource:redis_lock_acquire:rate5m
-        expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
+          max by (cluster, namespace, job, store, resource) (
+            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+            or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
+          )
+      # The team and the kind of each resource.
+      - record: resource_team_kind:redis_lock_resource_info:group
+        expr: group by (cluster, namespace, job, store, resource, team, kind) (redis_lock_resource_info)
+      # Series that one scrape of all exporters brings.
+      - record: job:redis_lock_samples:sum
+        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+  - name: redis-lock-recording-holds
+    rules:
       # P99 of the wait for a lock.
       - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
@@ -89,9 +77,21 @@ groups:
       # P99 of hold time by lease, without renewed locks.
       - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
+      # Holds a second, by the largest share of a lease that they used.
+      - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
+        expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
       # P99 of the largest share of a lease that a hold used.
       - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m])))
+        expr: histogram_quantile(0.99, resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m)
+      # Mean wait for a lock.
+      - record: resource:redis_lock_acquire_wait_seconds:mean5m
+        expr: |-
+          sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_sum[5m]))
+          /
+          (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_count[5m])) > 0)
+      # Holds a second.
+      - record: resource:redis_lock_holds:rate5m
+        expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_count[5m]))
       # Renewals a second.
       - record: resource:redis_lock_renewals:rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
@@ -104,9 +104,6 @@ groups:
       # Mean number of locks held. With one lock, that is its busy share.
       - record: resource:redis_lock_busy:share_rate5m
         expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
-      # Series that one scrape of all exporters brings.
-      - record: job:redis_lock_samples:sum
-        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
   - name: redis-lock-verdict
     rules:
       # Share of the time for which each hot lock is held, over all exporters.
@@ -132,6 +129,24 @@ groups:
               unless on (cluster, namespace, job, store, instance) redis_lock_store_info
             ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
           ))[30s:30s])
+      # Holds of each hot lock in a minute, over all exporters.
+      - record: resource_lock:redis_lock_hot_holds:sum
+        expr: |-
+          last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+            redis_lock_hot_holds and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
+            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+            or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+              max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+              and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+              unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+            ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+          ))[30s:30s])
+      # Share of the attempts at each hot lock that met a holder.
+      - record: resource_lock:redis_lock_hot_contended_ratio:mean
+        expr: |-
+          last_over_time(((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio * redis_lock_hot_attempts)
+          / (sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_attempts) > 0)
+          or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio)))[30s:30s])
       # Rank of the most urgent reason of each resource.
       - record: resource:redis_lock_verdict:max
         expr: |-

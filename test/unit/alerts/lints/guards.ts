@@ -28,9 +28,9 @@ function division(name: string, expr: string): string[] {
   const divisions = parsePromql(expr).binaries().filter(isRatio);
   return divisions.flatMap(({ left, right }) => [
     ...(/> 0\s*\)$/.test(right) ? [] : [`${name}: a divisor may be 0`]),
-    // A lock that is not among the hottest has no known busy share, so 0 would be wrong.
+    // A lock that is not among the hottest has no known shares, so 0 would be wrong.
     ...(isFilled(left) ||
-    names(left)[0] === 'redis_lock_hot_busy_ratio' ||
+    /^redis_lock_hot_(busy|contended)_ratio$/.test(names(left)[0] ?? '') ||
     names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
       ? []
       : [`${name}: the numerator may lack its series`]),
