@@ -2067,8 +2067,8 @@ groups:
         expr: |-
           (
             clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
-              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
               or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
                 max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
                 and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
@@ -2090,8 +2090,8 @@ groups:
           or ignoring (team)
           (
             clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
-              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
               or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
                 max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
                 and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])

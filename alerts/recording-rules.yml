@@ -38,18 +38,17 @@ groups:
             sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
             or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
           )
+      # Losses that lock clients reported.
+      - record: resource:redis_lock_lost_reported:increase30m
+        expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
       # Losses that Redis showed beyond those that lock clients reported.
       - record: resource:redis_lock_lost_unreported:increase15m
         expr: |-
           max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-            or
-            sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-            or
-            label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
-          )
-          -
-          sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+            resource:redis_lock_lost_reported:increase30m
+            or sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+            or label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
+          ) - resource:redis_lock_lost_reported:increase30m
       # Overlaps in the last 15 minutes.
       - record: resource:redis_lock_overlaps:increase15m
         expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
@@ -110,8 +109,8 @@ groups:
       - record: resource_lock:redis_lock_hot_busy_ratio:sum
         expr: |-
           last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
-            redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+            redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
             or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
               max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
               and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
@@ -133,8 +132,8 @@ groups:
       - record: resource_lock:redis_lock_hot_holds:sum
         expr: |-
           last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-            redis_lock_hot_holds and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+            redis_lock_hot_holds and redis_lock_hot_attempts
+            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)
             or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
               max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
               and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
@@ -186,8 +185,8 @@ groups:
             or
             425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
               and on (cluster, namespace, job, store, resource, lock) last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-                redis_lock_hot_holds and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-                or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+                redis_lock_hot_holds and redis_lock_hot_attempts
+                or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)
                 or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
                   max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
                   and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])

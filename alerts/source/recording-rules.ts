@@ -124,31 +124,38 @@ function eventRules(): RecordingRule[] {
   });
   return [
     increase('lost', 'Lost locks'),
-    {
-      comment: 'Losses that Redis showed beyond those that lock clients reported.',
-      record: UNREPORTED_RULE,
-      expr: unreportedLosses(),
-    },
+    ...unreportedLosses(),
     increase('overlaps', 'Overlaps'),
     increase('release_not_owned', 'Releases that found their lock gone'),
   ];
 }
 
 /** The window of the reports is wider, because a client may report the same loss sooner or later. */
-function unreportedLosses(): string {
+function unreportedLosses(): RecordingRule[] {
   const { eventWindow } = THRESHOLDS.durations;
   const wider = duration(2 * eventWindow);
   const clients = `on (${RESOURCE_AT}) last_over_time(redis_lock_resource_source_info{source="client"}[${wider}])`;
   const seen = (counter: string) =>
     `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(FIRST_COUNT_DELAY)}))`;
-  const reported = `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`;
+  const reported = `resource:redis_lock_lost_reported:increase${wider}`;
   // An overrun is another proof of the same loss, so the larger count is taken. Its label only keeps the two apart.
   const counts = [
     reported,
     `sum by (${RESOURCE_AT}) (${seen('lost_total')} unless ${clients})`,
     `label_replace(${seen('overruns_total')}, "proof", "overrun", "", "")`,
   ];
-  return `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor\n'))}\n)\n-\n${reported}`;
+  return [
+    {
+      comment: 'Losses that lock clients reported.',
+      record: reported,
+      expr: `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`,
+    },
+    {
+      comment: 'Losses that Redis showed beyond those that lock clients reported.',
+      record: UNREPORTED_RULE,
+      expr: `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor '))}\n) - ${reported}`,
+    },
+  ];
 }
 
 function leaseRules(): RecordingRule[] {

@@ -66,7 +66,7 @@ export function hotTotal(
   { by, select, isMeasuredOnly }: HotScope,
 ): string {
   const each = select(gauge);
-  const attempts = `on (${AT_EXPORTER}, lock) ${unfiltered('hot_attempts')}`;
+  const attempts = select('hot_attempts');
   const running =
     gauge === 'hot_attempts'
       ? [each]

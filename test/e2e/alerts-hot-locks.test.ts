@@ -140,7 +140,10 @@ it.concurrent('the panels that need minutes, days, weeks or trouble have data, a
   const { prometheus, unhealthyRules } = script.monitoring;
   let waiting = listQueries()
     .filter(({ due, kind }) => SLOW.includes(due) || (kind === 'annotation' && due === 'trouble'))
-    .map((query) => ({ ...query, expr: query.expr.replaceAll('7d', '5s').replaceAll('14d', '10s') }));
+    .map((query) => ({
+      ...query,
+      expr: query.expr.replaceAll('7d:30s', '5s:1s').replaceAll('7d', '5s').replaceAll('14d', '10s'),
+    }));
   for (const when of SLOW) expect(waiting.map(({ due }) => due)).toContain(when);
   const pay = (family: string, labels = {}) => series(family, { store: 'hot', resource: 'pay', ...labels });
   const traffic = {

@@ -125,6 +125,8 @@ export function substitute(expr: string, times: Times, choice: Choice = {}): str
     if (name === '__range_s') return String(toSeconds(times.range));
     if (name === '__interval') return `${times.intervalMs}ms`;
     if (name === '__interval_ms') return String(times.intervalMs);
+    // This list is empty, except after an upgrade.
+    if (name === 'unrecorded') return chosen(choice[name] ?? []);
     return chosen(choice[name]);
   });
 }

@@ -330,7 +330,7 @@ it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %
   if (answer === 'safe') expect(shown.page).toContain('Next step:</b> none');
 
   const queries = [
-    ...shows({ 'Are the locks safe?': tile, 'Resources / Verdict': { stock: tile }, ...situation.panels }),
+    ...shows({ 'Was a lock lost?': tile, 'Resources / Verdict': { stock: tile }, ...situation.panels }),
     alertsQuery('page="true"', pages),
     ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
   ];

@@ -66,8 +66,8 @@ groups:
         expr: |-
           max by (cluster, namespace, job, store, resource) (
             sum_over_time(clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
-              redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
+              redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+              or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
               or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
                 max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
                 and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
