@@ -30,7 +30,7 @@ export class ClientEvents implements ReportPort {
     const events = state.clientNames.ofEvents(reported, batch);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
-      this.#noteHeard(event, wallMs);
+      this.#noteHeard(event, wallMs, batch.receivedMonoMs);
       this.#count(event, wallMs);
     });
     this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
@@ -93,10 +93,11 @@ export class ClientEvents implements ReportPort {
   }
 
   /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
-  #noteHeard(event: ClientEvent, wallMs: number): void {
+  #noteHeard(event: ClientEvent, wallMs: number, monoMs: number): void {
     const { coverage, reports, uses } = this.#state;
     const record = coverage.of(event.resource);
     record.hasClient = true;
+    if (event.kind === 'acquire' && event.outcome === 'acquired') record.grantedMs = monoMs;
     record.delivery.standDown(wallMs);
     if (mayLeaveGrant(event) && !record.delivery.isUnheard) record.delivery.heard(wallMs);
     reports.apply(event, wallMs);

@@ -47,7 +47,7 @@ interface Gap {
 
 /**
  * Keeps a record of how each resource is monitored, also for groups of locks that were discovered but are not
- * monitored. Every lock event updates the records. They are read to decide whether the locks are safe, and whether a
+ * monitored. Every lock event updates the records. They are read to decide the verdict, and whether a
  * lost lock would page.
  */
 export class Coverage implements Reports {

@@ -58,6 +58,7 @@ export class ResourceRecord {
   key: string | undefined;
   /** When one of the resource's locks was last seen. */
   usedMs = NEVER;
+  grantedMs = NEVER;
   /** Lock library and lease, each from the most recent lock for which it could be determined. */
   library: string | undefined;
   leaseMs: number | undefined;
@@ -117,12 +118,15 @@ export class ResourceRecord {
   }
 
   observed(
-    seen: Pick<Observation, 'key' | 'reports'> & Partial<Observation> & { kind?: string },
+    seen: Pick<Observation, 'key' | 'reports'> & Partial<Observation> & { kind?: string; outcome?: string },
     nowMs: number,
   ): void {
     const { key, leaseMs, serverUs = 0, notBeforeUs = NEVER } = seen;
     this.key = key;
     this.usedMs = nowMs;
+    // A hold that was too short to be read shows only as a release without an owner.
+    const isGrant = seen.outcome === 'acquired' || (seen.outcome === 'released' && !seen.owner && !leaseMs);
+    if (isGrant && seen.source !== 'sweep') this.grantedMs = nowMs;
     this.library = seen.library ?? this.library;
     this.leaseMs = leaseMs ?? this.leaseMs;
     this.#unmarked =
