@@ -128,7 +128,7 @@ export interface Identity {
 export interface InferredHold extends Identity {
   /** Undefined while only the digest is known. */
   token: string | undefined;
-  readonly owner: string;
+  owner: string;
   isRandom: boolean;
   readonly type: 'string' | 'hash' | 'zset' | 'set';
   basis: 'written' | 'inferred' | 'guessed' | 'sampled';
