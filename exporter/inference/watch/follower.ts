@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
 import type { GivenUp } from '../../model/source-states.js';
-import { type DataSet, readOffset } from '../../redis/data-set.js';
+import type { DataSet } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { channelsOf, evictionChannelOf, type OnRefused, type WatchMethod } from '../../redis/subscription.js';
 import type { Disturbances } from '../../sources/keys/disturbances.js';
@@ -62,6 +62,7 @@ interface FollowerLink {
     readonly data: DataSet | undefined;
     readonly evictions: Evictions;
     ping(): Promise<boolean>;
+    readOffset(node: SampledNode): Promise<number | undefined>;
   };
   readonly disturbances: Disturbances;
   /** Whether this server has the key, or had it until a failover. */
@@ -113,7 +114,8 @@ export class Follower {
       ...options,
       node,
       disturbances,
-      readOffset: () => (stream.data?.replication?.offset === undefined ? undefined : readOffset(node.redis)),
+      readOffset: () =>
+        stream.data?.replication?.offset === undefined ? undefined : stream.readOffset(node),
       ping: () => stream.ping(),
       isNotified: method === 'notifications',
       isMixed: () => stream.isMixed,

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ChangeTime } from '../../sources/keys/expired-or-released.js';
-import type { KeyspaceView } from '../../sources/keys/keyspace.js';
+import { type KeyspaceView, UNREAD_OFFSET } from '../../sources/keys/keyspace.js';
 import type { KeyspacePart, KnownKey, LockReading } from '../../sources/keys/known-key.js';
 import { addChange, type Change, type Postponement } from './change.js';
 import type { ServerClock } from './server-clock.js';
@@ -142,7 +142,7 @@ export class PostponedChanges {
     const { view, part, serverClock, hasReplicas } = this.#options;
     if (view.get(name)) return undefined;
     const monoMs = serverClock.monoMsAt(serverUs);
-    const { leastOffset, mostOffset = Number.MAX_SAFE_INTEGER } = this.#offsetsAround(monoMs, monoMs);
+    const { leastOffset, mostOffset = UNREAD_OFFSET } = this.#offsetsAround(monoMs, monoMs);
     const time: ChangeTime = {
       monoMs,
       serverUs,
