@@ -150,6 +150,9 @@ export class ShownHolds implements ReadPolicy {
     let hold: Step[] = [];
     for (const step of steps) {
       if (step.kind === 'acquire') [grant, hold] = [step, []];
+      // The holder may have rewritten its value.
+      if (grant && step.kind === 'renew' && grant.source === 'trace')
+        Object.assign(grant, { owner: step.owner, leaseMs: grant.leaseMs ?? step.leaseMs });
       if (grant === undefined || step.owner !== grant.owner) continue;
       hold.push(step);
       if (step.kind !== 'release') continue;

@@ -280,6 +280,8 @@ describe('a new value in a held lock', () => {
     ['changes its random token', 1, [GRANT, ...on(500, 1, swap(B))]],
   ])('continues the hold of a caller that %s', (_, holder, lines) => {
     const events = tracing().finish([
+      // Makes the key known as free, so that the grant is no guess.
+      '-10 9 del k',
       ...lines,
       ...on(900, holder, BY.watch()),
       '2000 1 get k',
