@@ -20,6 +20,7 @@ import {
   rates,
   STORE,
 } from './promql.js';
+import { reportRules } from './report-rules.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
 import { THRESHOLDS } from './thresholds.js';
 import { verdictRules } from './verdict-rule.js';
@@ -55,6 +56,7 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
     { name: 'redis-lock-recording-holds', rules: leaseRules() },
     // The verdict reads the busy share of hot locks.
     { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
+    reportRules(),
   ];
 }
 

@@ -36,7 +36,7 @@ const KNOWN_OF_SIDECARS = readFileSync(new URL('known-differences.txt', import.m
   .split('\n');
 
 function mayDiffer(name: string, { expr }: Answer): boolean {
-  if (name.startsWith('redis-lock-exporter')) return true;
+  if (name.startsWith('redis-lock-exporter') || name.startsWith('sidecars:')) return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
 }
 
@@ -125,12 +125,10 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
   });
 
   it('give the same report', () => {
-    // Growth is a small difference of two large numbers. The texts quote numbers that are compared here.
-    for (const { review: _, leaseAdvice: _advice, sources: _sources, growth, ...numbers } of one.report
-      .resources)
+    // The texts quote numbers that are compared here.
+    for (const { review: _, leaseAdvice: _advice, sources: _sources, ...numbers } of one.report.resources)
       expect(other.report.resources.find(({ resource }) => resource === numbers.resource)).toMatchObject({
         ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, near(value, 0.05)])),
-        growth: expect.closeTo(Number(growth), 1),
         ...(layout.central === undefined && { expired: null }),
       });
     for (const { lock, busyRatio, meanBusyRatio, holds, contendedRatio, isSaturated } of one.report.hotLocks)

@@ -233,3 +233,46 @@ groups:
             or
             100 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}))
           )
+  - name: redis-lock-report
+    interval: 10m
+    rules:
+      # Histograms of all sidecars, for `report`. The 0 shows that a rule ran.
+      - record: sidecars:redis_lock_buckets:increase10m
+        expr: |-
+          sum by (cluster, namespace, job, store, resource, family, le) (
+            increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
+            and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+          ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+      # Their calls and holds. Ranges overlap by one step, to miss no event.
+      - record: sidecars:redis_lock_traffic:increase10m
+        expr: |-
+          sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (
+            increase(label_replace({__name__=~"redis_lock_(acquire_total|acquire_failures_total|release_total|hold_seconds_sum|hold_lease_ratio_sum|renewals_total)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
+            and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+          ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+      # Their losses and other rare events, in whole numbers.
+      - record: sidecars:redis_lock_incidents:increase10m
+        expr: |-
+          sum by (cluster, namespace, job, store, resource, family, detected_by, absorbed) (
+            round(increase(label_replace(last_over_time({__name__=~"redis_lock_(release_not_owned_total|lost_total|overruns_total|overlaps_total|abandoned_total|split_brains_total|fence_rejections_total|duplicate_executions_total|observed_unreported_expired_total)"}[2m]), "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615)
+            and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+          ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+      # How often they showed each kind and source.
+      - record: sidecars:redis_lock_info:count10m
+        expr: |-
+          sum by (cluster, namespace, job, store, resource, family, source, kind) (
+            count_over_time(label_replace({__name__=~"redis_lock_(resource_source_info|resource_info)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
+            and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+          ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+      # Their oldest hold.
+      - record: sidecars:redis_lock_peaks:max10m
+        expr: |-
+          max by (cluster, namespace, job, store, resource, family) (
+            max_over_time(label_replace({__name__=~"redis_lock_(oldest_hold_seconds)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
+            and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+          ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+      # Installations whose hot locks are recorded, or that have none.
+      - record: job:redis_lock_hot_recorded:group
+        expr: |-
+          group by (cluster, namespace, job) (redis_lock_store_info)
+          unless on (cluster, namespace, job) (redis_lock_hot_holds offset 3m unless on (cluster, namespace, job) last_over_time(resource_lock:redis_lock_hot_holds:sum[5m]))
