@@ -62,9 +62,11 @@ export function listQueries(dashboards = shippedDashboards()): DashboardQuery[] 
         return { where, kind: 'panel' as const, instant, expr, due: due.get(where) ?? 'load' };
       }),
     ),
-    ...hiddenQueries(dashboard).map(
-      (query) => ({ ...query, kind: 'variable', instant: true, due: 'minutes' }) as const,
-    ),
+    ...hiddenQueries(dashboard).map((query) => {
+      // Only an upgrade fills this list, as in capacity-queries.test.ts.
+      const when = query.where.endsWith('/ unrecorded') ? 'trouble' : 'minutes';
+      return { ...query, kind: 'variable', instant: true, due: when } as const;
+    }),
     ...dashboard.annotations.list.map(({ name, expr }) => {
       const source = ANNOTATIONS.find((annotation) => annotation.name === name);
       return {
