@@ -43,7 +43,7 @@ export async function readFixedNames(
   exporter: ExporterClient,
   { store, resource }: { readonly store: string | undefined; readonly resource: string | undefined },
 ): Promise<FixedNames> {
-  const { resources } = (await exporter.ask('/api/v1/resources')) as { resources: ResourceFigures[] };
+  const { resources = [] } = (await exporter.ask('/api/v1/resources')) as { resources?: ResourceFigures[] };
   const chosen = resources.filter(
     (one) => one.store === (store ?? one.store) && one.resource === (resource ?? one.resource),
   );

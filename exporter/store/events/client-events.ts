@@ -5,6 +5,7 @@ import { amendEntries, entryOfEvent, entryOfFinding } from '../../findings/timel
 import type { ClientEvent } from '../../model/events.js';
 import type { ReportPort } from '../../sources/client/ingest.js';
 import type { BatchFacts, HoldsPart } from '../../sources/client/read-batch.js';
+import { KeyRequests } from '../hot/key-requests.js';
 import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 import { mayLeaveGrant } from './client-reports.js';
@@ -14,6 +15,9 @@ export class ClientEvents implements ReportPort {
   readonly #state: StoreState;
   /** Knows the losses that Redis has shown before their reports came. */
   readonly #unreleased: Pick<UnreleasedHolds, 'countedOf'>;
+  readonly #keyRequests = new KeyRequests((lock) => this.#state.hotKeys.lacksKeyOf(lock));
+  /** For the answer to the batch that was applied last. */
+  #asksForKeys = false;
 
   constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'countedOf'>) {
     this.#state = state;
@@ -34,6 +38,7 @@ export class ClientEvents implements ReportPort {
       this.#count(event, wallMs);
     });
     this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
+    this.#noteKeys(events, batch, wallMs);
     if (state.inference)
       this.#forEach(events, (event) => state.inference?.reported(event, batch.sentAtMs - event.atMs));
     this.#forEach(events, (event, index) => {
@@ -66,7 +71,7 @@ export class ClientEvents implements ReportPort {
     const { ledger, hotKeys } = this.#state;
     const wishes = ledger.wishes(batch);
     // A pair has no key.
-    return hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
+    return this.#asksForKeys || hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
   }
 
   /** Counts, lists and logs findings of the ledger. A loss was already counted and noted with its event. */
@@ -81,6 +86,20 @@ export class ClientEvents implements ReportPort {
       }
       const news = findings.add(finding, wallMs);
       if (news) findingLog.write(news, clock.monoMs());
+    }
+  }
+
+  /** Passes on the keys that came with a batch, and decides whether to ask for more. */
+  #noteKeys(events: readonly ClientEvent[], batch: BatchFacts, wallMs: number): void {
+    const { settings, clientNames, hotKeys, reportedNames } = this.#state;
+    const keys = clientNames.keysOf(batch);
+    for (const [lock, { keyBase64 }] of keys) hotKeys.applyKey(lock, keyBase64);
+    this.#asksForKeys = settings.revealKeys && this.#keyRequests.shouldAsk(events, batch.receivedMonoMs);
+    if (keys.size === 0) return;
+    for (const event of events) {
+      if (event.kind !== 'release') continue;
+      const key = keys.get(event.lock)?.fixedKey;
+      if (key !== undefined) reportedNames.released(key, event, wallMs);
     }
   }
 

@@ -75,7 +75,7 @@ describe('a report of one exporter', () => {
       text: path === '/metrics' ? PAGE : text,
     }));
     await runCli(['report', '--exporter', exporter], { ask });
-    expect(ask).toHaveBeenLastCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
+    expect(ask).toHaveBeenCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
   });
 
   it('names the resources in use when --resource matches none', async () => {
@@ -129,6 +129,19 @@ describe('a report of one exporter', () => {
     const { out } = await runCli(['report', '--resource', 'default'], unnamed);
     expect(out).toMatch(/^lock:payroll +default +a mutex +1.5s$/m);
     expect(out).toContain('resource-rule:\n  - "lock:payroll=payroll"\n');
+  });
+
+  it.each([
+    ['ab', '  - "stock:b=stock:b"'],
+    ['abcdefghi', '9 keys without an id share the figures and alerts of: stock.'],
+  ])('says in the overview how to separate fixed names: %s', async (names, text) => {
+    const fixedNames = [...names].map((name) => ({ ...PAYROLL, key: `stock:${name}` }));
+    const resources = [{ store: 'default', resource: 'stock', fixedNames }];
+    const { out } = await runCli(
+      ['report'],
+      serving(PAGE, { ...ANSWERS, '/api/v1/resources': { resources } }),
+    );
+    expect(out).toContain(text);
   });
 
   it('stays text in a spreadsheet', async () => {
