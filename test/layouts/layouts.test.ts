@@ -29,7 +29,8 @@ const MAY_DIFFER = {
 
 /**
  * The exact differences that sidecars are known to have. Each is about one call of a rare kind around a deploy, which a new
- * pod shows late or Prometheus extrapolates. A change to the client's pauses moves them.
+ * pod shows late or Prometheus extrapolates, or about a new pod's first few holds of a key, which look like those of a
+ * passing key. A change to the client's pauses moves them.
  */
 const KNOWN_OF_SIDECARS = readFileSync(new URL('known-differences.txt', import.meta.url), 'utf8')
   .trim()
@@ -121,7 +122,7 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
       differences(answer, other.answers.get(name) as Answer).map((text) => `${name} ${text}`),
     );
     expect(compared.filter(([, { lines }]) => lines.size > 0).length).toBeGreaterThan(300);
-    expect(found).toEqual(layout.reportsTo === 'sidecar' ? KNOWN_OF_SIDECARS : []);
+    expect(found.sort()).toEqual(layout.reportsTo === 'sidecar' ? KNOWN_OF_SIDECARS.toSorted() : []);
   });
 
   it('give the same report', () => {
