@@ -6,7 +6,7 @@ import { HOT_RECORDED_RULE, REPORT_FAMILIES, sidecars } from '../../model/report
 import { comparedMs } from './growth.js';
 import { readHotLocks } from './hot-series.js';
 import { type CountReader, ProcessCounts } from './process-counts.js';
-import { inTurn, merged, type Prometheus, valuesBy } from './prometheus.js';
+import { inTurn, merged, type Prometheus, twoAtOnce, valuesBy } from './prometheus.js';
 import { anyOf, BY_ROW, BY_SCOPE, exactly, inBatches, selecting } from './promql.js';
 import {
   COMPARED_CALLS,
@@ -67,7 +67,7 @@ export async function readFromPrometheus(
 async function readSamples(reader: CountReader, seconds: number): Promise<CountedSample[]> {
   const read = async (name: string, family = name, range = seconds) =>
     (await reader.counts(family, range)).map((series) => ({ name, ...series }));
-  const samples = await inTurn(Object.keys(REPORT_FAMILIES), read);
+  const samples = await twoAtOnce(Object.keys(REPORT_FAMILIES), read);
   const comparedS = comparedMs(seconds * 1000) / 1000;
   if (comparedS === 0) return samples;
   return [

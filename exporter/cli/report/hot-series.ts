@@ -5,7 +5,7 @@ import { groupBy } from '../../model/basics.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import { HOT_RULES } from '../../model/report-series.js';
 import { HOT_LIMITS, limitHot } from './hot-limit.js';
-import { inTurn, merged, type Prometheus, type Series, valuesBy } from './prometheus.js';
+import { inTurn, merged, type Prometheus, type Series, twoAtOnce, valuesBy } from './prometheus.js';
 import { anyOf, BY_ROW, inBatches, selecting } from './promql.js';
 import { type Labels, type ReportedHotLock, rowKey, scopeOf } from './series.js';
 import type { Period, Window } from './windows.js';
@@ -22,6 +22,7 @@ interface HotStore {
 const MINUTE_S = 60;
 /** At second 0, a gauge shows the minute whose middle was this long ago. */
 const LAG_S = 90;
+const FEW_LOCKS = 15;
 const BY_LOCK = `${BY_ROW}, lock`;
 const GAUGES = {
   busy: 'hot_busy_ratio',
@@ -41,26 +42,49 @@ export async function readHotLocks(prometheus: Prometheus, store: HotStore): Pro
 }
 
 async function candidates(prometheus: Prometheus, store: HotStore): Promise<Series[]> {
-  const { matchers, windows, heldByDesign } = store;
-  const ask = (some: readonly Window[], operator: '=~' | '!~', query: (locks: LockQueries) => string) => {
-    const chosen = [...matchers, `resource${operator}${anyOf(heldByDesign)}`];
-    return inTurn(some, (window) => prometheus.query(query(new LockQueries(chosen, window)), window.endS));
-  };
   const { ranked, named } = HOT_LIMITS;
+  const mutexes = [...store.matchers, `resource!~${anyOf(store.heldByDesign)}`];
+  const byDesign = [...store.matchers, `resource=~${anyOf(store.heldByDesign)}`];
+  const full = await fullLocks(prometheus, store.windows, mutexes);
+  const ofFull = (window: Window) => new LockQueries(full.get(window) ?? mutexes, window);
+  const rankings: [limit: number, score: (window: Window) => string][] = [
+    [ranked, (window) => `${new LockQueries(mutexes, window).held()} unless ${ofFull(window).longHolds()}`],
+    [ranked / 2, (window) => new LockQueries(mutexes, window).used()],
+    [named, (window) => `${ofFull(window).held()} and ${ofFull(window).longHolds()}`],
+  ];
+  if (store.heldByDesign.length > 0)
+    rankings.push([named, (window) => new LockQueries(byDesign, window).held()]);
+  const ask = (windows: readonly Window[], query: (window: Window) => string) =>
+    inTurn(windows, (window) => prometheus.query(query(window), window.endS));
   // Sums of scrapes and sums of a rule's evaluations cannot be compared.
-  const hottest = await inTurn(groupBy(windows, ({ isRecorded }) => isRecorded).values(), async (alike) => {
-    const top = async (limit: number, operator: '=~' | '!~', score: (locks: LockQueries) => string) =>
-      merged(await ask(alike, operator, (locks) => `topk(${limit}, ${score(locks)})`), 'sum')
+  const hottest = await inTurn(groupBy(store.windows, ({ isRecorded }) => isRecorded).values(), (alike) =>
+    twoAtOnce(rankings, async ([limit, score]) => {
+      const tops = await ask(alike, (window) => `topk(${limit}, ${score(window)})`);
+      return merged(tops, 'sum')
         .sort((a, b) => b.value - a.value)
         .slice(0, limit);
-    return [
-      ...(await top(ranked, '!~', (locks) => `${locks.held()} unless ${locks.longHolds()}`)),
-      ...(await top(ranked / 2, '!~', (locks) => locks.used())),
-      ...(await top(named, '!~', (locks) => `${locks.held()} and ${locks.longHolds()}`)),
-      ...(heldByDesign.length > 0 ? await top(named, '=~', (locks) => locks.held()) : []),
-    ];
-  });
-  return [...hottest, ...(await ask(windows, '!~', (locks) => locks.maybeSaturated()))];
+    }),
+  );
+  return [...hottest, ...(await ask(store.windows, (window) => ofFull(window).maybeSaturated()))];
+}
+
+/** Matchers for the locks that filled a minute of a recorded window, if they are few. Later queries then skip the others. */
+async function fullLocks(
+  prometheus: Prometheus,
+  windows: readonly Window[],
+  matchers: readonly string[],
+): Promise<Map<Window, string[]>> {
+  const full = new Map<Window, string[]>();
+  for (const window of windows.filter(({ isRecorded }) => isRecorded)) {
+    const peaks = new LockQueries(matchers, window).peak('busy');
+    const found = await prometheus.query(
+      `topk(${FEW_LOCKS + 1}, ${peaks} >= ${SATURATED_BUSY})`,
+      window.endS,
+    );
+    const ids = found.map(({ labels }) => labels.lock ?? '');
+    if (ids.length <= FEW_LOCKS) full.set(window, [...matchers, `lock=~${anyOf(ids)}`]);
+  }
+  return full;
 }
 
 async function describe(prometheus: Prometheus, store: HotStore): Promise<ReportedHotLock[]> {
@@ -149,7 +173,7 @@ class LockQueries {
   }
 
   used(): string {
-    return `${this.#most('attempts', 'sum')} or ${this.#most('holds')}`;
+    return this.#most('holds', 'sum');
   }
 
   longHolds(): string {

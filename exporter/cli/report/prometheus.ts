@@ -171,13 +171,30 @@ export class Prometheus {
   }
 }
 
-/** Reads one item after another, so that a report takes at most one core of the server. */
+/** Reads one item after another, so that a report does not flood the server. */
 export async function inTurn<Item, Row>(
   items: Iterable<Item>,
   read: (item: Item) => Promise<Row[]>,
 ): Promise<Row[]> {
   const parts: Row[][] = [];
   for (const item of items) parts.push(await read(item));
+  return parts.flat();
+}
+
+/** As {@link inTurn}, with two items in flight. */
+export async function twoAtOnce<Item, Row>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Row[]>,
+): Promise<Row[]> {
+  const parts: Row[][] = [];
+  // An error closes a generator, which ends the other loop too.
+  const pending = (function* () {
+    yield* items.entries();
+  })();
+  const work = async () => {
+    for (const [at, item] of pending) parts[at] = await read(item);
+  };
+  await Promise.all([work(), work()]);
   return parts.flat();
 }
 

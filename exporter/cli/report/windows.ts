@@ -14,6 +14,8 @@ export interface Window extends Period {
 export const DAY_S = 86_400;
 /** Longest usual scrape interval. */
 export const SCRAPE_S = 120;
+/** A period of this length may begin up to one interval early, which saves half of the raw series to read. */
+const LONG_S = 3 * DAY_S;
 const JITTER_S = 5;
 /** Fewer evaluations in a row are not worth their own queries. */
 const MIN_RUN = 4;
@@ -31,7 +33,14 @@ export function windowsOf(period: Period, evaluations: readonly number[], maxRaw
   let doneS = period.endS - period.seconds;
   for (const run of regularRuns(evaluations)) {
     // Both ends of a run stay raw, so that a raw window has enough scrapes, also on both sides of an outage.
-    const [fromS, endS] = [lastStep(Number(run[1])), lastStep(Number(run.at(-2)))];
+    const [firstS, secondS, endS] = [
+      lastStep(Number(run[0])),
+      lastStep(Number(run[1])),
+      lastStep(Number(run.at(-2))),
+    ];
+    const coversStart = windows.length === 0 && period.seconds >= LONG_S && firstS - RECORD_S <= doneS;
+    if (coversStart) doneS = firstS - RECORD_S;
+    const fromS = coversStart ? doneS : secondS;
     windows.push(...rawWindows(doneS, fromS, maxRawS), { endS, seconds: endS - fromS, isRecorded: true });
     doneS = endS;
   }

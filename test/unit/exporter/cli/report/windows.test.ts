@@ -30,3 +30,10 @@ it.each([
 it('divides a long time without rules evenly', () => {
   expect(plan([], 5000)).toEqual(['raw 0-4000', 'raw 4000-8000', 'raw 8000-12000']);
 });
+
+it('begins a week with its first recorded sample, unless the rule began later', () => {
+  const week = { endS: 604_800, seconds: 604_800 };
+  const first = (fromS: number) => windowsOf(week, every(600, fromS, week.endS), week.seconds)[0];
+  expect(first(120)).toEqual({ endS: 603_720, seconds: 604_200, isRecorded: true });
+  expect(first(720)).toEqual({ endS: 1320, seconds: 1320, isRecorded: false });
+});
