@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { verdictRules } from '../../alerts/source/verdict-rule.js';
 import { sumBy } from '../../exporter/model/basics.js';
 import { REASONS, VERDICT_RULE } from '../../exporter/model/reasons.js';
 import { MINUTE } from '../simulation/clock.js';
+import { shippedMemory } from '../unit/alerts/shipped.js';
 import { type Answer, answersOf, STEP_MS } from './answers.js';
 import { differences } from './compare.js';
 import { type Layout, play } from './play.js';
@@ -36,7 +38,13 @@ const KNOWN_OF_SIDECARS = readFileSync(new URL('known-differences.txt', import.m
   .trim()
   .split('\n');
 
+/** Steps towards an alert or the verdict, which are compared themselves. So are the times of events and grants. */
+const STEPS_TOWARDS = [...shippedMemory(), ...verdictRules('redis-lock')]
+  .map(({ record }) => record)
+  .filter((name) => name !== VERDICT_RULE && !/^(resource|store).*:(recent|remembered)$/.test(name));
+
 function mayDiffer(name: string, { expr }: Answer): boolean {
+  if (STEPS_TOWARDS.includes(name)) return true;
   if (name.startsWith('redis-lock-exporter') || name.startsWith('sidecars:')) return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
 }

@@ -89,7 +89,11 @@ const FURTHER_HOLD: Proof = {
     'beside a lock that lacks an expiry': [OLD_HANG, OLD_ENDLESS, troubled('stuck')],
     ...unscraped(troubled('stuck'), ONSET + 1, withGap(OLD_HANG, ONSET + 1, 1)),
   },
-  beside: { labels: LONG_HOLD.labels, says: LONG_HOLD.says },
+  beside: {
+    labels: LONG_HOLD.labels,
+    says: LONG_HOLD.says,
+    saysFromOnset: LONG_HOLD.says.replace(': 1.', ': 2.'),
+  },
   silent: {
     'the second hold ends within a minute': [OLD_HANG, later(troubled('stuck', 90)), UP],
     'a sidecar shows the hang that the exporter beside Redis has shown': [

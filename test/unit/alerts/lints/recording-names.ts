@@ -1,7 +1,7 @@
 import { parsePromql } from '../../../support/promql.js';
 import type { Lint } from './lint.js';
 
-/** Recording rules are named `level:metric:operations`; alerts depend only on those of their own group. */
+/** Recording rules are named `level:metric:operations`; alerts depend only on those of their own file. */
 export const recordingNames: Lint = {
   name: 'recording-names',
   check: ({ alerts, memory, recordings }) => [
