@@ -1387,50 +1387,50 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # overlap
-        550 * sgn(max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900)
+        550 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900)
         # split_brain
-        or 540 * sgn(max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900)
+        or 540 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900)
         # duplicate
-        or 530 * sgn(max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900)
+        or 530 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900)
         # lost
-        or 520 * sgn(max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover|overrun"}[15m]) > time() - 900)
+        or 520 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover|overrun"}[15m]) > time() - 900)
         # fence_regression
-        or 510 * sgn(max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
+        or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
       )
   # Part of the verdict: damage that was counted, also by an exporter that is gone.
   - record: resource:redis_lock_verdict_of_damage:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # overlap
-        550 * sgn(increase(redis_lock_overlaps_total[15m]) > 0)
+        550 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
         # split_brain
-        or 540 * sgn(increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+        or 540 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
         # duplicate
-        or 530 * sgn(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
+        or 530 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
         # lost
-        or 520 * sgn(increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
+        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
         # lost
-        or 520 * sgn(increase(redis_lock_release_not_owned_total[15m]) > 0)
+        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) > 0)
         # fence_regression
-        or 510 * sgn(increase(redis_lock_fence_regressions_total[15m]) > 0)
+        or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
       )
   # Part of the verdict: other counts, unless the policy expects them.
   - record: resource:redis_lock_verdict_of_warnings:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # stuck
-        470 * sgn(increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0)
+        470 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[15m])
       or max by (cluster, namespace, job, store, resource) (
         # likely_split_brain
-        370 * sgn(increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0)
+        370 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0)
         # abandoned
-        or 355 * sgn(increase(redis_lock_abandoned_total[15m]) > 0)
+        or 355 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_abandoned_total[15m]) > 0)
         # zombie_renewal
-        or 350 * sgn(increase(redis_lock_zombie_renewals_total[15m]) > 0)
+        or 350 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_zombie_renewals_total[15m]) > 0)
         # missing_events
-        or 345 * sgn(increase(redis_lock_exporter_producer_dropped_total[15m]) > 0
+        or 345 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0
           or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
@@ -1440,36 +1440,39 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # saturated
-        425 * sgn(resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
+        425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
           and resource_lock:redis_lock_hot_holds:sum > 1
           and on (cluster, namespace, job, store, resource, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0
           unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind=~"leader|cron"})
         # failing_calls
-        or 420 * sgn(max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
+        or 420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
         # near_lease
-        or 210 * sgn(histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
+        or 210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-      or max by (cluster, namespace, job, store, resource) (
+  # Part of the verdict: no loss seen, where the sum shows no trouble.
+  - record: resource:redis_lock_verdict_of_overruled:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
         # safe_since_start
-        110 * sgn(resource:redis_lock_verdict_overruled:group
+        110 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m))
         # safe
-        or 100 * sgn(resource:redis_lock_verdict_overruled:group)
+        or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
       )
   # Part of the verdict: open pages, and exporters that are down, gone or old.
   - record: resource:redis_lock_verdict_of_monitoring:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # paging
-        400 * sgn(ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
+        400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
         # exporter_down
-        or 390 * sgn(job:redis_lock_exporter_down:group or group by (cluster, namespace, job, store, resource) (redis_lock_verdict) and on (cluster, namespace, job) job:redis_lock_exporter_down:group)
+        or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or redis_lock_verdict and on (cluster, namespace, job) job:redis_lock_exporter_down:group)
         # not_read
-        or 380 * sgn(last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
+        or 380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
         # exporter_old
-        or 375 * sgn(redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
+        or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
       )
   # The verdict of the dashboards: the rank of the most urgent reason of each resource.
   - record: resource:redis_lock_verdict:max
@@ -1480,7 +1483,8 @@ groups:
         or label_replace(resource:redis_lock_verdict_of_damage:max, "part", "2", "", "")
         or label_replace(resource:redis_lock_verdict_of_warnings:max, "part", "3", "", "")
         or label_replace(resource:redis_lock_verdict_of_sums:max, "part", "4", "", "")
-        or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "5", "", "")
+        or label_replace(resource:redis_lock_verdict_of_overruled:max, "part", "5", "", "")
+        or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "6", "", "")
       )
 - name: redis-lock-report
   interval: 10m

@@ -55,6 +55,7 @@ export function verdictRules(job: string): RecordingRule[] {
     part('damage', 'damage that was counted, also by an exporter that is gone', ranked(ofCounters('damage'))),
     part('warnings', 'other counts, unless the policy expects them', ofWarnings()),
     part('sums', 'what only the sum over sidecars shows', ofSums()),
+    part('overruled', 'no loss seen, where the sum shows no trouble', ofOverruled()),
     part('monitoring', 'open pages, and exporters that are down, gone or old', ranked(ofPrometheus())),
   ];
   // `or` keeps only the first of two series with the same labels, so each part gets a label.
@@ -79,12 +80,13 @@ function highest(ranks: readonly string[]): string {
   return `max by (${RESOURCE}) (\n  ${indent(ranks.join('\nor '))}\n)`;
 }
 
-/** The most urgent first, because `or` keeps the first of two series with the same labels. `sgn` makes each value 1. */
+/** The most urgent first, because `or` keeps the first of two series with the same labels. */
 function ranked(cases: readonly Case[]): string {
   const rank = ([reason]: Case) => ALL_REASONS[reason].rank;
   const sorted = [...cases].sort((a, b) => rank(b) - rank(a));
   const lines = sorted.map(
-    (one, at) => `# ${one[0]}\n${at > 0 ? 'or ' : ''}${rank(one)} * sgn(${indent(one[1])})`,
+    (one, at) =>
+      `# ${one[0]}\n${at > 0 ? 'or ' : ''}${rank(one)} * group by (${RESOURCE}) (${indent(one[1])})`,
   );
   return highest([lines.join('\n')]);
 }
@@ -149,7 +151,6 @@ function split(): RecordingRule {
 function ofSums(): string {
   const { nearLease, failingWindowMs, failingShare } = TROUBLE_LIMITS;
   const leaseUse = quantile(LEASE_USE.quantile, `${LEASE_USE.metric}_bucket`, RECENT_S);
-  const followedSince = `last_over_time(${CLIENTS}[1m] offset ${duration(RECENT_S - 60)})`;
   const troubles = ranked([
     ['saturated', saturated()],
     [
@@ -158,11 +159,15 @@ function ofSums(): string {
     ],
     ['near_lease', `${leaseUse} > ${nearLease}\nunless ${policy('kind="cron"', RECENT_S)}`],
   ]);
-  const calm = ranked([
+  return `${troubles}\nand on (${RESOURCE}) ${SPLIT}`;
+}
+
+function ofOverruled(): string {
+  const followedSince = `last_over_time(${CLIENTS}[1m] offset ${duration(RECENT_S - 60)})`;
+  return ranked([
     ['safe_since_start', `${OVERRULED}\nunless on (${RESOURCE}) ${followedSince}`],
     ['safe', OVERRULED],
   ]);
-  return `${troubles}\nand on (${RESOURCE}) ${SPLIT}\nor ${calm}`;
 }
 
 function saturated(): string {
@@ -207,7 +212,7 @@ function ofPrometheus(): Case[] {
       'paging',
       'ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"}',
     ],
-    ['exporter_down', `${DOWN} or group by (${RESOURCE}) (${VERDICT}) and on (${JOB}) ${DOWN}`],
+    ['exporter_down', `${DOWN} or ${VERDICT} and on (${JOB}) ${DOWN}`],
     ['not_read', `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`],
     ['exporter_old', `redis_lock_store_info unless on (${TARGET}) ${VERDICT}`],
   ];

@@ -410,6 +410,51 @@ tests:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 149m
         exp_samples: []
+  - name: "silent: a second left-over lock of a leader"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="left_over", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", reason="left_over", pod="shop-2"}
+        values: _x89 1x10 stale _x50
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", mode="held", pod="shop-2"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", source="client", pod="shop-2"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="leader", page="true", expiry="optional", events="expected"}
+        values: 1x150
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
   - name: "silent: a leader"
     interval: 1m
     input_series:

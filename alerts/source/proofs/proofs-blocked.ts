@@ -107,6 +107,11 @@ const FURTHER_HOLD: Proof = {
       later({ ...OLD_HANG, labels: { ...OLD_HANG.labels, instance: '10.0.0.2:9722' } }),
     ],
     'a lock that only lacks an expiry': [OLD_HANG, later(OLD_ENDLESS)],
+    'a second left-over lock of a leader': [
+      ...atSidecar(1, { ...OLD_HANG, labels: { ...OLD_HANG.labels, reason: 'left_over' } }),
+      ...atSidecar(2, later(troubled('left_over'))),
+      policyLine({ kind: 'leader' }),
+    ],
     'a leader': [OLD_HANG, later(troubled('stuck')), policyLine({ kind: 'leader' })],
   },
   skip: ON_GAUGES,

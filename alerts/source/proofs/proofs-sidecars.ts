@@ -1,4 +1,13 @@
-import { AT_RESOURCE, AT_STORE, counter, gauge, type Line, once, withoutLabel } from './lines.js';
+import {
+  APPLICATION,
+  AT_RESOURCE,
+  AT_STORE,
+  counter,
+  gauge,
+  type Line,
+  once,
+  withoutLabel,
+} from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar, sourceLine } from './sidecar-lines.js';
@@ -53,6 +62,15 @@ export function sidecarProofs(proof: Proof): Proof[] {
     {
       ...naming('unreported', [...noted, ...atSidecar(1)], '', inPod('beside-main')),
       why: 'Only the exporter beside Redis knows of the loss. The page waits for no sidecar.',
+    },
+    {
+      ...naming(
+        'application',
+        proof.lines.map((line) => ({ ...line, labels: { ...line.labels, ...APPLICATION } })),
+        'application 10.0.1.7:8080',
+        FINDINGS,
+      ),
+      why: 'The page names the application that has counted the loss.',
     },
     naming(
       'pods',

@@ -149,7 +149,7 @@ function alertPartMutants(shipped: readonly AlertRule[]): Mutant[] {
 
 /** What a policy decides shows where there is one and where there is none. */
 function pageFor({ labels }: AlertRule, part: string): Mutant['page'] {
-  if (labels.severity !== 'critical' || /page=|expiry=|source=/.test(part)) return 'either';
+  if (labels.severity !== 'critical' || /no_page|page=|expiry=|source=/.test(part)) return 'either';
   return labels.page === 'false' ? 'false' : 'true';
 }
 
