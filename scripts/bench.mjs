@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { ensureBuilt, ensureDependencies, ensurePrograms, ROOT, requireNode } from './setup.mjs';
 
 requireNode();
-ensurePrograms(['redis-server', 'prometheus']);
+ensurePrograms(['redis-server']);
 await ensureDependencies();
 await ensureDependencies(join('test', 'peers'));
 await ensureBuilt();

@@ -2,12 +2,10 @@ import { suggest } from '../config/values.js';
 import { judgeFinding } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { shortTime } from '../model/durations.js';
-import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
-import { NOT_SEEN } from '../model/verdict.js';
+import { RECENT_MS } from '../model/figures.js';
 import type { FindingAnswer, FindingsAnswer } from '../store/answers/answers.js';
 import { mergeFindings } from '../store/answers/merge-answers.js';
 import { byGravity, mergeVerdicts, type Verdict } from '../store/answers/verdict.js';
-import { countsText } from '../text/counts.js';
 import { holdsAround } from '../text/excerpt.js';
 import { ASK_SIDECAR, findingFacts, SUMMARY_LABELS, sidecarMayKnow } from '../text/finding.js';
 import { partyText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
@@ -75,6 +73,7 @@ ${GROUP_HELP}`,
         ...troubleLines(verdict?.troubles ?? [], commands),
         ...warningLines(verdict?.warnings ?? []),
       ];
+      const nothing = trouble.length > 0 ? 'No expired or lost lock' : 'Nothing';
       const lines =
         findings.length > 0
           ? [
@@ -85,8 +84,7 @@ ${GROUP_HELP}`,
           : [
               ...trouble,
               '',
-              ...nothingLines(all, { resource, verdict, nowMs }),
-              ...(verdict ? await countLines(exporters, resource) : []),
+              ...nothingLines(all, { nothing, resource, verdict, nowMs }),
               ...savingLines(all),
             ];
       tools.writeOut(`${lines.join('\n').trimStart()}\n`);
@@ -137,14 +135,9 @@ async function askVerdict(
   }
 }
 
-/** One line for each exporter, because two may count the same holds. */
-async function countLines(exporters: ExporterGroup, resource: string | undefined): Promise<string[]> {
-  const answers = await exporters.ask<{ resources: ResourceFigures[] }>('/api/v1/resources');
-  const each = answers.map((one) => one.resources.filter((row) => !resource || row.resource === resource));
-  return [...each.map((rows) => `Last 15 minutes: ${countsText(rows).join(' ')}`), NOT_SEEN];
-}
-
 interface NothingForm {
+  /** The subject of "… was found". */
+  readonly nothing: string;
   readonly resource: string | undefined;
   readonly verdict: Verdict | undefined;
   readonly nowMs: number;
@@ -153,7 +146,7 @@ interface NothingForm {
 /** Says since when nothing was found, and what may have been missed. */
 function nothingLines(
   { sinceAtMs, findings }: FindingsAnswer,
-  { resource, verdict, nowMs }: NothingForm,
+  { nothing, resource, verdict, nowMs }: NothingForm,
 ): string[] {
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
   const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
@@ -165,8 +158,8 @@ function nothingLines(
   return [
     resource !== undefined && others.length > 0
       ? `No finding of resource "${plainText(resource)}" is listed${hint} since ${start}. Resources with findings: ${others.join(', ')}`
-      : `${verdict?.answer === 'unsafe' ? 'No finding' : 'No loss seen'} since ${start}.`,
-    ...(doubts.length > 0 ? [`But note: ${listOf(doubts)}.`] : []),
+      : `${nothing} was found since ${start}.`,
+    ...(doubts.length > 0 ? [`That does not mean that locks are safe: ${listOf(doubts)}.`] : []),
     ...(blindSpots.length > 0 ? [`Not covered: ${listOf(blindSpots)}.`] : []),
   ];
 }

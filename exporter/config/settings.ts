@@ -36,8 +36,7 @@ export function policiesOf({ policies, commonPolicy, team, teams }: Settings) {
 }
 
 export function selectionOf(settings: Settings): GivenSelection {
-  const [resources, teamResources] = [[...settings.policies.keys()], [...settings.teams.keys()]];
-  return { ...settings, discover: discovers(settings), resources, teamResources };
+  return { ...settings, discover: discovers(settings), resources: [...settings.policies.keys()] };
 }
 
 /** `--discover` needs a mode that reads all lock keys. */

@@ -1,7 +1,4 @@
 import { stringify } from 'yaml';
-import { GROUP_NAMES } from '../alert-groups.js';
-import { namesLibrary } from '../annotations.js';
-import type { AlertSpec } from '../rule.js';
 import {
   type Line,
   MINUTES,
@@ -20,9 +17,6 @@ const RUNBOOKS = 'https://runbooks.example.com/redis-lock';
 const GRAFANA = 'https://grafana.example.com/d';
 
 const EXPORTER = 'https://exporter.example.com';
-
-/** Without an order, promtool may evaluate a ticket before the group whose series it reads. */
-const GROUP_ORDER = GROUP_NAMES.map((name) => `redis-lock-alerts-${name}`);
 
 const SCOPES = {
   resource: {
@@ -66,9 +60,9 @@ export function proofFileName({ alert, variant }: Proof): string {
 }
 
 /** A test file for promtool: the alert fires with these labels and annotations, then, and only then. */
-export function proofFile(proof: Proof, specs: readonly AlertSpec[]): string {
+export function proofFile(proof: Proof, summary: string): string {
   const tests = [
-    firing(proof, specs),
+    firing(proof, summary),
     ...Object.entries(proof.alsoFires ?? {}).map(([name, lines]) =>
       onLabels(proof, `fires: ${name}`, lines, [proof.firesAt]),
     ),
@@ -84,12 +78,7 @@ export function proofFile(proof: Proof, specs: readonly AlertSpec[]): string {
 
 /** A test file of the shipped alert rules, with a scrape and an evaluation each minute. */
 export function testFile(why: string, tests: readonly object[], minutes = 1): string {
-  const file = {
-    rule_files: ['../alert-rules.yml'],
-    evaluation_interval: `${minutes}m`,
-    group_eval_order: GROUP_ORDER,
-    tests,
-  };
+  const file = { rule_files: ['../alert-rules.yml'], evaluation_interval: `${minutes}m`, tests };
   return `# Generated from alerts/source/proofs/ by \`npm run alerts\`; the tests compare. Do not edit.\n# ${why}\n${stringify(file, { lineWidth: 0, aliasDuplicateObjects: false })}`;
 }
 
@@ -107,19 +96,15 @@ export function seriesName(metric: string, labels: Readonly<Record<string, strin
   return `${metric}{${inner.join(', ')}}`;
 }
 
-function firing(proof: Proof, specs: readonly AlertSpec[]): object {
+function firing(proof: Proof, summary: string): object {
   const alertname = `RedisLock${proof.alert}`;
-  const { beside } = proof;
-  const besideAt = (minute: number) =>
-    beside
-      ? [{ ...proof, labels: beside.labels, says: minute < ONSET ? beside.says : beside.saysFromOnset }]
-      : [];
+  const beside = proof.beside ? [{ ...proof, ...proof.beside }] : [];
   const at = (minute: number, own: Proof[]) => ({
     eval_time: `${minute}m`,
     alertname,
-    exp_alerts: [...own, ...besideAt(minute)].map((one) => ({
+    exp_alerts: [...own, ...beside].map((one) => ({
       exp_labels: labelsOf(one),
-      exp_annotations: annotationsOf(one, specs),
+      exp_annotations: annotationsOf(one, summary),
     })),
   });
   const ends = [
@@ -143,24 +128,13 @@ function labelsOf(proof: Proof): Record<string, string> {
   return { ...scopeOf(proof).labels, ...proof.labels };
 }
 
-function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
+function annotationsOf(proof: Proof, summary: string): object {
   const { says, dashboard } = scopeOf(proof);
   const command = proof.labels.signal === 'event' ? FINDINGS[proof.scope]?.command : undefined;
-  const { severity, signal, sign } = proof.labels;
-  const spec = specs.find(
-    (one) =>
-      one.name === proof.alert &&
-      one.severity === severity &&
-      one.signal === signal &&
-      one.labels?.sign === sign,
-  );
-  if (!spec) throw new Error(`no alert fits the proof ${proofFileName(proof)}`);
   return {
-    summary: spec.summary,
-    description: `${says}: ${proof.says} ${spec.next}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
+    summary,
+    description: `${says}: ${proof.says}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
-    ...(namesLibrary(spec) && { library: '' }),
-    ...proof.lookedUp,
     ...FINDINGS[proof.scope],
     runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,

@@ -2,7 +2,6 @@ import { groupBy } from '../../model/basics.js';
 import { leaseTime } from '../../model/durations.js';
 import { countText } from '../../text/plain.js';
 import { MEASURING, numbersOf, REPORT_SOURCES, type ReportSource, type ResourceNumbers } from './figures.js';
-import { growthOf } from './growth.js';
 import { type AdviceSummary, type LeaseAdvice, leaseAdvice } from './lease-advice.js';
 import { longestText } from './quantiles.js';
 import {
@@ -20,8 +19,6 @@ import {
 export interface ResourceReport extends ResourceNumbers, LeaseAdvice, Scope {
   readonly store: string;
   readonly resource: string;
-  /** Calls in the last days, compared with as many days before: 0.1 is a tenth more. */
-  readonly growth: number | null;
   readonly review: readonly ReviewAnswer[];
   /** Only for the text. */
   readonly summary: AdviceSummary;
@@ -32,6 +29,9 @@ export interface ReviewAnswer {
   readonly question: string;
   readonly answer: string;
 }
+
+/** Growth needs data from nearly the whole period, or the time before the first data would count as idle. */
+const NEARLY_WHOLE = 0.9;
 
 /** One report for each resource that was used, those with most calls and holds first. */
 export function resourceReports(input: ReportNumbers): ResourceReport[] {
@@ -58,22 +58,21 @@ function resourceReport(
   const dataMs = periodMs + (input.earlierMs ?? 0);
   const listed = REPORT_SOURCES.filter((source) => counted.has('resource_source_info', { source }));
   const numbers = numbersOf(counted, sourcesOf(samples, listed), { periodMs, dataMs });
-  const measuredMs = Math.min(periodMs, input.measuredMs?.get(key) ?? periodMs);
   const advice = leaseAdvice(counted, numbers, {
     dataMs,
-    measuredMs,
+    measuredMs: Math.min(periodMs, input.measuredMs?.get(key) ?? periodMs),
     isComplete:
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
   });
   // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
-  const { expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
+  const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
   const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, refusedRatio, gaveUpRatio, ...first } =
     rest;
   return {
     store: labels.store ?? '',
     resource: labels.resource ?? '',
     ...first,
-    growth: growthOf(counted, { periodMs: input.periodMs, ageMs: periodMs, seenMs: measuredMs || periodMs }),
+    growth: periodMs >= NEARLY_WHOLE * input.periodMs ? growth : null,
     ...advice,
     ...scopeOf(labels),
     sources,

@@ -16,8 +16,8 @@ type SharedOption =
   | 'port'
   | 'clock'
   | 'needsCloseTiming'
-  | 'readPolicy'
-  | 'shedding'
+  | 'sparing'
+  | 'relief'
   | 'onInternalError';
 
 interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {

@@ -81,9 +81,10 @@ export class Uses {
     return group && this.#shownBy(resource, group);
   }
 
-  /** The keys without an id that were used since the start, as Redis has shown them. */
+  /** The keys without an id that were used since the start, if this resource collects unrelated keys. */
   fixedNames(resource: string) {
-    return this.#context.coverage.of(resource).habits.groups.flatMap((group) => {
+    const groups = isCatchAll(resource) ? this.#context.coverage.of(resource).habits.groups : [];
+    return groups.flatMap((group) => {
       const { key, usedMs, habit } = group;
       if (key === undefined || !isFixedName(key)) return [];
       const use = this.#shownBy(resource, group) ?? null;

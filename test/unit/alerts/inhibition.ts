@@ -1,8 +1,15 @@
 import { toSeconds } from '../../../alerts/source/routing.js';
 import type { AlertRule } from '../../../alerts/source/rule.js';
-import { longestWindow } from './windows.js';
+import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
+import { parsePromql } from '../../support/promql.js';
 
 const WAS_DOWN = 'RedisLockRedisWasDown';
+/** Gauges with the policy of a resource. Their windows only bridge gaps, and do not keep an alert firing. */
+const POLICIES = [
+  'redis_lock_resource_info',
+  'redis_lock_resource_listed',
+  'redis_lock_resource_overruns_only',
+];
 
 /** One inhibition rule of Alertmanager. */
 export interface Inhibition {
@@ -71,6 +78,15 @@ function margin({ labels }: AlertRule): number {
 
 /** Seconds that an alert fires after its cause is over: its longest window, and then `keep_firing_for`. */
 function lasts({ alert, expr, keep_firing_for = '0s' }: AlertRule): number {
+  const counters = parsePromql(expr)
+    .selectors()
+    .filter(({ name }) => !POLICIES.includes(name));
   // Redis is back with the first good sample, however long the bridge across failed scrapes is.
-  return (alert === WAS_DOWN ? 0 : longestWindow(expr)) + toSeconds(keep_firing_for);
+  const windows =
+    alert === WAS_DOWN
+      ? []
+      : counters.map(({ name, range }) =>
+          name.endsWith(':recent') ? THRESHOLDS.durations.eventWindow : toSeconds(range ?? '0s'),
+        );
+  return Math.max(0, ...windows) + toSeconds(keep_firing_for);
 }

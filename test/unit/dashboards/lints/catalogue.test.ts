@@ -51,8 +51,7 @@ function ruleLabels(name: string): string[] {
         'job',
         'store',
         'resource',
-        // The level of a rule's name lists its further labels.
-        ...name.replace(/:.*/, '').split('_'),
+        ...(name.startsWith('resource_lock:') ? ['lock'] : []),
       ];
 }
 
