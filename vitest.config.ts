@@ -22,7 +22,7 @@ const SLOW_UNITS = [
   'test/unit/exporter/findings/state-file.test.ts',
   'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',
   'test/unit/exporter/inference/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
-  'test/unit/exporter/store/{beside-sidecars,evicted-resources,evidence,limits,long-holds,published-keys,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
+  'test/unit/exporter/store/{beside-sidecars,client-names,evicted-resources,evidence,hot-series,limits,long-holds,published-keys,reported-keys,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
 ];
 
 const SHORT_E2E = ['exporter-in-process', 'http-api'];

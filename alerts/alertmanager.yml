@@ -20,7 +20,8 @@ route:
       receiver: lock-tickets
       # One incident: one store, or for alerts about exporters one job.
       group_by: [cluster, namespace, job, store, team]
-      group_wait: 30s
+      # Longer than the 30 s between two evaluations of a ticket, so that what mutes it is there when it is due.
+      group_wait: 35s
       group_interval: 5m
       repeat_interval: 12h
       routes:

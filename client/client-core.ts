@@ -15,7 +15,7 @@ import type { ClientContext } from './client-context.js';
 import { closeClient } from './closing.js';
 import { noEmitter } from './emitter/emitter.js';
 import { EventSink } from './events/event-sink.js';
-import { type LockName, LockNames } from './events/lock-name.js';
+import { createChosenClassifier, type LockName, LockNames } from './events/lock-name.js';
 import { HoldRegistry } from './hold/hold-registry.js';
 import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
 import { SleepWatch } from './hold/sleep-watch.js';
@@ -97,7 +97,7 @@ export class ClientCore {
       keyPrefixOf(redis),
       createResourceClassifier(resourceRules, keyPrefixes),
       {
-        classifyChosen: createResourceClassifier(resourceRules, keyPrefixes ?? []),
+        classifyChosen: createChosenClassifier(resourceRules, keyPrefixes),
         mayChangeStore: options.store === undefined && Boolean(databaseOf(redis)),
       },
     );

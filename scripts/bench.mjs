@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { ensureBuilt, ensureDependencies, ensurePrograms, ROOT, requireNode } from './setup.mjs';
 
 requireNode();
-ensurePrograms(['redis-server']);
+ensurePrograms(['redis-server', 'prometheus']);
 await ensureDependencies();
 await ensureDependencies(join('test', 'peers'));
 await ensureBuilt();

@@ -1,5 +1,5 @@
-import { counted, duration, increases, indent, policy, quantile, RESOURCE, rates, ratio } from './promql.js';
-import type { AlertSpec } from './rule.js';
+import { counted, duration, increases, indent, p99AtLeast, policy, RESOURCE, rates } from './promql.js';
+import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on callers that do not get their lock. */
@@ -12,50 +12,67 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'AcquireFailing',
       needs: 'trace_always',
       severity: 'critical',
-      expr: `${failureRatio(durations.pageWindow, floors.acquires)} > ${limits.acquireFailing}`,
+      ...when(failureRatio('5m', durations.pageWindow, floors.acquires), `> ${limits.acquireFailing}`),
       pending: durations.acquireFailingFor,
       keep: durations.acquireFailingKeep,
       summary: 'Most calls to acquire a Redis lock fail',
       says: `{{ $value | humanizePercentage }} of the calls to acquire within ${duration(durations.pageWindow)} timed out, failed or had an unknown outcome. Contended tries are not among them.`,
+      next: 'Look for a hanging holder, a hot lock or a slow Redis.',
     },
     {
       ...state,
       name: 'AcquireFailureRateHigh',
       needs: 'trace_always',
       severity: 'warning',
-      expr: `${failureRatio(durations.ticketWindow, floors.acquires)} > ${limits.acquireFailureRateHigh}`,
+      ...when(
+        failureRatio('15m', durations.ticketWindow, floors.acquires),
+        `> ${limits.acquireFailureRateHigh}`,
+      ),
       pending: durations.acquireFailureRateHighFor,
       keep: durations.acquireFailureRateHighKeep,
       summary: 'Many calls to acquire a Redis lock fail',
       says: `{{ $value | humanizePercentage }} of the calls to acquire within ${duration(durations.ticketWindow)} timed out, failed or had an unknown outcome. Contended tries are not among them.`,
+      next: 'Look for a hanging holder, a hot lock or a slow Redis.',
     },
     {
       ...state,
       name: 'AcquireWaitHigh',
       needs: 'trace_always',
       severity: 'warning',
-      expr: [
-        `${quantile(0.99, 'acquire_wait_seconds_bucket', durations.ticketWindow)} > ${limits.acquireWaitSeconds}`,
-        'and',
-        `${increases('acquire_wait_seconds_count', durations.ticketWindow)} >= ${floors.acquires}`,
-      ].join('\n'),
+      ...when(
+        {
+          comment: `P99 of the wait for a lock, from ${floors.acquires} calls in ${duration(durations.ticketWindow)}.`,
+          record: 'resource:redis_lock_acquire_wait_seconds:p99_15m',
+          expr: p99AtLeast(
+            'acquire_wait_seconds_bucket',
+            'acquire_wait_seconds_count',
+            durations.ticketWindow,
+            floors.acquires,
+          ),
+        },
+        `> ${limits.acquireWaitSeconds}`,
+      ),
       pending: durations.acquireWaitHighFor,
       summary: 'Callers wait long for a Redis lock',
       says: 'the slowest 1 % of the callers wait {{ $value | humanizeDuration }} or longer for the lock.',
+      next: 'Shorten the holds, or split the lock.',
     },
     contentionHigh(thresholds, state),
   ];
 }
 
 /** Failures by calls of the worse of the two modes, so that thousands of contended tries do not hide failing waits. */
-function failureRatio(window: number, floor: number): string {
+function failureRatio(suffix: string, window: number, floor: number): RecordingRule {
   const byMode = `${RESOURCE}, mode`;
   // The exporter decides whether the refusals that its trace infers do any harm.
   const expected = `last_over_time(redis_lock_refusals_expected[${duration(window)}]) == 1`;
-  const failures = `sum by (${byMode}) (\n  rate(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason)\n  ${expected}\n)`;
-  const calls = rates('acquire_total', window, byMode);
-  const enough = `${increases('acquire_total', window, byMode)} >= ${floor}`;
-  return `max by (${RESOURCE}) (\n  ${indent(`${ratio(failures, calls)}\nand\n${enough}`)}\n)`;
+  const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n)`;
+  const share = `${failures}\n/ (${increases('acquire_total', window, byMode)} >= ${floor})`;
+  return {
+    comment: `Share of the calls that failed, among tries or among waits, from ${floor} calls in ${duration(window)}.`,
+    record: `resource:redis_lock_acquire_failures:max_ratio${suffix}`,
+    expr: `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
+  };
 }
 
 function contentionHigh(
@@ -72,15 +89,21 @@ function contentionHigh(
     name: 'ContentionHigh',
     needs: 'trace_always',
     severity: 'info',
-    expr: [
-      `${ratio(refused, attempts)} > ${limits.contentionHigh}`,
-      'and',
-      `${increases('acquire_total', window)} >= ${floors.acquires}`,
-      'unless',
-      policy('kind=~"leader|cron|try"', durations.policyWindow),
-    ].join('\n'),
+    ...when(
+      {
+        comment: `Share of the attempts that found the lock held, from ${floors.acquires} calls in ${duration(window)}, where that is not intended.`,
+        record: 'resource:redis_lock_contended:ratio15m',
+        expr: [
+          `${refused}\n/ (${attempts} > 0)`,
+          `and ${increases('acquire_total', window)} >= ${floors.acquires}`,
+          `unless ${policy('kind=~"leader|cron|try"', durations.policyWindow)}`,
+        ].join('\n'),
+      },
+      `> ${limits.contentionHigh}`,
+    ),
     pending: durations.contentionHighFor,
     summary: 'A Redis lock is mostly found held',
     says: '{{ $value | humanizePercentage }} of the attempts found the lock held by another.',
+    next: 'Split the lock, or give it kind: try if that is intended.',
   };
 }

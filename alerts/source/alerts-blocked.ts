@@ -1,11 +1,20 @@
-import { bridged, indent, lasting, policyInfo, STORE, troubled } from './promql.js';
-import type { AlertSpec } from './rule.js';
+import { bridged, indent, lasting, policyInfo, RESOURCE, STORE } from './promql.js';
+import { type AlertSpec, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on work that cannot get its lock, whoever holds it. A single hold that is too long is `WatchdogRunaway`. */
 export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] {
   const { troubleFor: pending, troubleKeep: keep, bridge } = thresholds.durations;
   const trouble = { signal: 'state', scope: 'resource', pending, keep } as const;
+  const keys = {
+    comment: 'Locks that the exporter finds in trouble now, by reason. A failed scrape does not end it.',
+    record: 'resource_reason:redis_lock_troubled_keys:max',
+    expr: `max by (${RESOURCE}, reason) (\n  ${indent(lasting('troubled_keys', bridge, job))}\n)`,
+  };
+  const troubled = (reason: string) => ({
+    reads: [keys],
+    expr: `max without (reason) (${keys.record}{reason="${reason}"}) > 0`,
+  });
   return [
     {
       ...trouble,
@@ -14,9 +23,10 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
       // It mutes the ticket about the same long holds.
       subject: 'renewal',
       severity: 'critical',
-      expr: troubled('deadlock', bridge, job),
+      ...troubled('deadlock'),
       summary: 'Threads are in a deadlock over Redis locks',
       says: 'each thread of a cycle holds one lock and waits for the next, so none of them goes on. `redis-lock-exporter findings` names the keys and the threads.',
+      next: 'Restart one of their processes.',
     },
     {
       ...trouble,
@@ -25,9 +35,10 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
       subject: 'acquire',
       severity: 'warning',
       labels: { sign: 'dead_waiters' },
-      expr: troubled('dead_waiters', bridge, job),
+      ...troubled('dead_waiters'),
       summary: 'Most calls to acquire a Redis lock fail',
       says: 'a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out.',
+      next: 'Wait for that, or clear the queue as the runbook says.',
     },
     {
       ...trouble,
@@ -36,9 +47,10 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
       subject: 'foreign',
       severity: 'warning',
       labels: { sign: 'wrong_token' },
-      expr: troubled('wrong_token', bridge, job),
+      ...troubled('wrong_token'),
       summary: 'Redis locks expired instead of being released',
       says: 'unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost.',
+      next: 'Fix the token that the application unlocks with.',
     },
     ...refusing(thresholds, job),
   ];
@@ -46,15 +58,28 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
 
 function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
   const seconds = `max by (${STORE}, reason) (${bridged('refusing_seconds', durations.bridge)})`;
-  const refuses = `max by (${STORE}, reason) (\n  ${indent(lasting('refusing_seconds', durations.bridge, job))}\n) >= 0`;
   const mayPage = policyInfo('page="true"', durations.policyWindow);
-  const pages = `${seconds} >= ${limits.refusingSeconds}\nand on (${STORE})\n${mayPage}`;
+  const pages = when(
+    {
+      comment:
+        'Seconds for which Redis has refused writes and granted no lock, in stores with a resource that may page.',
+      record: 'store_reason:redis_lock_refusing_seconds:max2m',
+      expr: `${seconds}\nand on (${STORE}) ${mayPage}`,
+    },
+    `>= ${limits.refusingSeconds}`,
+  );
+  const refuses = {
+    comment: 'Exists while Redis refuses writes, also if it still grants some locks.',
+    record: 'store_reason:redis_lock_refusing_seconds:max',
+    expr: `max by (${STORE}, reason) (\n  ${indent(lasting('refusing_seconds', durations.bridge, job))}\n)`,
+  };
   const common = {
     name: 'RedisRefusing',
     needs: 'sweep',
     subject: 'redis',
     signal: 'state',
     scope: 'store',
+    extraLabels: 'reason',
     keep: durations.troubleKeep,
     summary: 'Redis refuses locks',
   } as const;
@@ -62,17 +87,19 @@ function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
     {
       ...common,
       severity: 'critical',
-      expr: pages,
+      ...pages,
       // The gauge has waited already.
       pending: durations.evaluation,
       says: 'for {{ $value | humanizeDuration }}, Redis has refused writes ({{ $labels.reason }}) and granted no lock.',
+      next: 'Remove that cause in Redis.',
     },
     {
       ...common,
       severity: 'warning',
-      expr: `${refuses}\nunless\n(\n  ${indent(pages)}\n)`,
+      ...when(refuses, `>= 0\nunless ${pages.expr}`),
       pending: durations.refusingFor,
       says: 'Redis refuses writes ({{ $labels.reason }}), so calls for a lock fail.',
+      next: 'Remove that cause in Redis.',
     },
   ];
 }

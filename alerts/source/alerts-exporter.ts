@@ -1,15 +1,5 @@
-import {
-  bridged,
-  duration,
-  EXPORTERS_ONLY,
-  INSTANCE,
-  increases,
-  JOB,
-  policy,
-  ratio,
-  STORE,
-} from './promql.js';
-import type { AlertSpec } from './rule.js';
+import { bridged, duration, EXPORTERS_ONLY, INSTANCE, increases, JOB, policy, STORE } from './promql.js';
+import { type AlertSpec, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on the exporter itself, so that missing data does not appear healthy. */
@@ -37,14 +27,21 @@ function eventsMissing({ durations }: Thresholds): AlertSpec {
     needs: 'client',
     subject: 'events',
     scope: 'store',
-    expr: [
-      `max by (${STORE}) (\n  ${handovers}\n  unless\n  ${policy('events="none"', policyWindow)}\n) > 0`,
-      'unless',
-      `${increases(reported, ticketWindow, STORE)} > 0`,
-    ].join('\n'),
+    ...when(
+      {
+        comment: `Changes of holder in the last ${duration(ticketWindow)}, in stores where no lock client has reported a call.`,
+        record: 'store:redis_lock_unreported_handovers:max_increase15m',
+        expr: [
+          `max by (${STORE}) (\n  ${handovers}\n  unless ${policy('events="none"', policyWindow)}\n)`,
+          `unless ${increases(reported, ticketWindow, STORE)} > 0`,
+        ].join('\n'),
+      },
+      `> 0`,
+    ),
     pending: durations.eventsMissingFor,
     summary: 'Redis locks change hands, but no client reports',
     says: `locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them.`,
+    next: 'Check the address to which the clients post.',
   };
 }
 
@@ -58,10 +55,18 @@ function unsureHolders({ durations, limits, floors }: Thresholds): AlertSpec {
     needs: 'client',
     subject: 'events',
     scope: 'store',
-    expr: `${ratio(unsure, holders)} > ${limits.unsureHolders}\nand\n${holders} >= ${floors.holders}`,
+    ...when(
+      {
+        comment: `Share of the holds that may or may not be live, from ${floors.holders} holds.`,
+        record: 'store:redis_lock_unsure_holders:ratio',
+        expr: `${unsure}\n/ (${holders} >= ${floors.holders})`,
+      },
+      `> ${limits.unsureHolders}`,
+    ),
     pending: durations.unsureHoldersFor,
     summary: 'The exporter does not know whether many holds are still live',
     says: 'nothing can be said about {{ $value | humanizePercentage }} of the holds: their clients did not send their full list since a restart or a gap.',
+    next: 'Check that the clients reach the exporter.',
   };
 }
 
@@ -79,6 +84,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       pending: durations.eventsDroppedFor,
       summary: 'Lock clients dropped events they could not deliver',
       says: `clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them.`,
+      next: 'Check that the clients reach the exporter.',
     },
     {
       ...common,
@@ -88,6 +94,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       pending: durations.eventsRejectedFor,
       summary: 'The exporter refuses events that break the contract',
       says: `events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault.`,
+      next: 'Compare the versions of clients and exporter.',
     },
     {
       ...common,
@@ -97,6 +104,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       pending: durations.seqGapsFor,
       summary: 'Batches of lock events were lost on the way',
       says: `batches never arrived although their client kept sending.`,
+      next: 'Let each client post to one exporter.',
     },
     {
       ...common,
@@ -106,6 +114,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       pending: durations.labelOverflowFor,
       summary: 'Too many names: lock metrics are folded into "__other__"',
       says: `events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.`,
+      next: 'Look for ids in the names.',
     },
   ];
 }
@@ -121,6 +130,7 @@ function reloadFailed({ durations }: Thresholds): AlertSpec {
     pending: durations.reloadFailedFor,
     summary: 'A redis-lock-exporter refused its new settings',
     says: 'the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings.',
+    next: 'Fix the faults that its log names.',
   };
 }
 
@@ -131,10 +141,19 @@ function findingsNotSaved({ durations }: Thresholds): AlertSpec {
     needs: 'exporter',
     subject: 'exporter',
     scope: 'store',
-    expr: `max by (${STORE}, instance, reason) (${bridged('state_file_up', durations.bridge)}) == 0`,
+    ...when(
+      {
+        comment: `0 if an exporter could not save its findings for ${duration(durations.bridge)}.`,
+        record: 'instance_reason:redis_lock_state_file_up:max2m',
+        expr: `max by (${STORE}, instance, reason) (${bridged('state_file_up', durations.bridge)})`,
+      },
+      `== 0`,
+    ),
+    extraLabels: 'instance, reason',
     pending: durations.findingsNotSavedFor,
     summary: 'A redis-lock-exporter cannot save its findings',
     says: 'the exporter {{ $labels.instance }} cannot save findings in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored.',
+    next: 'Its log names the file to fix.',
   };
 }
 
@@ -150,6 +169,7 @@ function targets({ durations }: Thresholds, job: string): AlertSpec[] {
       pending: durations.exporterDownFor,
       summary: 'A redis-lock-exporter cannot be scraped',
       says: `Prometheus has not reached it for ${duration(durations.bridge + durations.exporterDownFor)} or longer. Its locks are not monitored; the applications are not affected.`,
+      next: 'Read the end of its log.',
     },
     {
       ...common,
@@ -160,6 +180,7 @@ function targets({ durations }: Thresholds, job: string): AlertSpec[] {
       pending: durations.exporterAbsentFor,
       summary: 'Prometheus knows no redis-lock-exporter at all',
       says: 'this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard.',
+      next: 'Check the scrape configuration.',
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { keysOnce, PARTIAL } from '../../exporter/model/across-exporters.js';
 import { RENEW_LATE } from '../../exporter/model/late-renewals.js';
 import { notAcquired } from './not-acquired.js';
 import {
@@ -5,15 +6,14 @@ import {
   counted,
   duration,
   increases,
+  indent,
   lasting,
+  p99AtLeast,
   policy,
-  quantile,
   RESOURCE,
   RESOURCE_AT,
-  ratio,
-  sampledKeys,
 } from './promql.js';
-import type { AlertSpec } from './rule.js';
+import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on leases that are too short for their work, or extended without end. */
@@ -32,39 +32,60 @@ const FIXED = '{renewed="false"}';
 
 function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { pageWindow, ticketWindow } = durations;
-  const p99 = (family: string, window: number, limit: number, enough: string) =>
-    `${quantile(0.99, family, window)} > ${limit}\nand\n${increases(enough, window)} >= `;
+  const holdByLease = (suffix: string, window: number) => ({
+    comment: `P99 of hold time by lease, from ${floors.holds} holds in ${duration(window)}. Renewed locks are left out.`,
+    record: `resource:redis_lock_hold_lease_ratio:p99_${suffix}`,
+    expr: p99AtLeast(
+      `hold_lease_ratio_bucket${FIXED}`,
+      `hold_lease_ratio_count${FIXED}`,
+      window,
+      floors.holds,
+    ),
+  });
   return [
     {
       ...STATE,
       name: 'HoldBeyondLease',
       needs: 'trace',
       severity: 'critical',
-      expr: `${p99(`hold_lease_ratio_bucket${FIXED}`, pageWindow, limits.holdBeyondLease, `hold_lease_ratio_count${FIXED}`)}${floors.holds}`,
+      ...when(holdByLease('5m', pageWindow), `> ${limits.holdBeyondLease}`),
       pending: durations.holdBeyondLeaseFor,
       keep: durations.holdBeyondLeaseKeep,
       summary: 'Work under a Redis lock outlives its lease, again and again',
       says: 'the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): the end of the work is not protected.',
+      next: 'Raise the lease, or renew the lock.',
     },
     {
       ...STATE,
       name: 'HoldNearLease',
       needs: 'watch',
       severity: 'warning',
-      expr: `${p99(`hold_lease_ratio_bucket${FIXED}`, ticketWindow, limits.holdNearLease, `hold_lease_ratio_count${FIXED}`)}${floors.holds}`,
+      ...when(holdByLease('15m', ticketWindow), `> ${limits.holdNearLease}`),
       pending: durations.holdNearLeaseFor,
       summary: 'Work under a Redis lock takes nearly its whole lease',
       says: 'the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): one pause and the lock is lost.',
+      next: 'Raise the lease, or renew the lock.',
     },
     {
       ...STATE,
       name: 'LeaseNearlyUsedUp',
       needs: 'watch',
       severity: 'warning',
-      expr: `${p99('lease_peak_use_ratio_bucket', ticketWindow, limits.leaseNearlyUsedUp, 'renewals_per_hold_count')}${floors.holds}\nunless\non (${RESOURCE}) ${bridged(`resource_library_info{library=~"${RENEW_LATE}"}`, ticketWindow)}`,
+      ...when(
+        {
+          comment: `P99 of the share of a lease used before its renewal, from ${floors.holds} holds in ${duration(ticketWindow)}. Libraries that renew late are left out.`,
+          record: 'resource:redis_lock_lease_peak_use_ratio:p99_15m',
+          expr: [
+            p99AtLeast('lease_peak_use_ratio_bucket', 'renewals_per_hold_count', ticketWindow, floors.holds),
+            `unless on (${RESOURCE}) ${bridged(`resource_library_info{library=~"${RENEW_LATE}"}`, ticketWindow)}`,
+          ].join('\n'),
+        },
+        `> ${limits.leaseNearlyUsedUp}`,
+      ),
       pending: durations.leaseNearlyUsedUpFor,
       summary: 'Renewals of a Redis lock come nearly too late',
       says: 'the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%.',
+      next: 'Look for a blocked process or a slow Redis.',
     },
   ];
 }
@@ -82,19 +103,26 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
     needs: 'trace_always',
     severity: 'warning',
     signal: 'event',
-    expr: `max by (${RESOURCE}) (\n  ${news}\n) > ${limits.lastHoldNearLease}\nand\n${rare}\nunless\n${expired}`,
+    ...when(
+      {
+        comment: `Hold time by lease of a recent release, in resources with fewer than ${floors.holds} releases and no expiry.`,
+        record: 'resource:redis_lock_last_hold_lease_ratio:max',
+        expr: `max by (${RESOURCE}) (\n  ${news}\n)\nand ${rare}\nunless ${expired}`,
+      },
+      `> ${limits.lastHoldNearLease}`,
+    ),
     keep: durations.eventKeep,
     summary: 'The last hold of a rare Redis lock took nearly its whole lease',
     says: 'the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts.',
+    next: 'Raise the lease, or renew the lock.',
   };
 }
 
 /** Four signs of one fault, each a rule of its own: their values mean different things. */
 function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow } = durations;
-  const hanging = (reasons: string) =>
-    `${sampledKeys(lasting(`troubled_keys{reason=~"${reasons}"}`, durations.bridge, job), durations.bridge)} > 0`;
-  const noLeader = `unless\n${policy('kind="leader"', policyWindow)}`;
+  const noLeader = `unless ${policy('kind="leader"', policyWindow)}`;
+  const [atExporter, hanging] = hangingLocks(noLeader, durations.bridge, job);
   const common = {
     ...STATE,
     name: 'WatchdogRunaway',
@@ -108,59 +136,109 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
       ...common,
       signal: 'event',
       labels: { sign: 'max_hold' },
-      expr: `${increases(counted('givenUp'), eventWindow)} > 0\n${noLeader}`,
+      ...when(
+        {
+          comment: `Holds that reached maxHoldMs in the last ${duration(eventWindow)}. Leaders are left out.`,
+          record: 'resource:redis_lock_max_hold_reached:increase15m',
+          expr: `${increases(counted('givenUp'), eventWindow)}\n${noLeader}`,
+        },
+        `> 0`,
+      ),
       keep: eventKeep,
-      says: 'a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long.',
+      says: 'a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires.',
+      next: 'Raise maxHoldMs if it needs that long.',
     },
     {
       ...common,
       labels: { sign: 'renewals' },
-      expr: `${quantile(0.99, 'renewals_per_hold_bucket', ticketWindow)} > ${limits.renewalsPerHold}\nand\n${increases('renewals_per_hold_count', ticketWindow)} >= ${floors.holds}\n${noLeader}`,
+      ...when(
+        {
+          comment: `P99 of the renewals of a hold, from ${floors.holds} holds in ${duration(ticketWindow)}. Leaders are left out.`,
+          record: 'resource:redis_lock_renewals_per_hold:p99_15m',
+          expr: `${p99AtLeast('renewals_per_hold_bucket', 'renewals_per_hold_count', ticketWindow, floors.holds)}\n${noLeader}`,
+        },
+        `> ${limits.renewalsPerHold}`,
+      ),
       pending: durations.watchdogRunawayFor,
       says: 'the P99 of renewals per hold is {{ $value | printf "%.0f" }}; the default maxHoldMs allows 30.',
+      next: 'Find the work that takes so long.',
     },
     {
       ...common,
       labels: { sign: 'oldest_hold' },
-      expr: `${hanging('stuck|overdue')}\n${noLeader}\nor\n${hanging('left_over')}`,
+      ...when(hanging, '> 0', atExporter),
       pending: durations.hangFor,
       keep: durations.troubleKeep,
       says: 'a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.',
+      next: 'Check whether the holder is alive.',
     },
     {
       ...common,
       // An open alert does not notify again when its value rises.
       labels: { sign: 'further_hold' },
-      expr: `${furtherHangs(durations, job)}\n${noLeader}`,
+      ...when(
+        {
+          comment: `Rise in the number of hanging locks within ${duration(durations.troubleKeep)}, where some hung before. Leaders are left out.`,
+          record: 'resource:redis_lock_hanging_keys:delta3m',
+          expr: `${hanging.record} - ${hanging.record} offset ${duration(durations.troubleKeep)}\n${noLeader}`,
+        },
+        `> 0`,
+      ),
       pending: durations.troubleFor,
       says: 'one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}.',
+      next: 'Check whether their holders are alive.',
     },
   ];
 }
 
-/** The rise in the number of hanging locks, where some hung before. */
-function furtherHangs({ bridge, troubleKeep }: Thresholds['durations'], job: string): string {
-  const gauge = 'troubled_keys{reason=~"stuck|overdue|left_over"}';
-  const before = sampledKeys(`redis_lock_${gauge} offset ${duration(troubleKeep)}`, troubleKeep + bridge);
-  return `${sampledKeys(lasting(gauge, bridge, job), bridge)}\n-\n${before} > 0`;
+function hangingLocks(noLeader: string, bridge: number, job: string): [RecordingRule, RecordingRule] {
+  const troubled = (matcher: string) => lasting(`troubled_keys{reason${matcher}}`, bridge, job);
+  const keys = `(\n  ${indent(troubled('=~"stuck|overdue"'))}\n)\n${noLeader}\nor ${troubled('="left_over"')}`;
+  const atExporter = {
+    comment:
+      'Locks that each exporter finds held too long, unless by a leader, or left over. A failed scrape does not end it.',
+    record: 'instance:redis_lock_hanging_keys:sum',
+    expr: `sum by (${RESOURCE_AT}) (\n  ${indent(keys)}\n)`,
+  };
+  return [
+    atExporter,
+    {
+      comment: 'Hanging locks. Those of sidecars add up, and the exporter beside Redis sees them again.',
+      record: 'resource:redis_lock_hanging_keys:sum',
+      expr: keysOnce(atExporter.record, RESOURCE, `last_over_time(${PARTIAL}[${duration(bridge)}])`),
+    },
+  ];
 }
 
 function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {
   const window = durations.ticketWindow;
   // The exporter beside sidecars counts their failures again, but not their renewals.
   const failures = `increase(redis_lock_renewal_failures_total[${duration(window)}])`;
-  const failed = `sum by (${RESOURCE}) (${failures} and on (${RESOURCE_AT}) increase(redis_lock_renewals_total[${duration(window)}]))`;
+  const failed = {
+    comment: `Renewals that failed in the last ${duration(window)}, at the exporters that count renewals.`,
+    record: 'resource:redis_lock_failed_renewals:increase15m',
+    expr: `sum by (${RESOURCE}) (${failures} and on (${RESOURCE_AT}) increase(redis_lock_renewals_total[${duration(window)}]))`,
+  };
   // Both are born together, with the first renewal of a resource.
-  const tries = `(${increases('renewals_total', window)} + ${failed})`;
+  const tries = `${failed.record} + on (${RESOURCE}) ${increases('renewals_total', window)}`;
   return {
     ...STATE,
     name: 'RenewalFailures',
     needs: 'trace',
     subject: 'renewal',
     severity: 'warning',
-    expr: `${ratio(failed, tries)} > ${limits.renewalFailures}\nand\n${tries} >= ${floors.renewals}`,
+    ...when(
+      {
+        comment: `Share of the renewals that failed, from ${floors.renewals} renewals in ${duration(window)}.`,
+        record: 'resource:redis_lock_failed_renewals:ratio15m',
+        expr: `${failed.record}\n/ on (${RESOURCE}) (${tries} >= ${floors.renewals})`,
+      },
+      `> ${limits.renewalFailures}`,
+      failed,
+    ),
     pending: durations.renewalFailuresFor,
     summary: 'Many renewals of a Redis lock fail',
     says: '{{ $value | humanizePercentage }} of the renewals failed or found the lock gone; each one brings a live hold closer to its end.',
+    next: 'Check Redis, and the network to it.',
   };
 }

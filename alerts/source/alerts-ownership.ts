@@ -1,37 +1,49 @@
 import type { PagingEvent } from '../../exporter/model/paging-events.js';
-import { counted, duration, increases, indent, policy, RESOURCE, STORE } from './promql.js';
-import { EVENT_COUNTERS, LOSSES_BY_INCIDENT, MASS_LOSSES, recent, timesWithin } from './recent-events.js';
-import type { AlertSpec } from './rule.js';
+import { counted, duration, increases, indent, RESOURCE, STORE } from './promql.js';
+import { LOSSES_BY_INCIDENT, MASS_LOSSES, NO_PAGE, recent, timesWithin } from './recent-events.js';
+import { type AlertSpec, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** A loss reads the same, whichever source was first to see it. */
 export const LOSS_TEXTS = {
   summary: 'A Redis lock was lost while its work went on',
-  says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.',
+  says: 'a lock ended while its holder was alive and had not released it.',
+  next: 'Check its later writes, which were not protected.',
   runbook: 'Lost',
 } as const;
 
 /** Alerts on the one thing a lock is for: that there is one holder, and the storage hears the right one. */
 export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] {
-  const { eventWindow, eventKeep, eventPageKeep, incidentKeep, incidentWindow, policyWindow } = durations;
+  const { eventWindow, eventKeep, eventPageKeep, incidentKeep, incidentWindow } = durations;
   const event = { subject: 'ownership', signal: 'event', scope: 'resource', keep: eventKeep } as const;
-  const happened = (counter: string, by = RESOURCE) => `${increases(counter, eventWindow, by)} > 0`;
-  const pagesFor = (kind: PagingEvent, expr = `${recent(kind)} > 0`) => ({
+  const happened = (record: string, what: string, counter: string, by = RESOURCE) => ({
+    ...when(
+      {
+        comment: `${what} in the last ${duration(eventWindow)}.`,
+        record,
+        expr: increases(counter, eventWindow, by),
+      },
+      '> 0',
+    ),
+    seenBy: { counter: counter.replace(/\{.*/, '') },
+  });
+  const pagesFor = (kind: PagingEvent, expr = `max without (kind) (${recent(kind)}) > 0`) => ({
     event: kind,
     expr,
-    seenBy: EVENT_COUNTERS[kind],
+    seenBy: { event: kind },
   });
   const failover = (operator: 'and' | 'unless') => {
-    const resources = `${recent('failover')}\n${operator}\n${policy('page="false"', policyWindow)}`;
+    const resources = `${recent('failover')}\n${operator} ignoring (kind) ${NO_PAGE}`;
     return {
       ...event,
       name: 'Failover',
       event: 'failover',
       needs: 'watch',
       scope: 'store',
-      expr: `count by (${STORE}) (\n  ${indent(resources)}\n) > 0`,
+      expr: `count without (resource, kind) (\n  ${indent(resources)}\n) > 0`,
       summary: 'A Redis failover lost locks that were held',
       says: 'a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.',
+      next: 'Check what those holders wrote.',
     } as const;
   };
   return [
@@ -43,7 +55,8 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: durations.overlapKeep,
       ...pagesFor('overlap'),
       summary: 'Two holders of one Redis lock: mutual exclusion was violated',
-      says: `a second holder got the lock while the first still worked. Treat what both wrote as suspect.`,
+      says: `a second holder got the lock while the first still worked.`,
+      next: 'Treat what both wrote as suspect.',
     },
     {
       ...event,
@@ -52,9 +65,10 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: durations.splitBrainKeep,
       scope: 'store',
-      ...pagesFor('split_brain'),
+      ...pagesFor('split_brain', `count without (resource, kind) (${recent('split_brain')}) > 0`),
       summary: 'Two Redis masters grant the same lock: an old master still answers clients',
-      says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).`,
+      says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts.`,
+      next: 'Cut the old master off first, then check what the holders wrote.',
     },
     {
       ...event,
@@ -63,6 +77,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'critical',
       keep: eventPageKeep,
       ...pagesFor('lost', `${LOSSES_BY_INCIDENT} > 0`),
+      extraLabels: 'after_incident',
       ...LOSS_TEXTS,
     },
     { ...failover('unless'), severity: 'critical', keep: incidentKeep },
@@ -76,10 +91,11 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       scope: 'store',
       ...pagesFor(
         'lost',
-        `count by (${STORE}) (${timesWithin(MASS_LOSSES, eventWindow)}) >= ${limits.massLostResources}`,
+        `count without (resource) (${timesWithin(MASS_LOSSES, eventWindow)}) >= ${limits.massLostResources}`,
       ),
       summary: 'Many Redis locks were lost at once: a failover, a flush or an eviction',
-      says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(incidentWindow)}. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.`,
+      says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(incidentWindow)}. Their single pages are muted, except those of other teams.`,
+      next: 'Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump.',
     },
     {
       ...event,
@@ -87,9 +103,17 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'watch',
       severity: 'warning',
       scope: 'store',
-      expr: `max by (${STORE}) (\n  increase(redis_lock_${counted('likelyLost')}[${duration(eventWindow)}])\n) > 0`,
+      ...when(
+        {
+          comment: `Locks that were probably lost in the last ${duration(eventWindow)}, in the resource with the most.`,
+          record: 'store:redis_lock_likely_lost:max_increase15m',
+          expr: `max by (${STORE}) (increase(redis_lock_${counted('likelyLost')}[${duration(eventWindow)}]))`,
+        },
+        `> 0`,
+      ),
       summary: 'Redis locks were probably lost, as in a failover',
       says: 'locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders.',
+      next: 'Check what those holders wrote.',
     },
     {
       ...event,
@@ -100,7 +124,8 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       ...pagesFor('fence_regression'),
       summary: 'Fencing numbers of a Redis lock went backwards',
-      says: `a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.`,
+      says: `a grant got a fence that is not above an earlier one.`,
+      next: 'Check for refused or stale writes.',
     },
     {
       ...event,
@@ -111,37 +136,52 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       ...pagesFor('duplicate'),
       summary: 'A business action under a Redis lock ran twice',
-      says: `an action ran twice and nothing made the second one harmless. Reconcile the data now.`,
+      says: `an action ran twice and nothing made the second one harmless.`,
+      next: 'Reconcile the data now.',
     },
     {
       ...event,
       name: 'ReleaseNotOwned',
       needs: 'trace',
       severity: 'warning',
-      expr: happened('release_not_owned_total', `${RESOURCE}, cause`),
+      ...happened(
+        'resource_cause:redis_lock_release_not_owned:increase15m',
+        'Releases that found their lock gone',
+        'release_not_owned_total',
+        `${RESOURCE}, cause`,
+      ),
+      extraLabels: 'cause',
       summary: 'Unlock returned 0: a release found its Redis lock gone',
       says: `a release found the lock {{ if eq $labels.cause "stolen" }}in the hands of another{{ else }}gone{{ end }} (cause {{ $labels.cause }}). The lease is shorter than the work, or the key was deleted.`,
-      seenBy: 'release_not_owned_total',
+      next: 'Check what the holder wrote at the end.',
     },
     {
       ...event,
       name: 'GhostHolder',
       needs: 'client',
       severity: 'warning',
-      expr: happened('ghost_holders_total'),
+      ...happened(
+        'resource:redis_lock_ghost_holders:increase15m',
+        'Holds that were reported as live without their key',
+        'ghost_holders_total',
+      ),
       summary: 'A client believes it holds a Redis lock that Redis no longer gives it',
       says: `a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected.`,
-      seenBy: 'ghost_holders_total',
+      next: 'Stop that work if you can.',
     },
     {
       ...event,
       name: 'AbandonedTakenOver',
       needs: 'client',
       severity: 'warning',
-      expr: happened('abandoned_total{taken_over="true"}'),
+      ...happened(
+        'resource:redis_lock_taken_over:increase15m',
+        'Silent holders whose lock went to another',
+        'abandoned_total{taken_over="true"}',
+      ),
       summary: 'A silent holder of a Redis lock was replaced',
       says: `a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet.`,
-      seenBy: 'abandoned_total',
+      next: 'Check whether its process is alive.',
     },
     {
       ...event,
@@ -149,10 +189,14 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       needs: 'client',
       severity: 'warning',
       subject: 'fencing',
-      expr: happened('fence_rejections_total'),
+      ...happened(
+        'resource:redis_lock_fence_rejections:increase15m',
+        'Writes that were refused for an old fence',
+        'fence_rejections_total',
+      ),
       summary: 'The storage refused a stale write: the last line of defence was needed',
       says: `a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.`,
-      seenBy: 'fence_rejections_total',
+      next: 'Find out why the holder was late.',
     },
   ];
 }

@@ -1,5 +1,5 @@
 import { hotTotal, unfiltered } from '../../exporter/model/across-exporters.js';
-import { INTENDED, LOSS_ALERTS, OBSTACLES } from '../../exporter/model/paging.js';
+import { INTENDED } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
   besideSidecars,
@@ -8,15 +8,15 @@ import {
   increases,
   indent,
   LOSSES,
+  listed,
   policy,
   policyInfo,
   RESOURCE,
   RESOURCE_AT,
-  ratio,
   STORE,
 } from './promql.js';
-import { recent } from './recent-events.js';
-import type { AlertSpec } from './rule.js';
+import { OVERRUNS, ofListedMutexes, recent } from './recent-events.js';
+import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on what the sampler and the ledger see in Redis itself. */
@@ -40,17 +40,24 @@ export function redisAlerts(thresholds: Thresholds): AlertSpec[] {
 /** Reasons of `redis_lock_up` with which Redis answers, but rejects the exporter's login or commands. */
 const REFUSALS = 'no_auth|no_permission';
 
-function refused(bridge: number): string {
-  return `max by (${STORE}) (${bridged(`up{reason=~"${REFUSALS}"}`, bridge)}) == 0`;
+function refused(bridge: number): RecordingRule {
+  return {
+    comment: `0 if Redis has refused the login or the commands of an exporter within ${duration(bridge)}.`,
+    record: 'store:redis_lock_accepted:max2m',
+    expr: `max by (${STORE}) (${bridged(`up{reason=~"${REFUSALS}"}`, bridge)})`,
+  };
 }
 
-/** A Redis that refuses an exporter is running. */
-function redisDown(bridge: number): string {
-  return `max by (${STORE}) (${bridged('up', bridge)}) == 0\nunless\n${refused(bridge)}`;
+function redisDown(bridge: number): Pick<AlertSpec, 'expr' | 'reads'> {
+  const up = {
+    comment: `0 if no exporter could read Redis for ${duration(bridge)}. A Redis that refuses an exporter is running, and is left out.`,
+    record: 'store:redis_lock_up:max2m',
+    expr: `max by (${STORE}) (${bridged('up', bridge)})\nunless on (${STORE}) ${refused(bridge).record} == 0`,
+  };
+  return when(up, '== 0', refused(bridge));
 }
 
 function exporterRefused({ durations }: Thresholds): AlertSpec {
-  const query = `group by (reason) (max_over_time(redis_lock_up{job=%q,store=%q,reason=~'${REFUSALS}'}[${duration(durations.bridge)}]))`;
   return {
     name: 'ExporterRefused',
     needs: 'exporter',
@@ -58,10 +65,12 @@ function exporterRefused({ durations }: Thresholds): AlertSpec {
     subject: 'access',
     signal: 'state',
     scope: 'store',
-    expr: refused(durations.bridge),
+    ...when(refused(durations.bridge), '== 0'),
+    lists: { label: 'reason', series: bridged(`up{reason=~"${REFUSALS}",%s}`, durations.bridge) },
     pending: durations.exporterRefusedFor,
     summary: 'Redis refuses the password or the commands of an exporter',
-    says: `Redis is running, but refuses an exporter ({{ range $i, $s := query (printf "${query}" $labels.job $labels.store) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). That exporter cannot read the locks, so silence does not mean that they are safe.`,
+    says: `Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe.`,
+    next: 'Check its password and rights.',
   };
 }
 
@@ -79,10 +88,12 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
       name: 'RedisDown',
       needs: 'exporter',
       severity: 'critical',
-      expr: down,
+      ...down,
+      lists: { label: 'reason', series: 'redis_lock_up{%s} == 0' },
       pending: durations.redisDownFor,
       summary: 'No exporter can read Redis',
-      says: `no sample succeeded for ${duration(bridge + durations.redisDownFor)} or longer ({{ range $i, $s := query (printf "group by (reason) (redis_lock_up{job=%q,store=%q} == 0)" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}): callers very likely get no locks, and held ones cannot be extended.`,
+      says: `no sample succeeded for ${duration(bridge + durations.redisDownFor)} or longer: callers very likely get no locks, and held ones cannot be extended.`,
+      next: 'Check Redis, and the network to it.',
     },
     {
       ...state,
@@ -91,85 +102,110 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
       name: 'RedisWasDown',
       needs: 'exporter',
       severity: 'info',
-      expr: down,
+      ...down,
       pending: durations.redisDownFor,
       keep: durations.redisWasDownKeep,
       onlyMutes: true,
       summary: 'Redis was down a moment ago: alerts on what that left behind are muted',
       says: `no sample succeeded for ${duration(bridge + durations.redisDownFor)} or longer, now or within the last ${duration(durations.redisWasDownKeep)}. Calls that failed meanwhile are still in the windows of other alerts.`,
+      next: 'There is nothing to do.',
     },
     {
       ...state,
       name: 'SampleStale',
       needs: 'sweep',
       severity: 'warning',
-      expr: `time() - (\n  ${indent(sampled)}\n) > ${sampleAge}`,
+      ...when(
+        {
+          comment: `Age of the last good sample. Sidecars count only where no exporter scans the store.`,
+          record: 'store:redis_lock_sample_age_seconds:min',
+          expr: `time() - (\n  ${indent(sampled)}\n)`,
+        },
+        `> ${sampleAge}`,
+      ),
       pending: durations.sampleStaleFor,
       summary: 'The last sample of Redis is old',
       says: 'the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and expiries are not seen.',
+      next: 'Read the log of the exporter.',
     },
     {
       ...state,
       name: 'SampleTruncated',
       needs: 'sweep',
       severity: 'warning',
-      expr: `max by (${STORE}) (${bridged('sample_truncated', bridge)}) > 0`,
+      ...when(
+        {
+          comment: `1 if a sample within ${duration(bridge)} did not reach every key.`,
+          record: 'store:redis_lock_sample_truncated:max2m',
+          expr: `max by (${STORE}) (${bridged('sample_truncated', bridge)})`,
+        },
+        `> 0`,
+      ),
+      lists: { label: 'reason', series: bridged('sample_incomplete{%s}', bridge) },
       pending: durations.sampleTruncatedFor,
       summary: 'Samples of Redis do not reach every lock',
-      says: `for a long time no sample read every key itself ({{ range $i, $s := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{job=%q,store=%q}[${duration(bridge)}]))" $labels.job $labels.store) }}{{ if $i }}, {{ end }}{{ $s.Labels.reason }}{{ end }}). What it did not reach is not monitored.`,
+      says: `for a long time no sample read every key itself. What it did not reach is not monitored.`,
+      next: 'Read the log of the exporter.',
     },
   ];
 }
 
-/** Stores at which no exporter had one of the `fine` reasons of a state gauge for even half of the time. */
-function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
-  const window = duration(durations.watchWindow);
+/** Share of the scrapes in which a state gauge had one of the `fine` reasons, at the best exporter. */
+function fineShare(gauge: string, fine: string, by: string, window: number) {
   // Each reason is a series of its own, so scrapes are counted over all of them.
-  const scrapes = (by: string, matcher = '') =>
-    `sum by (${by}) (count_over_time(redis_lock_${gauge}${matcher}[${window}]))`;
-  const exporter = `${STORE}, instance`;
+  const counts = (matchers = '') => `count_over_time(redis_lock_${gauge}${matchers}[${duration(window)}])`;
+  const scrapes = (matchers?: string) => `sum by (${by}, instance) (${counts(matchers)})`;
+  return {
+    expr: `max by (${by}) (\n  ${scrapes(`{reason${fine.includes('|') ? '=~' : '='}"${fine}"}`)}\n  / (${scrapes()} > 0)\n  or 0 * ${counts()}\n)`,
+    lists: { label: 'reason', series: counts(`{reason!~"${fine}",%s}`) },
+  } as const;
+}
+
+/** Stores at which no exporter was fine for even half of the time. */
+function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
+  const { expr, lists } = fineShare(gauge, fine, STORE, durations.watchWindow);
+  const share = {
+    comment: `Share of the last ${duration(durations.watchWindow)} in which the best exporter was ${gauge} the locks.`,
+    record: `store:redis_lock_${gauge}:max_share3m`,
+    expr,
+  };
   const spec = {
     severity: 'warning',
     subject: 'redis',
     signal: 'state',
     scope: 'store',
-    expr: [
-      `${scrapes(STORE)} > 0`,
-      `unless\non (${STORE}) (\n  2 * ${scrapes(exporter, `{reason=~"${fine}"}`)}\n  >=\n  ${scrapes(exporter)}\n)`,
-      `unless\n(\n  ${indent(redisDown(durations.bridge))}\n)`,
-    ].join('\n'),
+    ...when(share, `< 0.5\nunless ${redisDown(durations.bridge).expr}`),
+    lists,
     pending: durations.notWatchedFor,
     keep: durations.notWatchedKeep,
   } as const;
-  const reasons = listOf(
-    'reason',
-    `count_over_time(redis_lock_${gauge}{job=%q,store=%q,reason!~'${fine}'}[${window}])`,
-  );
-  return { spec, reasons, since: `for ${duration(durations.notWatchedFor)} or longer` };
+  return { spec, since: `for ${duration(durations.notWatchedFor)} or longer` };
 }
 
 function notWatched(thresholds: Thresholds): AlertSpec {
   // With `learned` the value is 0, but every lock that was found is watched.
-  const { spec, reasons, since } = mostlyNot('watching', 'ok|learned', thresholds);
+  const { spec, since } = mostlyNot('watching', 'ok|learned', thresholds);
   return {
     ...spec,
     name: 'NotWatched',
     needs: 'watch',
     summary: 'Changes of Redis locks are not followed, so most expiries are not seen',
-    says: `${since}, some or all selected locks were only scanned now and then, most of the time (${reasons}). A lost lock would probably not page.`,
+    says: `${since}, some or all selected locks were only scanned now and then, most of the time. A lost lock would probably not page.`,
+    next: 'Read the log of the exporter.',
   };
 }
 
 const NOT_TRACED = 'Redis locks are not traced as --trace asks';
 
 function notTraced(thresholds: Thresholds): AlertSpec {
-  const { spec, reasons, since } = mostlyNot('tracing', 'ok', thresholds);
+  const { spec, since } = mostlyNot('tracing', 'ok', thresholds);
   return {
     ...spec,
     name: 'NotTraced',
     needs: 'trace',
     summary: NOT_TRACED,
-    says: `${since}, the trace was off or had fallen back most of the time (${reasons}). A late holder may look like a dead one.`,
+    says: `${since}, the trace was off or had fallen back most of the time. A late holder may look like a dead one.`,
+    next: 'Read the log of the exporter.',
   };
 }
 
@@ -183,25 +219,30 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
     subject: 'redis',
     signal: 'event',
     scope: 'store',
-    expr: `max by (${STORE}) (${counts('')}) > 0`,
+    ...when(
+      {
+        comment: `Expiries in the last ${duration(eventWindow)} for whose holders the trace did not wait.`,
+        record: 'store:redis_lock_unfollowed_expiries:max_increase15m',
+        expr: `max by (${STORE}) (${counts('')})`,
+      },
+      `> 0`,
+    ),
+    lists: { label: 'reason', series: `${counts('{%s}')} > 0` },
     keep: eventKeep,
     summary: NOT_TRACED,
-    says: `locks expired, and the trace did not wait for their holders (${listOf('reason', `${counts('{job=%q,store=%q}')} > 0`)}). A loss among them would not have paged.`,
+    says: `locks expired, and the trace did not wait for their holders. A loss among them would not have paged.`,
+    next: 'Read the log of the exporter.',
   };
 }
 
 /** One ticket for a store with resources for which no exporter could page even half of the time. */
 function cannotPage({ durations }: Thresholds): AlertSpec {
-  const window = duration(durations.pagingWindow);
-  const fine = INTENDED.join('|');
-  const counts = (matchers: string) => `count_over_time(redis_lock_loss_would_page${matchers}[${window}])`;
-  const scrapes = (by: string, matchers = '') => `sum by (${by}) (${counts(matchers)})`;
-  const able = `2 * ${scrapes(RESOURCE_AT, `{reason=~"${fine}"}`)}\n>=\n${scrapes(RESOURCE_AT)}`;
-  const unable = `${scrapes(RESOURCE)}\nunless\non (${RESOURCE}) (\n  ${indent(able)}\n)`;
-  const query = `group by (reason) (${counts(`{job=%q,store=%q,reason!~'${fine}'}`)})`;
-  const fixes = Object.entries(OBSTACLES).map(
-    ([reason, fix]) => `{{ if eq .Labels.reason "${reason}" }}${fix}{{ end }}`,
-  );
+  const { expr, lists } = fineShare('loss_would_page', INTENDED.join('|'), RESOURCE, durations.pagingWindow);
+  const able = {
+    comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged at the best exporter, or was not meant to.`,
+    record: 'resource:redis_lock_loss_would_page:max_share10m',
+    expr,
+  };
   return {
     name: 'CannotPage',
     needs: 'watch',
@@ -209,16 +250,14 @@ function cannotPage({ durations }: Thresholds): AlertSpec {
     subject: 'redis',
     signal: 'state',
     scope: 'store',
-    expr: `count by (${STORE}) (\n  ${indent(unable)}\n) > 0`,
+    reads: [able],
+    expr: `count without (resource) (${able.record} < 0.5) > 0`,
+    lists,
     pending: durations.cannotPageFor,
     summary: 'A lost Redis lock would not page',
-    says: `for ${duration(durations.cannotPageFor)} or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}.{{ range query (printf "${query}" $labels.job $labels.store) | sortByLabel "reason" }} For {{ .Labels.reason }}: ${fixes.join('')}.{{ end }}`,
+    says: `for ${duration(durations.cannotPageFor)} or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}.`,
+    next: 'The web UI has the fix for each.',
   };
-}
-
-/** A template that lists the values of a label in a query, which has `%q` for the alert's job and store. */
-function listOf(label: string, query: string): string {
-  return `{{ range $i, $s := query (printf "group by (${label}) (${query})" $labels.job $labels.store) | sortByLabel "${label}" }}{{ if $i }}, {{ end }}{{ $s.Labels.${label} }}{{ end }}`;
 }
 
 function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
@@ -236,20 +275,35 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
     {
       ...common,
       severity: 'critical',
-      expr: `max by (${RESOURCE}) (${bridged('keys_without_expiry', bridge)}) > 0\nand\n${policy('expiry="required"', policyWindow)}`,
+      ...when(
+        {
+          comment: `Keys without an expiry, where the policy requires one.`,
+          record: 'resource:redis_lock_required_expiry_missing:max2m',
+          expr: `max by (${RESOURCE}) (${bridged('keys_without_expiry', bridge)})\nand ${policy('expiry="required"', policyWindow)}`,
+        },
+        `> 0`,
+      ),
       says: 'a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.',
+      next: 'Fix the code that sets the key.',
     },
     {
       ...common,
       severity: 'warning',
       // Keys that nobody wrote down may be meant to live forever.
-      expr: [
-        `(\n  max by (${RESOURCE}) (${bridged('reporting_keys_without_expiry', bridge)}) > 0\n  or`,
-        `  max by (${RESOURCE}) (${bridged('troubled_keys{reason="no_expiry"}', bridge)}) > 0\n  and`,
-        `  ${listed(policyWindow)}\n)`,
-        `unless\n${policy('expiry=~"required|none"', policyWindow)}`,
-      ].join('\n'),
+      ...when(
+        {
+          comment: `Known locks without an expiry, where the policy neither requires one nor allows that.`,
+          record: 'resource:redis_lock_expiry_missing:max2m',
+          expr: [
+            `max by (${RESOURCE}) (\n  ${bridged('reporting_keys_without_expiry', bridge)}`,
+            `  or ${bridged('troubled_keys{reason="no_expiry"}', bridge)}\n  and ${listed(policyWindow)}\n)`,
+            `unless ${policy('expiry=~"required|none"', policyWindow)}`,
+          ].join('\n'),
+        },
+        `> 0`,
+      ),
       says: 'a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}.',
+      next: 'Give it a lease.',
     },
   ];
 }
@@ -261,20 +315,36 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
       ...common,
       name: 'OrphanKeys',
       needs: 'client',
-      expr: `sum by (${RESOURCE}) (${bridged('orphan_keys', durations.bridge)}) > 0`,
+      ...when(
+        {
+          comment: `Keys whose lock clients have fallen silent.`,
+          record: 'resource:redis_lock_orphan_keys:sum_max2m',
+          expr: `sum by (${RESOURCE}) (${bridged('orphan_keys', durations.bridge)})`,
+        },
+        `> 0`,
+      ),
       pending: durations.orphanKeysFor,
       summary: 'Redis holds locks of clients that are gone',
       says: 'keys belong to clients that have fallen silent. Such keys: {{ $value | printf "%.0f" }}. Nobody will release them; each blocks its lock until it expires.',
+      next: 'Wait for that, or free them as the runbook says.',
     },
     {
       ...common,
       name: 'ZombieRenewal',
       needs: 'client',
       subject: 'renewal',
-      expr: `${increases('zombie_renewals_total', durations.zombieWindow)} > 0`,
+      ...when(
+        {
+          comment: `Renewals of released locks in the last ${duration(durations.zombieWindow)}.`,
+          record: 'resource:redis_lock_zombie_renewals:increase5m',
+          expr: increases('zombie_renewals_total', durations.zombieWindow),
+        },
+        `> 0`,
+      ),
       pending: durations.zombieRenewalFor,
       summary: 'A Redis lock is renewed although its holder released it',
       says: 'a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever.',
+      next: 'Restart its process.',
     },
   ];
 }
@@ -282,12 +352,26 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
 function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
   const { foreignWindow, policyWindow } = durations;
   // Sampled: exporters that sample one Redis see the same keys, so the largest share counts, not that of the sums.
-  const ends = (how: string, fn: string) =>
-    `max by (${RESOURCE_AT}) (${fn}(redis_lock_observed_${how}_total[${duration(foreignWindow)}]))`;
-  const expired = ends('unreported_expired', 'rate');
+  const rise = (counter: string) => `increase(redis_lock_${counter}_total[${duration(foreignWindow)}])`;
+  const ends = (how: string) => `max by (${RESOURCE_AT}) (${rise(`observed_${how}`)})`;
   // Both are born with the store's first sample of the resource, so that neither side of the sum is missing.
-  const all = (fn: string) => `(${ends('expired', fn)} + ${ends('released', fn)})`;
-  const share = `${ratio(expired, all('rate'))}\nand\n${all('increase')} >= ${floors.foreignEnds}`;
+  const share = `${ends('unreported_expired')}\n/ (${ends('expired')} + ${ends('released')} >= ${floors.foreignEnds})`;
+  const expired = {
+    comment: `Share of the locks that expired, from ${floors.foreignEnds} in ${duration(foreignWindow)}. Resources whose policy expects expiries are left out.`,
+    record: 'resource:redis_lock_expired:max_ratio1h',
+    expr: [
+      `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
+      `unless ${policy('kind=~"leader|cron|unknown"', policyWindow)}`,
+      // There a deploy is one ticket for the store.
+      `unless on (${RESOURCE}) (${bridged('resource_overruns_only', policyWindow)} and ${listed(policyWindow)})`,
+    ].join('\n'),
+  };
+  // The window outlasts the alerts on a loss, so inhibition would only delay a second notification.
+  const lost = {
+    comment: `Losses or overruns in the last ${duration(foreignWindow)}, which have had their own alert.`,
+    record: 'resource:redis_lock_alerted_losses:increase60m',
+    expr: `${increases(LOSSES, foreignWindow)} > 0\nor ${ofListedMutexes(rise('overruns'), policyWindow)}`,
+  };
   return {
     name: 'ForeignExpired',
     needs: 'sweep',
@@ -295,37 +379,12 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
     subject: 'foreign',
     signal: 'state',
     scope: 'resource',
-    expr: [
-      `max by (${RESOURCE}) (\n  ${indent(share)}\n) > ${limits.foreignExpired}`,
-      'unless',
-      policy('kind=~"leader|cron|unknown"', policyWindow),
-      // There a deploy is one ticket for the store.
-      `unless\n(${listed(policyWindow)} and on (${RESOURCE}) ${bridged('resource_overruns_only', policyWindow)})`,
-      // Its window outlasts the alerts on a loss, so inhibition would only delay a second notification.
-      `unless\n${increases(LOSSES, foreignWindow)} > 0`,
-      `unless\n(\n  ${indent(overruns(foreignWindow, policyWindow))}\n)`,
-    ].join('\n'),
+    ...when(expired, `> ${limits.foreignExpired}\nunless ${lost.record}`, lost),
     pending: durations.foreignExpiredFor,
     summary: 'Many Redis locks end at their expiry, not by a release',
     says: '{{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock.',
+    next: 'Compare the hold times with the lease.',
   };
-}
-
-/** Nobody is paged for a lock that nobody wrote down. */
-function listed(policyWindow: number): string {
-  return `max by (${RESOURCE}) (${bridged('resource_listed', policyWindow)})`;
-}
-
-function overruns(window: number, policyWindow: number): string {
-  return ofListedMutexes(`increase(redis_lock_overruns_total[${duration(window)}])`, policyWindow);
-}
-
-function ofListedMutexes(counts: string, policyWindow: number): string {
-  return [
-    `max by (${RESOURCE}) (${counts}) > 0`,
-    `and\n${listed(policyWindow)}`,
-    `and\n${policy(`kind="${LOSS_ALERTS.RedisLockOverrun.listedAs}"`, policyWindow)}`,
-  ].join('\n');
 }
 
 /**
@@ -333,7 +392,7 @@ function ofListedMutexes(counts: string, policyWindow: number): string {
  * not begin while RedisLockLost fires. Two inhibitions would mute both alerts when they arrive together.
  */
 function overrun({ durations }: Thresholds): AlertSpec {
-  const { eventPageKeep, policyWindow } = durations;
+  const { eventPageKeep } = durations;
   const lost = `last_over_time(${recent('lost')}[${duration(eventPageKeep)}])`;
   return {
     name: 'Overrun',
@@ -343,7 +402,7 @@ function overrun({ durations }: Thresholds): AlertSpec {
     signal: 'event',
     scope: 'resource',
     event: 'overrun',
-    expr: `${ofListedMutexes(recent('overrun'), policyWindow)}\nunless\non (${RESOURCE}) ${lost}`,
+    expr: `${OVERRUNS} > 0\nunless ignoring (kind) ${lost}`,
     keep: durations.overrunKeep,
     ...LOSS_TEXTS,
   };
@@ -355,21 +414,39 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
   const counts = (matchers: string) =>
     `increase(redis_lock_observed_unreported_expired_total${matchers}[${duration(eventWindow)}])`;
   const overrunsOnly = bridged('resource_overruns_only', policyWindow);
-  const expired = [
-    `max by (${RESOURCE}) (${counts('')}) > ${floors.expiredLocks}`,
-    `and\n${listed(policyWindow)}`,
-    `unless\n${policy('kind=~"leader|cron"', policyWindow)}`,
-    // A lock that was never seen released may be meant to expire, so its policy has to ask for the ticket.
-    `unless\non (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
-  ].join('\n');
-  const toldApart = `on (${RESOURCE}) (${overrunsOnly} or ${bridged('resource_source_info{source=~"trace|application"}', bridge)} or ${besideSidecars(eventWindow)})`;
+  const expired = {
+    comment: `Known locks that expired unreported in the last ${duration(eventWindow)}. Leaders and scheduled jobs are left out.`,
+    record: 'resource:redis_lock_expired:max_increase15m',
+    expr: [
+      `max by (${RESOURCE}) (${counts('')})`,
+      `and ${listed(policyWindow)}`,
+      `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
+      '# A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.',
+      `unless on (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
+    ].join('\n'),
+  };
+  const sources = [
+    overrunsOnly,
+    `or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
+    '# One exporter reads the resource in Redis, while its lock clients report to another.',
+    `or ${besideSidecars(eventWindow)}`,
+  ];
+  const toldApart = {
+    comment:
+      'Resources in which a late holder has its own page: by overruns, the trace, an application or a sidecar.',
+    record: 'resource:redis_lock_shows_late_holders:group',
+    expr: `group by (${RESOURCE}) (\n  ${indent(sources.join('\n'))}\n)`,
+  };
+  const several = `${expired.record} > ${floors.expiredLocks}`;
   const ticket = [
-    `${expired}\nand\n${toldApart}`,
-    `unless\n${increases(LOSSES, eventWindow)} > 0`,
-    `unless\n(\n  ${indent(overruns(eventWindow, policyWindow))}\n)`,
+    several,
+    `and ${toldApart.record}`,
+    `unless ignoring (kind) ${recent('lost', 'failover')}`,
+    `unless ${OVERRUNS}`,
   ].join('\n');
   const common = {
     name: 'LocksExpired',
+    reads: [expired, toldApart],
     needs: 'sweep',
     subject: 'foreign',
     signal: 'event',
@@ -381,16 +458,19 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
       ...common,
       severity: 'critical',
       scope: 'resource',
-      expr: `${expired}\nunless\n${toldApart}`,
+      expr: `${several}\nunless ${toldApart.record}`,
       says: 'several locks ended at their expiry. Their holders were killed, or worked on without the lock.',
+      next: 'Check whether they are alive.',
     },
     {
       ...common,
       severity: 'warning',
       scope: 'store',
-      expr: `count by (${STORE}) (\n  ${indent(ticket)}\n) > 0`,
+      expr: `count without (resource) (\n  ${indent(ticket)}\n) > 0`,
+      lists: { label: 'resource', series: `${expired.record}{%s} > ${floors.expiredLocks}` },
       pending: durations.locksExpiredFor,
-      says: `several locks ended at their expiry (${listOf('resource', `${counts('{job=%q,store=%q}')} > ${floors.expiredLocks}`)}), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.`,
+      says: `several locks ended at their expiry, with no sign of a live holder. That is normal if their processes were killed, as in a deploy.`,
+      next: 'Otherwise, check the holders.',
     },
   ];
 }
@@ -402,8 +482,12 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
     const total = hotTotal(gauge, { by: `${RESOURCE}, lock`, select: unfiltered, ...more });
     return `max_over_time(${total}[${duration(bridge)}:${duration(bridge / 4)}])`;
   };
-  const attemptsPerLock = perLock('hot_attempts', { isMeasuredOnly: true });
-  const attempts = `sum by (${RESOURCE}) (${attemptsPerLock})`;
+  const attempts = {
+    comment: 'Attempts at each hot lock that lock clients report, over all exporters.',
+    record: 'resource_lock:redis_lock_hot_attempts:max2m',
+    expr: perLock('hot_attempts', { isMeasuredOnly: true }),
+  };
+  const ofResource = (aggregation: string) => `${aggregation} by (${RESOURCE}) (${attempts.record})`;
   const common = { subject: 'hot', signal: 'state', scope: 'resource' } as const;
   return [
     {
@@ -412,28 +496,47 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       needs: 'client',
       severity: 'warning',
       // A watched lock has no attempts. It may be the lock of one long job, for which nobody waits.
-      expr: `clamp_max(${perLock('hot_busy_ratio')}, 1) > ${limits.hotLockBusy}\nand\n${attemptsPerLock}\nunless\n${policy('kind="leader"', policyWindow)}`,
+      ...when(
+        {
+          comment: `Share of the time for which each hot lock with attempts is held. Leaders are left out.`,
+          record: 'resource_lock:redis_lock_hot_busy_ratio:max2m',
+          expr: [
+            `clamp_max(${perLock('hot_busy_ratio')}, 1)`,
+            `and on (${RESOURCE}, lock) ${attempts.record}`,
+            `unless ${policy('kind="leader"', policyWindow)}`,
+          ].join('\n'),
+        },
+        `> ${limits.hotLockBusy}`,
+        attempts,
+      ),
+      extraLabels: 'lock',
       pending: durations.hotLockSaturatedFor,
       summary: 'One Redis lock is held nearly all the time',
       says: 'lock {{ $labels.lock }} is held {{ $value | humanizePercentage }} of the time. Waits grow without bound as this comes near 100%.',
+      next: 'Shorten its holds, or split it.',
     },
     {
       ...common,
       name: 'HotLockSkew',
       needs: 'client',
       severity: 'info',
-      expr: [
-        `max by (${RESOURCE}) (${attemptsPerLock})\n/\n(${attempts} > 0) > ${limits.hotLockSkew}`,
-        'and',
-        `count by (${RESOURCE}) (${attemptsPerLock}) >= ${floors.hotLocks}`,
-        'and',
-        `${attempts} >= ${floors.hotAttempts}`,
-        'unless',
-        policy('kind=~"leader|cron"', policyWindow),
-      ].join('\n'),
+      ...when(
+        {
+          comment: `Share of the attempts that go to the hottest lock, from ${floors.hotAttempts} attempts at ${floors.hotLocks} locks. Leaders and scheduled jobs are left out.`,
+          record: 'resource:redis_lock_hot_attempts:max_share',
+          expr: [
+            `${ofResource('max')}\n/ (${ofResource('sum')} >= ${floors.hotAttempts})`,
+            `and ${ofResource('count')} >= ${floors.hotLocks}`,
+            `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
+          ].join('\n'),
+        },
+        `> ${limits.hotLockSkew}`,
+        attempts,
+      ),
       pending: durations.hotLockSkewFor,
       summary: 'One Redis lock draws most of the attempts',
       says: 'one lock draws {{ $value | humanizePercentage }} of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load.',
+      next: 'Split it before it is saturated.',
     },
   ];
 }

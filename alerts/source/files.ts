@@ -1,7 +1,8 @@
-import { alertRules } from './alert-rules.js';
-import { groupsText, ruleGroups, starterAlertGroups, starterGroups } from './groups.js';
+import { alertSpecs } from './alert-rules.js';
+import { ruleGroups, starterAlertGroups, starterGroups } from './groups.js';
 import { proofFiles } from './proofs/proofs.js';
 import { DEFAULT_OPTIONS, type RuleGroup, type RuleOptions } from './rule.js';
+import { groupsText } from './rule-text.js';
 import { THRESHOLDS, type Thresholds } from './thresholds.js';
 
 const HEADER = '# Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.\n';
@@ -52,6 +53,6 @@ function toYaml(groups: readonly RuleGroup<object>[]): string {
 
 /** The unit tests for promtool, by their names in `alerts/`; they prove the shipped values, no others. */
 export function testFiles(): Map<string, string> {
-  const rules = alertRules(THRESHOLDS, DEFAULT_OPTIONS);
-  return new Map([...proofFiles(rules)].map(([name, text]) => [`tests/${name}`, text]));
+  const specs = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS);
+  return new Map([...proofFiles(specs)].map(([name, text]) => [`tests/${name}`, text]));
 }

@@ -1,7 +1,8 @@
-import { stringify } from 'yaml';
-import { alertMemory, alertSpecs, isStarter, policyMemory, toRules } from './alert-rules.js';
-import { duration } from './promql.js';
-import { dailyRules, recordingRules } from './recording-rules.js';
+import { ALERT_GROUPS, groupOf, NO_PAGE_GROUP } from './alert-groups.js';
+import { alertMemory, alertSpecs, isStarter, toRules } from './alert-rules.js';
+import { teamRules, withTeam } from './policy.js';
+import { duration, indent } from './promql.js';
+import { dailyRules, recordingGroups } from './recording-rules.js';
 import {
   type AlertRule,
   type AlertSpec,
@@ -10,30 +11,8 @@ import {
   type RuleGroup,
   type RuleOptions,
   readBy,
-  type Subject,
 } from './rule.js';
-import { withTeam } from './team.js';
 import type { Thresholds } from './thresholds.js';
-
-const about =
-  (...subjects: Subject[]) =>
-  ({ subject }: AlertSpec) =>
-    subjects.includes(subject);
-const isAboutHolders = about('ownership', 'foreign');
-
-/**
- * The alerts of each group, by the end of the group's name. Mimir takes at most 20 rules in a group. Groups are
- * evaluated at different moments, so the pages about one loss, which mute each other, share the first one.
- */
-const GROUPS: Readonly<Record<string, (spec: AlertSpec) => boolean>> = {
-  '': (spec) => isAboutHolders(spec) && spec.event !== undefined,
-  '-holders': (spec) => isAboutHolders(spec) && spec.event === undefined,
-  '-fencing': about('fencing'),
-  '-leases': about('lease', 'renewal', 'expiry'),
-  '-calls': about('acquire', 'hot', 'schedule'),
-  '-redis': about('redis', 'access'),
-  '-exporter': about('events', 'exporter'),
-};
 
 /** Labels that an alert gets from its series. A fixed value only fills in for a missing one, so that alerts stay distinct. */
 const FALLBACK_LABELS = ['team', 'cluster', 'namespace'];
@@ -65,15 +44,10 @@ export function starterAlertGroups(thresholds: Thresholds, options: RuleOptions)
   return alertGroups('redis-lock-starter', specs, thresholds, options);
 }
 
-/** The text of a rule file. */
-export function groupsText(groups: readonly RuleGroup<object>[]): string {
-  return stringify({ groups }, { lineWidth: 0, aliasDuplicateObjects: false });
-}
-
 function recordingFiles(options: RuleOptions, hour = 3600): Map<string, RuleGroup<Rule>[]> {
   const daily = dailyRules(hour);
   return new Map([
-    ['recording-rules.yml', [recordingRules(options)]],
+    ['recording-rules.yml', recordingGroups(options)],
     ['recording-rules-daily.yml', [{ ...daily, rules: daily.rules.map((rule) => onceAnHour(rule, hour)) }]],
   ]);
 }
@@ -95,24 +69,63 @@ function alertGroups(
   thresholds: Thresholds,
   options: RuleOptions,
 ): RuleGroup<Rule>[] {
-  const { evaluation } = thresholds.durations;
-  const finish = (rule: AlertRule, spec: AlertSpec): AlertRule => ({
-    ...rule,
-    expr: withTeam(rule.expr, spec.scope, policyMemory(spec, thresholds, options)),
-    labels: { ...rule.labels, ...fixedLabels(options.labels) },
-  });
-  return Object.entries(GROUPS).flatMap(([suffix, isMember]) => {
-    const alerts = specs
-      .filter(isMember)
-      .flatMap((spec) => toRules(spec, thresholds, options).map((rule) => finish(rule, spec)));
-    // A recording rule comes before its reader in the same group, so that the alert reads a fresh value.
-    const memory = readBy(
-      alerts.map(({ expr }) => expr),
-      alertMemory(thresholds),
+  const { evaluation, slowEvaluation, policyWindow } = thresholds.durations;
+  const every = (seconds: number) => duration(options.intervalS ?? seconds);
+  let unplaced = alertMemory(thresholds, options);
+  const tickets: AlertRule[] = [];
+  const groups: RuleGroup<Rule>[] = [];
+  for (const group of ALERT_GROUPS) {
+    const members = specs.filter((spec) => groupOf(spec) === group);
+    const alerts = members.flatMap((spec) => finishedRules(spec, thresholds, options));
+    // A recording rule stands in the first group that reads it. The groups with pages come first.
+    const figures = readBy(
+      alerts.flatMap(({ expr, annotations }) => [expr, ...Object.values(annotations)]),
+      unplaced,
     );
-    const interval = duration(options.intervalS ?? evaluation);
-    return alerts.length > 0 ? [{ name: `${name}${suffix}`, interval, rules: [...memory, ...alerts] }] : [];
+    unplaced = unplaced.filter((rule) => !figures.includes(rule));
+    if (group.isFast) tickets.push(...alerts.filter(({ labels }) => labels.page === 'false'));
+    groups.push({
+      comment: group.comment,
+      name: `${name}-${group.name}`,
+      interval: every(group.isFast ? evaluation : slowEvaluation),
+      rules: [
+        ...figures,
+        ...teamRules(group.name, members, policyWindow),
+        ...alerts.filter((rule) => !tickets.includes(rule)),
+      ],
+    });
+  }
+  groups.push({
+    comment: 'The pages about events once more, as tickets for resources with page: false.',
+    name: `${name}-${NO_PAGE_GROUP}`,
+    interval: every(slowEvaluation),
+    rules: tickets,
   });
+  return groups.filter(({ rules }) => rules.length > 0);
+}
+
+function finishedRules(spec: AlertSpec, thresholds: Thresholds, options: RuleOptions): AlertRule[] {
+  return toRules(spec, thresholds, options)
+    .map((rule) => ({
+      ...rule,
+      expr: withTeam(rule.expr, spec, groupOf(spec).name),
+      labels: { ...rule.labels, ...fixedLabels(options.labels) },
+    }))
+    .map((rule) => (options.lacksKeepFiringFor ? withoutKeep(rule, spec, thresholds) : rule));
+}
+
+/**
+ * Replaces `keep_firing_for` by a subquery, so that an alert still outlasts those that it mutes. A subquery would also
+ * carry a short fault through `for`, so an alert that has a `for` and notifies somebody just ends sooner.
+ */
+function withoutKeep(
+  { keep_firing_for: keep, ...rule }: AlertRule,
+  { onlyMutes }: AlertSpec,
+  { durations }: Thresholds,
+): AlertRule {
+  if (keep === undefined || (rule.for !== undefined && !onlyMutes)) return rule;
+  const earlier = `last_over_time((\n  ${indent(rule.expr)}\n)[${keep}:${duration(durations.keepStep)}])`;
+  return { ...rule, expr: `${rule.expr}\nor ${earlier}` };
 }
 
 function fixedLabels(labels: RuleOptions['labels'] = {}): Record<string, string> {

@@ -5,8 +5,13 @@ import type { Thresholds } from './thresholds.js';
 const LAST_GRANT = 'resource:redis_lock_last_acquired_timestamp_seconds:remembered';
 
 /** A scheduled job whose last known grant is too old. */
-export function notAcquired({ durations, limits }: Thresholds): AlertSpec {
-  const interval = intervals(durations);
+export function notAcquired(thresholds: Thresholds): AlertSpec {
+  const { durations, limits } = thresholds;
+  const interval = {
+    comment: 'Seconds between two runs of each scheduled job, from its policy.',
+    record: 'resource:redis_lock_cron_interval_seconds:max',
+    expr: `${intervals(durations)}\nand ${policy('kind="cron"', durations.policyWindow)}`,
+  };
   return {
     name: 'NotAcquired',
     needs: 'sweep',
@@ -14,14 +19,12 @@ export function notAcquired({ durations, limits }: Thresholds): AlertSpec {
     signal: 'state',
     scope: 'resource',
     severity: 'warning',
-    expr: [
-      `time() - ${LAST_GRANT} > on (${RESOURCE}) (${limits.notAcquiredIntervals} * ${interval})`,
-      'and',
-      policy('kind="cron"', durations.policyWindow),
-    ].join('\n'),
+    reads: [lastGrantRule(thresholds), interval],
+    expr: `time() - ${LAST_GRANT} > ${limits.notAcquiredIntervals} * ${interval.record}`,
     pending: durations.notAcquiredFor,
     summary: 'A scheduled job has not taken its Redis lock within its interval',
     says: 'no grant for {{ $value | humanizeDuration }}, longer than the interval of its schedule: the job did not run, or ran without its lock.',
+    next: 'Check its scheduler.',
   };
 }
 
@@ -30,7 +33,7 @@ export function notAcquired({ durations, limits }: Thresholds): AlertSpec {
  * its job, so the rule reads its own last value and keeps it while newer ones are missing. Without any grant it is the
  * time at which the resource was first seen here.
  */
-export function lastGrantRule({ durations }: Thresholds): RecordingRule {
+function lastGrantRule({ durations }: Thresholds): RecordingRule {
   const { pageWindow, grantMemory } = durations;
   const interval = intervals(durations);
   const ends = ['handovers', 'released', 'expired'].map(
@@ -45,6 +48,7 @@ export function lastGrantRule({ durations }: Thresholds): RecordingRule {
   ].map(([source, expr]) => `label_replace(${expr}, "source", "${source}", "", "")`);
   const latest = `max by (${RESOURCE}) (\n  ${indent(known.join('\nor\n'))}\n)`;
   return {
+    comment: 'Time of the last grant of each scheduled job. It outlives the exporters.',
     record: LAST_GRANT,
     expr: `(\n  ${indent(`${latest}\nor\n0 * ${interval} + time()`)}\n)\nand\n${interval}`,
   };

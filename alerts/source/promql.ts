@@ -1,4 +1,4 @@
-import { indent, keysOnce, PARTIAL } from '../../exporter/model/across-exporters.js';
+import { indent } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 
 /** Labels that every aggregation keeps, so that routing and inhibition go on matching. */
@@ -42,18 +42,6 @@ export function increases(counter: string, window: number, by = RESOURCE): strin
   return `sum by (${by}) (increase(redis_lock_${counter}[${duration(window)}]))`;
 }
 
-/**
- * As `increases`, for losses, which a sidecar and the exporter beside Redis may both count. It is the larger of two sums:
- * over the exporters that get reports, and over the others, which may have replaced each other within the window.
- */
-export function increasesOnce(counter: string, window: number): string {
-  const counts = `increase(redis_lock_${counter}[${duration(window)}])`;
-  const reporters = `last_over_time(redis_lock_resource_source_info{source=~"client|application"}[${duration(window)}])`;
-  const sumOf = (operator: string) =>
-    `sum by (${RESOURCE}) (${counts} ${operator} on (${RESOURCE_AT}) ${reporters})`;
-  return `${sumOf('and')}\n>\n${sumOf('unless')}\nor\n${sumOf('unless')}\nor\n${sumOf('and')}`;
-}
-
 /** The exporters that read a resource in Redis while its lock clients report to others: to sidecars or shards. */
 export function besideSidecars(window: number): string {
   const clients = bridged('resource_source_info{source="client"}', window);
@@ -73,32 +61,7 @@ export function bridged(gauge: string, bridge: number): string {
 /** A gauge that is bridged only while its exporter is not scraped. A plain window would make a short state outlast `for`. */
 export function lasting(gauge: string, bridge: number, job: string): string {
   const whileDown = `${bridged(gauge, bridge)} unless on (cluster, namespace, instance) up{job=${JSON.stringify(job)}} == 1`;
-  return `redis_lock_${gauge}\nor\n(${whileDown})`;
-}
-
-/** Locks of each resource with one of these troubles. */
-export function troubled(reasons: string, bridge: number, job: string): string {
-  const locks = lasting(`troubled_keys{reason=~"${reasons}"}`, bridge, job);
-  return `max by (${RESOURCE}) (\n  ${indent(locks)}\n) > 0`;
-}
-
-/** The keys of each resource that a gauge counts, over all its reasons and exporters. */
-export function sampledKeys(gauge: string, window: number): string {
-  const keys = `sum by (${RESOURCE_AT}) (\n  ${indent(gauge)}\n)`;
-  return keysOnce(keys, RESOURCE, `last_over_time(${PARTIAL}[${duration(window)}])`);
-}
-
-/**
- * One sum divided by another. Without traffic it has no value; without the numerator's series it is 0.
- * Both sides must have the same labels.
- */
-export function ratio(numerator: string, denominator: string): string {
-  return `(\n  ${indent(orZero(numerator, denominator))}\n)\n/\n(${denominator} > 0)`;
-}
-
-/** The expression, or 0 for each series of `other` that it lacks. */
-export function orZero(expression: string, other: string): string {
-  return `${expression}\nor\n0 * ${other}`;
+  return `redis_lock_${gauge}\nor (${whileDown})`;
 }
 
 /** The q-quantile of a histogram over a window, per resource. `selector` names its buckets. */
@@ -117,3 +80,13 @@ export function policyInfo(labels: string, window: number): string {
 }
 
 export { indent };
+
+/** The resources that somebody wrote down, or that the exporter knows to be locks. Nobody is paged for others. */
+export function listed(window: number): string {
+  return `on (${RESOURCE}) ${bridged('resource_listed', window)}`;
+}
+
+/** The P99 of a histogram, for the resources in which `count` rose by at least `floor`. */
+export function p99AtLeast(buckets: string, count: string, window: number, floor: number): string {
+  return `${quantile(0.99, buckets, window)}\nand ${increases(count, window)} >= ${floor}`;
+}

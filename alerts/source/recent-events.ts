@@ -1,14 +1,16 @@
-// The recording rules behind the pages about events. Each has a series only after such an event, and its value is a time.
+// The recording rules behind the pages about events. Each has a series only after such an event.
 
+import { LOSS_ALERTS } from '../../exporter/model/paging.js';
 import { LAST_EVENT_METRIC, PAGING_EVENTS, type PagingEvent } from '../../exporter/model/paging-events.js';
-import { counted, duration, indent, LOSSES, policy, RESOURCE, RESOURCE_AT, STORE } from './promql.js';
+import { FIRST_GROUP, noPageOf } from './policy.js';
+import { counted, duration, indent, LOSSES, listed, policy, RESOURCE, RESOURCE_AT, STORE } from './promql.js';
 import type { RecordingRule } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 type Durations = Thresholds['durations'];
 
 /** The counter of each event, without its prefix. Applications and older exporters publish no time. */
-export const EVENT_COUNTERS: Readonly<Record<PagingEvent, string>> = {
+const EVENT_COUNTERS: Readonly<Record<PagingEvent, string>> = {
   lost: LOSSES.replace('}', ',detected_by!="failover"}'),
   failover: 'lost_total{detected_by="failover"}',
   overrun: counted('overruns'),
@@ -18,16 +20,27 @@ export const EVENT_COUNTERS: Readonly<Record<PagingEvent, string>> = {
   duplicate: counted('duplicates'),
 };
 
-/** The recent losses of many resources at once. */
+export const LAST_EVENT = `redis_lock_${LAST_EVENT_METRIC}`;
+export const COUNTED_EVENTS = 'instance_kind:redis_lock_events:increase15m';
+export const EVENTS = 'resource_kind:redis_lock_event:recent';
+export const OVERRUNS = 'resource:redis_lock_overrun:recent';
 export const MASS_LOSSES = 'resource:redis_lock_mass_lost:recent';
-/** The time of a store's mass loss or failover. */
 const INCIDENT = 'store:redis_lock_incident:recent';
-/** The recent losses, with `after_incident="true"` on those that the open page of an incident must not mute. */
-export const LOSSES_BY_INCIDENT = 'resource_incident:redis_lock_lost:recent';
+export const LOSSES_BY_INCIDENT = 'resource:redis_lock_lost:recent';
+export const NO_PAGE = noPageOf(FIRST_GROUP);
 
-/** Name of the rule with the resources that had this event within `eventWindow`. A split brain is counted by store. */
-export function recent(event: PagingEvent): string {
-  return `${event === 'split_brain' ? 'store' : 'resource'}:redis_lock_${event}:recent`;
+/** Selector of the resources that had one of these events within `eventWindow`. */
+export function recent(...events: PagingEvent[]): string {
+  return ofKinds(EVENTS, events);
+}
+
+/** Selector of the time that exporters publish for these events. */
+export function lastEvent(...events: PagingEvent[]): string {
+  return ofKinds(LAST_EVENT, events);
+}
+
+function ofKinds(metric: string, events: readonly PagingEvent[]): string {
+  return `${metric}{kind${events.length > 1 ? '=~' : '='}"${events.join('|')}"}`;
 }
 
 /** The times that lie within the window. One scrape is enough, also if the series has ended since. */
@@ -35,59 +48,108 @@ export function timesWithin(selector: string, window: number): string {
   return `max_over_time(${selector}[${duration(window)}]) > time() - ${window}`;
 }
 
-/** Selector of the time that exporters publish for these events. */
-export function lastEvent(...events: PagingEvent[]): string {
-  return `redis_lock_${LAST_EVENT_METRIC}{kind${events.length > 1 ? '=~' : '='}"${events.join('|')}"}`;
+/** Only the overruns that page. */
+export function ofListedMutexes(overruns: string, policyWindow: number): string {
+  return [
+    `max by (${RESOURCE}) (${overruns}) > 0`,
+    `and ${listed(policyWindow)}`,
+    `and ${policy(`kind="${LOSS_ALERTS.RedisLockOverrun.listedAs}"`, policyWindow)}`,
+  ].join('\n');
 }
 
 /** All these rules, each before its readers. */
 export function recentEventRules(thresholds: Thresholds): RecordingRule[] {
   const { durations } = thresholds;
   return [
-    ...PAGING_EVENTS.map((event) => ({ record: recent(event), expr: timeOf(event, durations) })),
-    { record: MASS_LOSSES, expr: massLosses(thresholds) },
-    { record: INCIDENT, expr: incident(durations) },
-    { record: LOSSES_BY_INCIDENT, expr: lossesByIncident(durations) },
+    countedEvents(durations),
+    eventTimes(durations),
+    {
+      comment:
+        'Time of the last overrun: a known mutex expired, and the exporter infers that its holder was alive.',
+      record: OVERRUNS,
+      expr: ofListedMutexes(recent('overrun'), durations.policyWindow),
+    },
+    massLosses(thresholds),
+    incident(),
+    lossesByIncident(durations),
   ];
 }
 
-/** A counter that has risen pages in any case, so a wrong clock cannot hide an event. The present stands in for its time. */
-function timeOf(event: PagingEvent, { eventWindow, bridge }: Durations): string {
-  const by = event === 'split_brain' ? STORE : RESOURCE;
-  const counter = `redis_lock_${EVENT_COUNTERS[event]}`;
-  const risen = `group by (${by}) (increase(${counter}[${duration(eventWindow)}]) > 0)`;
-  const times = [timesWithin(lastEvent(event), eventWindow)];
-  // Incidents compare the times of losses, so a counter's loss gets the time of its scrape, and keeps it.
-  if (event === 'lost' || event === 'failover')
-    times.push(
-      `timestamp(${counter})\n  and irate(${counter}[${duration(bridge)}]) > 0\n  unless on (${RESOURCE_AT}) ${lastEvent(event)}`,
-      `${recent(event)}\n  and on (${by}) ${risen}`,
-    );
-  return `max by (${by}) (\n  ${indent(times.join('\nor '))}\n)\nor time() * ${risen}`;
+function byKind(events: readonly PagingEvent[], query: (counter: string) => string): string {
+  return events
+    .map(
+      (event) => `label_replace(${query(`redis_lock_${EVENT_COUNTERS[event]}`)}, "kind", "${event}", "", "")`,
+    )
+    .join('\nor ');
+}
+
+function countedEvents({ eventWindow }: Durations): RecordingRule {
+  const risen = byKind(PAGING_EVENTS, (counter) => `increase(${counter}[${duration(eventWindow)}]) > 0`);
+  return {
+    comment: `Events that each exporter or application has counted in the last ${duration(eventWindow)}.`,
+    record: COUNTED_EVENTS,
+    expr: `sum by (${RESOURCE_AT}, pod, role, kind) (\n  ${indent(risen)}\n)`,
+  };
+}
+
+function eventTimes({ eventWindow, bridge }: Durations): RecordingRule {
+  const by = `${RESOURCE}, kind`;
+  const scraped = byKind(
+    ['lost', 'failover'],
+    (counter) => `timestamp(${counter}) and irate(${counter}[${duration(bridge)}]) > 0`,
+  );
+  const times = [
+    timesWithin(LAST_EVENT, eventWindow),
+    '# An application publishes no time, so its loss gets that of the scrape, and keeps it.',
+    `or (\n  ${indent(scraped)}\n)\n  unless on (${RESOURCE_AT}, kind) ${LAST_EVENT}`,
+    `or ${EVENTS}\n  and on (${by}) ${COUNTED_EVENTS}`,
+  ];
+  return {
+    comment: `Time of each resource's last event of each kind, if it lies within ${duration(eventWindow)}. One event is enough.`,
+    record: EVENTS,
+    expr: [
+      `max by (${by}) (\n  ${indent(times.join('\n'))}\n)`,
+      '# A count is enough in any case, so a wrong clock cannot hide an event.',
+      `or time() * group by (${by}) (${COUNTED_EVENTS})`,
+    ].join('\n'),
+  };
 }
 
 /** The window ends at the store's last loss and not now, because Prometheus may have been away. */
-function massLosses({ durations, limits }: Thresholds): string {
-  const latest = `max by (${STORE}) (${recent('lost')})`;
+function massLosses({ durations: { incidentWindow }, limits }: Thresholds): RecordingRule {
   const together = [
-    `${recent('lost')} >= on (${STORE}) group_left () (${latest} - ${durations.incidentWindow})`,
-    `unless ${policy('page="false"', durations.policyWindow)}`,
+    `max by (${RESOURCE}) (${recent('lost')})`,
+    `>= ignoring (resource) group_left () (max by (${STORE}) (${recent('lost')}) - ${incidentWindow})`,
+    `unless on (${RESOURCE}) ${NO_PAGE}`,
   ].join('\n');
-  return `${together}\nand on (${STORE}) count by (${STORE}) (\n  ${indent(together)}\n) >= ${limits.massLostResources}`;
+  return {
+    comment: `Time of each loss, where ${limits.massLostResources} or more resources of a store that may page had one within ${duration(incidentWindow)}.`,
+    record: MASS_LOSSES,
+    expr: `${together}\nand on (${STORE}) count by (${STORE}) (\n  ${indent(together)}\n) >= ${limits.massLostResources}`,
+  };
 }
 
-function incident({ policyWindow }: Durations): string {
-  const times = `min by (${STORE}) (${MASS_LOSSES})\nor ${recent('failover')}\n  unless ${policy('page="false"', policyWindow)}`;
-  return `max by (${STORE}) (\n  ${indent(times)}\n)`;
+function incident(): RecordingRule {
+  const times = `min by (${STORE}) (${MASS_LOSSES})\nor ${recent('failover')}\n  unless ignoring (kind) ${NO_PAGE}`;
+  return {
+    comment: 'Time of an incident that pages: the first loss of a mass loss, or the last of a failover.',
+    record: INCIDENT,
+    expr: `max by (${STORE}) (\n  ${indent(times)}\n)`,
+  };
 }
 
 /**
  * Alertmanager mutes by labels and knows no times. The later losses get the label, and not those of the incident: these
  * may fire before the incident is known, and would notify again if their labels changed.
  */
-function lossesByIncident({ incidentWindow, incidentOpen, eventWindow }: Durations): string {
+function lossesByIncident({ incidentWindow, incidentOpen, eventWindow }: Durations): RecordingRule {
   const lost = recent('lost');
   const last = `max by (${STORE}) (max_over_time(${INCIDENT}[${duration(incidentOpen + eventWindow)}]))`;
   const later = `${lost}\nand (${lost} - on (${STORE}) group_left () ${last}) > ${incidentWindow} < ${incidentOpen}`;
-  return `label_replace(\n  ${indent(later)},\n  "after_incident", "true", "", ""\n)\nor ignoring (after_incident) ${lost}`;
+  const losses = `label_replace(\n  ${indent(later)},\n  "after_incident", "true", "", ""\n)\nor ignoring (after_incident) ${lost}`;
+  return {
+    comment: `Time of the last loss. One that is ${duration(incidentWindow)} to ${duration(incidentOpen)} after an incident gets a label, so that the incident does not mute it.`,
+    record: LOSSES_BY_INCIDENT,
+    expr: `max by (${RESOURCE}, after_incident) (\n  ${indent(losses)}\n)`,
+  };
 }

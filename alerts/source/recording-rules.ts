@@ -1,28 +1,29 @@
 import {
   HOT_BUSY_RULE,
+  hotMean,
   hotTotal,
+  RECORDED,
   settled,
   UNREPORTED_RULE,
   unfiltered,
 } from '../../exporter/model/across-exporters.js';
+import { COUNTS, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
 import {
-  counted,
   duration,
   EXPORTERS_ONLY,
   increases,
-  increasesOnce,
   indent,
   JOB,
-  orZero,
   quantile,
   RESOURCE,
   RESOURCE_AT,
   rates,
   STORE,
 } from './promql.js';
+import { reportRules } from './report-rules.js';
 import type { RecordingRule, RuleGroup, RuleOptions } from './rule.js';
 import { THRESHOLDS } from './thresholds.js';
-import { verdictRule } from './verdict-rule.js';
+import { verdictRules } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
 /** A new sidecar shows its first count this late: `--first-increment-hold`, and a scrape. */
@@ -33,20 +34,50 @@ const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
 /** Readers share a lock, so their times can add up to more than the whole. */
 const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 
-/** Rules for dashboards, in one group: what many panels ask for, worked out once. No alert depends on them. */
-export function recordingRules({ job }: RuleOptions): RuleGroup<RecordingRule> {
+/** Rules for dashboards: what many panels ask for, computed once. No alert depends on them. */
+export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[] {
   const rules = [
+    ...callRules(),
     ...failureRules(),
     ...eventRules(),
-    ...leaseRules(),
-    ...hotRules(),
-    verdictRule(job),
     {
+      comment: 'The team and the kind of each resource.',
+      record: RECORDED.resources,
+      expr: `group by (${RESOURCE}, team, kind) (redis_lock_resource_info)`,
+    },
+    {
+      comment: 'Series that one scrape of all exporters brings.',
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
     },
   ];
-  return { name: 'redis-lock-recording', rules };
+  return [
+    { name: 'redis-lock-recording', rules },
+    { name: 'redis-lock-recording-holds', rules: leaseRules() },
+    // The verdict reads the busy share of hot locks.
+    { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
+    reportRules(),
+  ];
+}
+
+function callRules(): RecordingRule[] {
+  return [
+    {
+      comment: 'Calls a second that got no lock, by mode and reason.',
+      record: RECORDED.failures,
+      expr: rates('acquire_failures_total', PAGE_WINDOW, `${RESOURCE}, mode, reason`),
+    },
+    {
+      comment: 'Calls to acquire a second, by mode.',
+      record: RECORDED.callsByMode,
+      expr: rates('acquire_total', PAGE_WINDOW, `${RESOURCE}, mode`),
+    },
+    {
+      comment: 'Calls to acquire a second.',
+      record: RECORDED.calls,
+      expr: `sum by (${RESOURCE}) (${RECORDED.callsByMode})`,
+    },
+  ];
 }
 
 function failureRules(): RecordingRule[] {
@@ -57,6 +88,7 @@ function failureRules(): RecordingRule[] {
     ['job', JOB],
   ] as const;
   return levels.map(([level, by]) => ({
+    comment: `Share of the calls to acquire that failed, by ${level.replace('_', ' and ')}.`,
     record: `${level}:redis_lock_acquire_failures:ratio_rate5m`,
     expr: failureRatio(by),
   }));
@@ -64,9 +96,21 @@ function failureRules(): RecordingRule[] {
 
 /** Here, unlike in the alerts, a quiet resource has no value, and one without failures is 0. */
 function failureRatio(by: string): string {
-  const failures = rates(counted('failedCalls'), PAGE_WINDOW, by);
-  const calls = rates('acquire_total', PAGE_WINDOW, by);
-  return `(\n  ${orZero(failures, calls).replaceAll('\n', '\n  ')}\n)\n/\n(${calls} > 0)`;
+  const failures = `${RECORDED.failures}{${matchersOf(COUNTS.failedCalls)}}`;
+  return `sum by (${by}) (${failures} or 0 * ${RECORDED.callsByMode})\n/ (sum by (${by}) (${RECORDED.callsByMode}) > 0)`;
+}
+
+/**
+ * Losses, which a sidecar and the exporter beside Redis may both count. It is the larger of two sums: over the exporters
+ * that get reports, and over the others, which may have replaced each other within the window.
+ */
+function increasesOnce(counter: string, window: number): string {
+  const counts = `increase(redis_lock_${counter}[${duration(window)}])`;
+  const reporters = `last_over_time(redis_lock_resource_source_info{source=~"client|application"}[${duration(window)}])`;
+  const sumOf = (operator: string) =>
+    `sum by (${RESOURCE}) (${counts} ${operator} on (${RESOURCE_AT}) ${reporters})`;
+  // The label only keeps the two sums apart.
+  return `max by (${RESOURCE}) (\n  ${sumOf('and')}\n  or label_replace(${sumOf('unless')}, "from", "redis", "", "")\n)`;
 }
 
 function increaseOf(counter: string, window: number, by = RESOURCE): string {
@@ -75,62 +119,115 @@ function increaseOf(counter: string, window: number, by = RESOURCE): string {
 }
 
 function eventRules(): RecordingRule[] {
-  const increase = (family: string) => ({
+  const increase = (family: string, what: string) => ({
+    comment: `${what} in the last 15 minutes.`,
     record: `resource:redis_lock_${family}:increase15m`,
     expr: increaseOf(`${family}_total`, 15 * 60),
   });
   return [
-    increase('lost'),
-    { record: UNREPORTED_RULE, expr: unreportedLosses() },
-    increase('overlaps'),
-    increase('release_not_owned'),
-    {
-      record: 'resource:redis_lock_acquire:rate5m',
-      expr: rates('acquire_total', PAGE_WINDOW),
-    },
+    increase('lost', 'Lost locks'),
+    ...unreportedLosses(),
+    increase('overlaps', 'Overlaps'),
+    increase('release_not_owned', 'Releases that found their lock gone'),
   ];
 }
 
 /** The window of the reports is wider, because a client may report the same loss sooner or later. */
-function unreportedLosses(): string {
+function unreportedLosses(): RecordingRule[] {
   const { eventWindow } = THRESHOLDS.durations;
   const wider = duration(2 * eventWindow);
   const clients = `on (${RESOURCE_AT}) last_over_time(redis_lock_resource_source_info{source="client"}[${wider}])`;
   const seen = (counter: string) =>
     `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(FIRST_COUNT_DELAY)}))`;
-  const reported = `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`;
+  const reported = `resource:redis_lock_lost_reported:increase${wider}`;
   // An overrun is another proof of the same loss, so the larger count is taken. Its label only keeps the two apart.
   const counts = [
     reported,
     `sum by (${RESOURCE_AT}) (${seen('lost_total')} unless ${clients})`,
     `label_replace(${seen('overruns_total')}, "proof", "overrun", "", "")`,
   ];
-  return `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor\n'))}\n)\n-\n${reported}`;
+  return [
+    {
+      comment: 'Losses that lock clients reported.',
+      record: reported,
+      expr: `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`,
+    },
+    {
+      comment: 'Losses that Redis showed beyond those that lock clients reported.',
+      record: UNREPORTED_RULE,
+      expr: `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor '))}\n) - ${reported}`,
+    },
+  ];
 }
 
 function leaseRules(): RecordingRule[] {
-  const p99 = (name: string, selector: string) => ({
+  const p99 = (name: string, selector: string, what: string) => ({
+    comment: `P99 of ${what}.`,
     record: `resource:redis_lock_${name}:p99_rate5m`,
     expr: quantile(0.99, selector, PAGE_WINDOW),
   });
   const mean = (family: string) =>
     `${rates(`${family}_sum`, PAGE_WINDOW)}\n/\n(${rates(`${family}_count`, PAGE_WINDOW)} > 0)`;
   return [
-    p99('acquire_wait_seconds', 'acquire_wait_seconds_bucket'),
-    p99('hold_seconds', 'hold_seconds_bucket'),
-    p99('hold_lease_ratio', 'hold_lease_ratio_bucket{renewed="false"}'),
-    p99('lease_peak_use_ratio', 'lease_peak_use_ratio_bucket'),
-    { record: 'resource:redis_lock_renewals:rate5m', expr: rates('renewals_total', PAGE_WINDOW) },
-    { record: 'resource:redis_lock_renewals_per_hold:mean5m', expr: mean('renewals_per_hold') },
-    // Seconds held per second: of a resource with one lock its busy share, else the mean number of locks held.
-    { record: 'resource:redis_lock_busy:share_rate5m', expr: rates('hold_seconds_sum', PAGE_WINDOW) },
+    p99('acquire_wait_seconds', 'acquire_wait_seconds_bucket', 'the wait for a lock'),
+    p99('hold_seconds', 'hold_seconds_bucket', 'the hold time'),
+    p99(
+      'hold_lease_ratio',
+      'hold_lease_ratio_bucket{renewed="false"}',
+      'hold time by lease, without renewed locks',
+    ),
+    {
+      comment: 'Holds a second, by the largest share of a lease that they used.',
+      record: RECORDED.leaseUse,
+      expr: rates(`${LEASE_USE.metric}_bucket`, PAGE_WINDOW, `${RESOURCE}, le`),
+    },
+    {
+      comment: 'P99 of the largest share of a lease that a hold used.',
+      record: RECORDED.leaseUseP99,
+      expr: `histogram_quantile(0.99, ${RECORDED.leaseUse})`,
+    },
+    { comment: 'Mean wait for a lock.', record: RECORDED.meanWait, expr: mean('acquire_wait_seconds') },
+    { comment: 'Holds a second.', record: RECORDED.holds, expr: rates('hold_seconds_count', PAGE_WINDOW) },
+    {
+      comment: 'Renewals a second.',
+      record: RECORDED.renewals,
+      expr: rates('renewals_total', PAGE_WINDOW),
+    },
+    {
+      comment: 'Mean renewals of a hold.',
+      record: 'resource:redis_lock_renewals_per_hold:mean5m',
+      expr: mean('renewals_per_hold'),
+    },
+    {
+      comment: 'Mean number of locks held. With one lock, that is its busy share.',
+      record: RECORDED.held,
+      expr: rates('hold_seconds_sum', PAGE_WINDOW),
+    },
   ];
 }
 
 function hotRules(): RecordingRule[] {
   return [
-    { record: HOT_BUSY_RULE, expr: settled(BUSY) },
-    { record: 'resource_lock:redis_lock_hot_attempts:sum', expr: settled(hotTotal('hot_attempts', LOCKS)) },
+    {
+      comment: 'Share of the time for which each hot lock is held, over all exporters.',
+      record: HOT_BUSY_RULE,
+      expr: settled(BUSY),
+    },
+    {
+      comment: 'Attempts at each hot lock, over all exporters.',
+      record: RECORDED.hotAttempts,
+      expr: settled(hotTotal('hot_attempts', LOCKS)),
+    },
+    {
+      comment: 'Holds of each hot lock in a minute, over all exporters.',
+      record: RECORDED.hotHolds,
+      expr: settled(hotTotal('hot_holds', LOCKS)),
+    },
+    {
+      comment: 'Share of the attempts at each hot lock that met a holder.',
+      record: RECORDED.hotContended,
+      expr: settled(hotMean('hot_contended_ratio', LOCKS)),
+    },
   ];
 }
 
@@ -144,16 +241,18 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
   // Half an hour less than a day: Prometheus 2 counts a value at the very start of a window, Prometheus 3 does not.
   const day = duration((HOURS_A_DAY - 0.5) * hour);
   const hourly = (family: string, counter: string, level = 'resource', by = RESOURCE) => ({
+    comment: `Rise of redis_lock_${counter} in an hour, unless another copy of this rule has recorded it.`,
     record: `${level}:redis_lock_${family}:increase1h`,
     expr: increaseOf(counter, hour, by),
   });
   const daily = (family: string) => ({
+    comment: `Rise of redis_lock_${family}_total in a day.`,
     record: `resource:redis_lock_${family}:increase1d`,
     expr: `sum_over_time(resource:redis_lock_${family}:increase1h[${day}])`,
   });
   // An increment between the last scrape of one hour and the first of the next is in neither, and here every single one matters.
   const wholeDay = (family: string) => ({
-    record: daily(family).record,
+    ...daily(family),
     expr: increaseOf(`${family}_total`, HOURS_A_DAY * hour),
   });
   const counters = Object.entries({ acquire: daily, lost: wholeDay, overlaps: wholeDay, release: daily });
@@ -161,6 +260,7 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
     ...counters.flatMap(([family, ofDay]) => [hourly(family, `${family}_total`), ofDay(family)]),
     hourly('hold_seconds_bucket', 'hold_seconds_bucket', 'resource_le', `${RESOURCE}, le`),
     {
+      comment: 'P99 of the hold time over a day.',
       record: 'resource:redis_lock_hold_seconds:p99_1d',
       expr: `histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_hold_seconds_bucket:increase1h[${day}]))`,
     },
@@ -170,9 +270,10 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
 }
 
 function peakHours(hour: number, day: string): RecordingRule[] {
-  const peak = (name: string, expr: string) => [
-    { record: `resource:redis_lock_${name}:avg1h`, expr },
+  const peak = (name: string, expr: string, what: string) => [
+    { comment: `${what} in an hour.`, record: `resource:redis_lock_${name}:avg1h`, expr },
     {
+      comment: `${what} in the busiest hour of a day.`,
       record: `resource:redis_lock_${name}:peak_hour1d`,
       expr: `max_over_time(resource:redis_lock_${name}:avg1h[${day}])`,
     },
@@ -182,5 +283,8 @@ function peakHours(hour: number, day: string): RecordingRule[] {
   const held = `sum_over_time(${BUSY}${minutes})`;
   const monitored = `count_over_time(group by (${STORE}) (redis_lock_store_info)${minutes})`;
   const busyLock = `max by (${RESOURCE}) (\n  ${indent(held)}\n)\n/ on (${STORE}) group_left ()\n(${monitored} > 0)`;
-  return [...peak('busy', rates('hold_seconds_sum', hour)), ...peak('hot_busy_ratio', busyLock)];
+  return [
+    ...peak('busy', rates('hold_seconds_sum', hour), 'Mean number of locks held'),
+    ...peak('hot_busy_ratio', busyLock, 'Busy share of the hottest lock'),
+  ];
 }

@@ -12,27 +12,45 @@ export interface AlertRule {
 
 /** A recording rule. */
 export interface RecordingRule {
+  /** What the series mean, in one line. It is printed above the rule. */
+  readonly comment: string;
   readonly record: string;
   readonly expr: string;
 }
 
 export type Rule = AlertRule | RecordingRule;
 
+/** The recorded series that a text names, in its order. */
+export function recordsIn(text: string): string[] {
+  return text.match(/\w+:redis_lock_\w+:\w+/g) ?? [];
+}
+
 /**
  * The recording rules that these texts read, also through other rules.
  * @param rules each before its readers
  */
 export function readBy(texts: readonly string[], rules: readonly RecordingRule[]): RecordingRule[] {
-  const read: RecordingRule[] = [];
-  for (const rule of [...rules].reverse()) {
-    const readers = [...texts, ...read.map(({ expr }) => expr)];
-    if (readers.some((text) => text.includes(rule.record))) read.unshift(rule);
-  }
-  return read;
+  const names = new Set(texts.flatMap(recordsIn));
+  for (const { record, expr } of [...rules].reverse())
+    if (names.has(record)) for (const name of recordsIn(expr)) names.add(name);
+  return rules.filter(({ record }) => names.has(record));
+}
+
+/**
+ * The usual condition of an alert: one recorded figure and a comparison, such as `> 0.8`.
+ * @param parts the rules that the figure reads
+ */
+export function when(
+  figure: RecordingRule,
+  comparison: string,
+  ...parts: RecordingRule[]
+): Pick<AlertSpec, 'expr' | 'reads'> {
+  return { expr: `${figure.record} ${comparison}`, reads: [...parts, figure] };
 }
 
 /** One group; its rules are evaluated in their order. */
 export interface RuleGroup<Rule> {
+  readonly comment?: string;
   readonly name: string;
   readonly interval?: string;
   readonly rules: readonly Rule[];
@@ -73,7 +91,12 @@ export interface AlertSpec {
   /** `event`: something happened, there is no "resolved"; `state`: it lasts, and ends. */
   readonly signal: 'event' | 'state';
   readonly scope: Scope;
+  /** The condition. For a resource or store it reads only recorded series, and narrows down the first of them. */
   readonly expr: string;
+  /** The recording rules that it brings, each before its readers. Those of `recent-events.ts` are always there. */
+  readonly reads?: readonly RecordingRule[];
+  /** Labels that the condition has beyond those of a resource or store, as a list for PromQL. */
+  readonly extraLabels?: string;
   /** Seconds. */
   readonly pending?: number;
   /** Seconds. */
@@ -83,12 +106,16 @@ export interface AlertSpec {
   readonly summary: string;
   /** The sentence after "Lock resource … in store … (job …): ". */
   readonly says: string;
+  /** The sentence that says what to do. */
+  readonly next: string;
+  /** For the annotation `reasons` or `resources`: series with that label. `%s` stands for the matchers of the store. */
+  readonly lists?: { readonly label: 'reason' | 'resource'; readonly series: string };
   /** The alert whose runbook it links to. Default: its own. */
   readonly runbook?: string;
   /** Labels beyond the usual ones. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** The counter whose exporters are named in the annotation `seen_by`, without its prefix. */
-  readonly seenBy?: string;
+  /** What the exporters in the annotation `seen_by` have seen. A counter is given without its prefix. */
+  readonly seenBy?: { readonly event: PagingEvent } | { readonly counter: string };
   /** The event that it pages for. Such an alert reads the rules of `recent-events.ts`. */
   readonly event?: PagingEvent;
 }
@@ -107,7 +134,7 @@ export interface RuleOptions {
   readonly job: string;
   /** A link without an address is left out. */
   readonly links: { readonly [Name in keyof Links]?: string | undefined };
-  /** How often the alerts are evaluated. Default: `durations.evaluation`. */
+  /** How often all alerts are evaluated. Default: `durations.evaluation` or `durations.slowEvaluation`, by group. */
   readonly intervalS?: number | undefined;
   /** Fixed labels for every alert. Names and values are checked by the caller. */
   readonly labels?: Readonly<Record<string, string>>;

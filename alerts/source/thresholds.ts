@@ -21,10 +21,12 @@ const HOUR = 60 * MINUTE;
 export const THRESHOLDS = {
   durations: {
     /**
-     * How often the alert rules are evaluated, whatever Prometheus does by default (a minute). Together with
+     * How often pages about events are evaluated, whatever Prometheus does by default (a minute). Together with
      * `group_wait` of a page it stays below a scrape interval of 15 s, so that a page leaves within two of them.
      */
     evaluation: 5,
+    /** How often the other alerts are evaluated. `group_wait` of a ticket is longer, so that what mutes it is there. */
+    slowEvaluation: 30,
     /** How long an event is news. Longer than a scrape outage of ten minutes, so that a loss within it is seen after it. */
     eventWindow: 15 * MINUTE,
     /** At least the window, so that two of them within half an hour are one alert, not two. */

@@ -1,9 +1,8 @@
 import {
   AT_EXPORTER,
   HOT_BUSY_RULE,
-  hotTotal,
   PARTIAL,
-  settled,
+  RECORDED,
   unfiltered,
 } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
@@ -13,7 +12,6 @@ import {
   LOCAL_REASONS,
   PROMETHEUS_REASONS,
   REASONS,
-  type ReasonRow,
   SHARE_REASONS,
   VERDICT_RULE,
 } from '../../exporter/model/reasons.js';
@@ -28,7 +26,6 @@ import {
   policy,
   quantile,
   RESOURCE,
-  ratio,
   STORE,
 } from './promql.js';
 import { lastEvent, timesWithin } from './recent-events.js';
@@ -40,119 +37,183 @@ const RECENT_S = RECENT_MS / 1000;
 const RECENT = duration(RECENT_S);
 const CLIENTS = unfiltered('resource_source_info', 'source="client"');
 
+const SPLIT = 'resource:redis_lock_split_over_sidecars:group';
+const OVERRULED = 'resource:redis_lock_verdict_overruled:group';
+const FAILING = 'resource:redis_lock_reported_failures:max_ratio5m';
+const DOWN = 'job:redis_lock_exporter_down:group';
+const SIDECAR_SHARES = `${VERDICT}{reason=~"${SHARE_REASONS}"} and on (${AT_EXPORTER}) ${PARTIAL}`;
+
+const ALL_REASONS = { ...REASONS, ...PROMETHEUS_REASONS };
 /** A reason, and the series of the resources that have it. */
-type Case = readonly [reason: ReasonRow, when: string];
+type Case = readonly [reason: keyof typeof ALL_REASONS, when: string];
 
 /** The most urgent reason of each resource: from the verdicts of its exporters, and from what only Prometheus knows. */
-export function verdictRule(job: string): RecordingRule {
-  // The most urgent first, because `or` keeps the first of two series with the same labels.
-  const cases = [...ofEvents(), ...ofCounters(), ...ofSums(), ...ofPrometheus(job)]
-    .sort(([a], [b]) => b.rank - a.rank)
-    .map(([{ rank }, when]) => `${rank} * group by (${RESOURCE}) (${indent(when)})`);
-  const parts = [...ofExporters(), ...cases];
-  return { record: VERDICT_RULE, expr: `max by (${RESOURCE}) (\n  ${indent(parts.join('\nor\n'))}\n)` };
+export function verdictRules(job: string): RecordingRule[] {
+  const parts = [
+    part('exporters', 'what the exporters say, where they see the locks', ofExporters()),
+    part('events', 'events that page. One scrape is enough', ranked(ofEvents())),
+    part('damage', 'damage that was counted, also by an exporter that is gone', ranked(ofCounters('damage'))),
+    part('warnings', 'other counts, unless the policy expects them', ofWarnings()),
+    part('sums', 'what only the sum over sidecars shows', ofSums()),
+    part('overruled', 'no loss seen, where the sum shows no trouble', ofOverruled()),
+    part('monitoring', 'open pages, and exporters that are down, gone or old', ranked(ofPrometheus())),
+  ];
+  // `or` keeps only the first of two series with the same labels, so each part gets a label.
+  const all = parts.map(({ record }, at) => `label_replace(${record}, "part", "${at}", "", "")`);
+  const verdict = {
+    comment: 'The verdict of the dashboards: the rank of the most urgent reason of each resource.',
+    record: VERDICT_RULE,
+    expr: highest(all),
+  };
+  return [split(), overruled(), failingCalls(), exporterDown(job), ...parts, verdict];
+}
+
+function part(name: string, what: string, expr: string): RecordingRule {
+  return {
+    comment: `Part of the verdict: ${what}.`,
+    record: `resource:redis_lock_verdict_of_${name}:max`,
+    expr,
+  };
+}
+
+function highest(ranks: readonly string[]): string {
+  return `max by (${RESOURCE}) (\n  ${indent(ranks.join('\nor '))}\n)`;
+}
+
+/** The most urgent first, because `or` keeps the first of two series with the same labels. */
+function ranked(cases: readonly Case[]): string {
+  const rank = ([reason]: Case) => ALL_REASONS[reason].rank;
+  const sorted = [...cases].sort((a, b) => rank(b) - rank(a));
+  const lines = sorted.map(
+    (one, at) =>
+      `# ${one[0]}\n${at > 0 ? 'or ' : ''}${rank(one)} * group by (${RESOURCE}) (${indent(one[1])})`,
+  );
+  return highest([lines.join('\n')]);
 }
 
 /** An idle sidecar, or an exporter that only scans, leaves the answer to one that sees the locks. */
-function ofExporters(): string[] {
+function ofExporters(): string {
   const local = (more = '') => `${VERDICT}{reason=~"${LOCAL_REASONS}"${more}}`;
   const seeing = `(${VERDICT} unless ignoring (reason) ${local()})`;
-  return [
-    `${VERDICT}{reason!~"${LOCAL_REASONS}"}\n  unless ${overruled()}`,
+  return highest([
+    `${VERDICT}{reason!~"${LOCAL_REASONS}"}\n  unless (${SIDECAR_SHARES} and on (${RESOURCE}) ${OVERRULED})`,
     `${local(',resource!=""')}\n  unless on (cluster, namespace, store, resource) ${seeing}`,
     `${local(',resource=""')}\n  unless on (cluster, namespace, store) ${seeing}`,
-  ];
+  ]);
 }
 
-/** The reasons of sidecars that {@link ofSums} replaces. One that no exporter contradicts is true of the sum too. */
-function overruled(): string {
-  const ofSidecars = `${VERDICT}{reason=~"${SHARE_REASONS}"} and on (${AT_EXPORTER}) ${PARTIAL}`;
-  return `(${ofSidecars} and on (${RESOURCE}) ${VERDICT}{reason=~"safe|safe_since_start"})`;
+/** A reason that no exporter contradicts is true of the sum too. */
+function overruled(): RecordingRule {
+  return {
+    comment: 'Resources whose sidecars disagree about their shares, so that the sum decides.',
+    record: OVERRULED,
+    expr: `group by (${RESOURCE}) (${SIDECAR_SHARES})\nand on (${RESOURCE}) ${VERDICT}{reason=~"safe|safe_since_start"}`,
+  };
 }
 
-/** The events that page. As for the page, one scrape is enough. */
 function ofEvents(): Case[] {
   const others = ['overlap', 'split_brain', 'duplicate', 'fence_regression'] as const;
   return [
-    [REASONS.lost, timesWithin(lastEvent('lost', 'failover', 'overrun'), RECENT_S)],
-    ...others.map((event): Case => [REASONS[event], timesWithin(lastEvent(event), RECENT_S)]),
+    ['lost', timesWithin(lastEvent('lost', 'failover', 'overrun'), RECENT_S)],
+    ...others.map((event): Case => [event, timesWithin(lastEvent(event), RECENT_S)]),
   ];
 }
 
-/** The counts that clients and applications report. They stay in the verdict when their exporter is gone. */
-function ofCounters(): Case[] {
-  const risen = (name: CountName) =>
-    COUNTS[name].metrics
-      .map((metric) => `increase(${unfiltered(metric, ...matchersOf(COUNTS[name]))}[${RECENT}]) > 0`)
-      .join(' or ');
-  const unlessKind = (kind: string, when: string) => `(${when}) unless ${policy(`kind="${kind}"`, RECENT_S)}`;
-  const reported = VERDICT_COUNTERS.filter(({ count }) => COUNTS[count].from !== 'redis');
-  return [
-    ...reported.map(
-      ({ count, code, answer }): Case => [
-        REASONS[code],
-        answer === 'unsafe' ? risen(count) : unlessKind('cron', risen(count)),
-      ],
-    ),
-    [REASONS.stuck, unlessKind('leader', risen('givenUp'))],
-  ];
+function risen(name: CountName): string {
+  return COUNTS[name].metrics
+    .map((metric) => `increase(${unfiltered(metric, ...matchersOf(COUNTS[name]))}[${RECENT}]) > 0`)
+    .join('\nor ');
+}
+
+/** The counts that clients and applications report. */
+function ofCounters(kind: 'damage' | 'warnings'): Case[] {
+  return VERDICT_COUNTERS.filter(
+    ({ count, answer }) => COUNTS[count].from !== 'redis' && (answer === 'unsafe') === (kind === 'damage'),
+  ).map(({ count, code }) => [code, risen(count)]);
+}
+
+/** A hold that was given up outranks the other warnings, so it comes first. */
+function ofWarnings(): string {
+  const unlessKind = (kind: string, cases: Case[]) =>
+    `${ranked(cases)}\nunless ${policy(`kind="${kind}"`, RECENT_S)}`;
+  return `${unlessKind('leader', [['stuck', risen('givenUp')]])}\nor ${unlessKind('cron', ofCounters('warnings'))}`;
+}
+
+function split(): RecordingRule {
+  return {
+    comment: 'Resources whose lock clients report to sidecars or shards.',
+    record: SPLIT,
+    expr: `group by (${RESOURCE}) (\n  last_over_time(${CLIENTS}[${RECENT}])\n  and on (${AT_EXPORTER}) last_over_time(${PARTIAL}[${RECENT}])\n)`,
+  };
 }
 
 /** Judges the resources of sidecars and shards by their sums, as `exporter/store/` judges those of one exporter. */
-function ofSums(): Case[] {
-  const split = `last_over_time(${CLIENTS}[${RECENT}]) and on (${AT_EXPORTER}) last_over_time(${PARTIAL}[${RECENT}])`;
-  const ifSplit = (when: string) => `${when}\nand on (${RESOURCE}) (${split})`;
+function ofSums(): string {
+  const { nearLease, failingWindowMs, failingShare } = TROUBLE_LIMITS;
   const leaseUse = quantile(LEASE_USE.quantile, `${LEASE_USE.metric}_bucket`, RECENT_S);
-  const followedSince = `last_over_time(${CLIENTS}[1m] offset ${duration(RECENT_S - 60)})`;
-  return [
-    [REASONS.saturated, ifSplit(saturated())],
-    [REASONS.failing_calls, ifSplit(failingCalls())],
+  const troubles = ranked([
+    ['saturated', saturated()],
     [
-      REASONS.near_lease,
-      ifSplit(`${leaseUse} > ${TROUBLE_LIMITS.nearLease}\nunless ${policy('kind="cron"', RECENT_S)}`),
+      'failing_calls',
+      `max_over_time(${FAILING}[${duration(RECENT_S - failingWindowMs / 1000)}]) > ${failingShare}`,
     ],
-    [REASONS.safe_since_start, `${overruled()}\nunless on (${RESOURCE}) ${followedSince}`],
-    [REASONS.safe, overruled()],
-  ];
+    ['near_lease', `${leaseUse} > ${nearLease}\nunless ${policy('kind="cron"', RECENT_S)}`],
+  ]);
+  return `${troubles}\nand on (${RESOURCE}) ${SPLIT}`;
+}
+
+function ofOverruled(): string {
+  const followedSince = `last_over_time(${CLIENTS}[1m] offset ${duration(RECENT_S - 60)})`;
+  return ranked([
+    ['safe_since_start', `${OVERRULED}\nunless on (${RESOURCE}) ${followedSince}`],
+    ['safe', OVERRULED],
+  ]);
 }
 
 function saturated(): string {
-  const by = `${RESOURCE}, lock`;
   return [
     `${HOT_BUSY_RULE} >= ${SATURATED_BUSY}`,
-    `and on (${by}) ${settled(hotTotal('hot_holds', { by, select: unfiltered }))} > 1`,
-    `and on (${by}) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0`,
+    `and ${RECORDED.hotHolds} > 1`,
+    `and on (${RESOURCE}, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0`,
     `unless on (${RESOURCE}) redis_lock_resource_info{kind=~"leader|cron"}`,
   ].join('\n');
 }
 
-function failingCalls(): string {
-  const { failingWindowMs, failingCalls: floor, failingShare } = TROUBLE_LIMITS;
-  const windowS = failingWindowMs / 1000;
-  const by = `${RESOURCE}, mode`;
-  const calls = increases('acquire_total{mode!="unknown"}', windowS, by);
-  const share = `${ratio(increases(counted('failedCalls'), windowS, by), calls)}\nand ${calls} >= ${floor}`;
-  return `max_over_time((${share})[${duration(RECENT_S - windowS)}:30s]) > ${failingShare}`;
+function failingCalls(): RecordingRule {
+  const { failingWindowMs, failingCalls: floor } = TROUBLE_LIMITS;
+  const rise = (counter: string) => increases(counter, failingWindowMs / 1000, `${RESOURCE}, mode`);
+  return {
+    comment: `Share of the reported calls that failed, among tries or among waits, from ${floor} calls.`,
+    record: FAILING,
+    expr: highest([
+      `${rise(counted('failedCalls'))}\n/ (${rise('acquire_total{mode!="unknown"}')} >= ${floor})`,
+    ]),
+  };
 }
 
-function ofPrometheus(job: string): Case[] {
-  // A pod that ends may stay a target for a scrape or two.
+function exporterDown(job: string): RecordingRule {
   const down = [
-    `(up{job="${job}",${EXPORTERS_ONLY}} == 0`,
+    `up{job="${job}",${EXPORTERS_ONLY}} == 0`,
     `and on (${TARGET}) last_over_time(redis_lock_exporter_build_info[1d])`,
-    `unless on (${TARGET}) last_over_time(${PARTIAL}[1m]))`,
-  ].join(' ');
+    `unless on (${TARGET}) last_over_time(${PARTIAL}[1m])`,
+  ];
+  return {
+    comment:
+      'Jobs with an exporter that is down. A sidecar that has just ended may stay a target, and is left out.',
+    record: DOWN,
+    expr: `group by (${JOB}) (\n  ${down.join('\n  ')}\n)`,
+  };
+}
+
+function ofPrometheus(): Case[] {
   return [
     // A missing expiry ranks lower, and its own words say more.
     [
-      PROMETHEUS_REASONS.paging,
+      'paging',
       'ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"}',
     ],
-    [PROMETHEUS_REASONS.exporter_down, `${down}\nor ${VERDICT} and on (${JOB}) ${down}`],
-    [
-      REASONS.not_read,
-      `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`,
-    ],
-    [PROMETHEUS_REASONS.exporter_old, `redis_lock_store_info unless on (${TARGET}) ${VERDICT}`],
+    ['exporter_down', `${DOWN} or ${VERDICT} and on (${JOB}) ${DOWN}`],
+    ['not_read', `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`],
+    ['exporter_old', `redis_lock_store_info unless on (${TARGET}) ${VERDICT}`],
   ];
 }

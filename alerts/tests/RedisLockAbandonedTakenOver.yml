@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -31,7 +43,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: A silent holder of a Redis lock was replaced
-              description: "Lock resource stock in store main (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,7 @@ tests:
               sign: dead_waiters
             exp_annotations:
               summary: Most calls to acquire a Redis lock fail
-              description: "Lock resource stock in store main (job redis-lock): a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out."
+              description: "Lock resource stock in store main (job redis-lock): a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out. Wait for that, or clear the queue as the runbook says."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -35,7 +47,7 @@ tests:
               signal: state
             exp_annotations:
               summary: Most calls to acquire a Redis lock fail
-              description: "Lock resource stock in store main (job redis-lock): 51% of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them."
+              description: "Lock resource stock in store main (job redis-lock): 51% of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder, a hot lock or a slow Redis."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md

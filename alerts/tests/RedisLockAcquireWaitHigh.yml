@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -41,7 +53,7 @@ tests:
               signal: state
             exp_annotations:
               summary: Callers wait long for a Redis lock
-              description: "Lock resource stock in store main (job redis-lock): the slowest 1 % of the callers wait 7.5s or longer for the lock."
+              description: "Lock resource stock in store main (job redis-lock): the slowest 1 % of the callers wait 7.5s or longer for the lock. Shorten the holds, or split the lock."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireWaitHigh.md

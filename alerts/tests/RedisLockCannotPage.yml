@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -36,7 +48,8 @@ tests:
               subject: redis
             exp_annotations:
               summary: A lost Redis lock would not page
-              description: "Store main (job redis-lock): for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: 1. For churn: connections come and go, so use --trace auto. For refused: give the Redis user +info +client|list, or use --trace auto."
+              description: "Store main (job redis-lock): for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: 1. The web UI has the fix for each."
+              reasons: churn, refused
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md

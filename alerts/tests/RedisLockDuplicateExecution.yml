@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m

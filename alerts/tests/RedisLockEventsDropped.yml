@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               reason: queue_full
             exp_annotations:
               summary: Lock clients dropped events they could not deliver
-              description: "Job redis-lock: clients dropped events (reason queue_full). Counts of this time are too low, losses among them."
+              description: "Job redis-lock: clients dropped events (reason queue_full). Counts of this time are too low, losses among them. Check that the clients reach the exporter."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

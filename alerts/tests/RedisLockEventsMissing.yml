@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               subject: events
             exp_annotations:
               summary: Redis locks change hands, but no client reports
-              description: "Store main (job redis-lock): locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them."
+              description: "Store main (job redis-lock): locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them. Check the address to which the clients post."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md

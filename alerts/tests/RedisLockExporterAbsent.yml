@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -29,7 +41,7 @@ tests:
               subject: exporter
             exp_annotations:
               summary: Prometheus knows no redis-lock-exporter at all
-              description: "Job redis-lock: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
+              description: "Job redis-lock: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-job=redis-lock
   - name: "fires: only applications are left"

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               subject: exporter
             exp_annotations:
               summary: A redis-lock-exporter cannot be scraped
-              description: "Exporter 10.0.0.1:9722 (job redis-lock): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected."
+              description: "Exporter 10.0.0.1:9722 (job redis-lock): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected. Read the end of its log."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock&var-instance=10.0.0.1%3A9722
   - name: fires without a label cluster

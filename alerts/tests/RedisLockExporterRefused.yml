@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,7 +44,8 @@ tests:
               subject: access
             exp_annotations:
               summary: Redis refuses the password or the commands of an exporter
-              description: "Store main (job redis-lock): Redis is running, but refuses an exporter (no_auth). That exporter cannot read the locks, so silence does not mean that they are safe."
+              description: "Store main (job redis-lock): Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe. Check its password and rights."
+              reasons: no_auth
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: A Redis failover lost locks that were held
-              description: "Store main (job redis-lock): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='main'"
+              description: "Store main (job redis-lock): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run: redis-lock-exporter findings --store='main'"
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,7 @@ tests:
               instance: 10.0.0.1:9722
             exp_annotations:
               summary: A redis-lock-exporter cannot save its findings
-              description: "Store main (job redis-lock): the exporter 10.0.0.1:9722 cannot save findings in --state-dir (disk_full), so a restart would forget them. Locks are still monitored."
+              description: "Store main (job redis-lock): the exporter 10.0.0.1:9722 cannot save findings in --state-dir (disk_full), so a restart would forget them. Locks are still monitored. Its log names the file to fix."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md

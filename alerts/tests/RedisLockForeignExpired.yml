@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -35,7 +47,7 @@ tests:
               subject: foreign
             exp_annotations:
               summary: Many Redis locks end at their expiry, not by a release
-              description: "Lock resource stock in store main (job redis-lock): 6% of the locks ended at their expiry: their holders crashed, or worked on without the lock."
+              description: "Lock resource stock in store main (job redis-lock): 6% of the locks ended at their expiry: their holders crashed, or worked on without the lock. Compare the hold times with the lease."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -41,7 +53,7 @@ tests:
               signal: state
             exp_annotations:
               summary: Work under a Redis lock outlives its lease, again and again
-              description: "Lock resource stock in store main (job redis-lock): the P99 of hold time is 102.5% of the lease (locks without watchdog): the end of the work is not protected."
+              description: "Lock resource stock in store main (job redis-lock): the P99 of hold time is 102.5% of the lease (locks without watchdog): the end of the work is not protected. Raise the lease, or renew the lock."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -41,7 +53,7 @@ tests:
               subject: lease
             exp_annotations:
               summary: Work under a Redis lock takes nearly its whole lease
-              description: "Lock resource stock in store main (job redis-lock): the P99 of hold time is 85% of the lease (locks without watchdog): one pause and the lock is lost."
+              description: "Lock resource stock in store main (job redis-lock): the P99 of hold time is 85% of the lease (locks without watchdog): one pause and the lock is lost. Raise the lease, or renew the lock."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,7 @@ tests:
               lock: 0123456789abcdef
             exp_annotations:
               summary: One Redis lock is held nearly all the time
-              description: "Lock resource stock in store main (job redis-lock): lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%."
+              description: "Lock resource stock in store main (job redis-lock): lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%. Shorten its holds, or split it."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md

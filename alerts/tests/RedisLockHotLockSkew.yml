@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -39,7 +51,7 @@ tests:
               subject: hot
             exp_annotations:
               summary: One Redis lock draws most of the attempts
-              description: "Lock resource stock in store main (job redis-lock): one lock draws 61% of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load."
+              description: "Lock resource stock in store main (job redis-lock): one lock draws 61% of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load. Split it before it is saturated."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSkew.md

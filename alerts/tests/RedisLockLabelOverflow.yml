@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               label: resource
             exp_annotations:
               summary: 'Too many names: lock metrics are folded into "__other__"'
-              description: 'Job redis-lock: events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.'
+              description: 'Job redis-lock: events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name. Look for ids in the names.'
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -33,7 +45,8 @@ tests:
               subject: lease
             exp_annotations:
               summary: The last hold of a rare Redis lock took nearly its whole lease
-              description: "Lock resource stock in store main (job redis-lock): the hold released last used 81% of its lease. The lock is too rare for a P99; each hold counts. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): the hold released last used 81% of its lease. The lock is too rare for a P99; each hold counts. Raise the lease, or renew the lock. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              library: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -51,7 +63,7 @@ tests:
               subject: lease
             exp_annotations:
               summary: Renewals of a Redis lock come nearly too late
-              description: "Lock resource stock in store main (job redis-lock): the P99 of the largest share of a lease used before it was extended is 85%; a healthy watchdog shows about 35%."
+              description: "Lock resource stock in store main (job redis-lock): the P99 of the largest share of a lease used before it was extended is 85%; a healthy watchdog shows about 35%. Look for a blocked process or a slow Redis."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLeaseNearlyUsedUp.md

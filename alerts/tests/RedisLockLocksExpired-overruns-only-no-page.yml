@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -36,7 +48,8 @@ tests:
               page: "false"
             exp_annotations:
               summary: Redis locks expired instead of being released
-              description: "Store main (job redis-lock): several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Run: redis-lock-exporter findings --store='main'"
+              description: "Store main (job redis-lock): several locks ended at their expiry, with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Otherwise, check the holders. Run: redis-lock-exporter findings --store='main'"
+              resources: stock
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md

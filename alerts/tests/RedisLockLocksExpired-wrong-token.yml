@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,7 @@ tests:
               sign: wrong_token
             exp_annotations:
               summary: Redis locks expired instead of being released
-              description: "Lock resource stock in store main (job redis-lock): unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost."
+              description: "Lock resource stock in store main (job redis-lock): unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost. Fix the token that the application unlocks with."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md

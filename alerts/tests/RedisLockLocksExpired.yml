@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -35,7 +47,8 @@ tests:
               page: "true"
             exp_annotations:
               summary: Redis locks expired instead of being released
-              description: "Lock resource stock in store main (job redis-lock): several locks ended at their expiry. Their holders were killed, or worked on without the lock. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): several locks ended at their expiry. Their holders were killed, or worked on without the lock. Check whether they are alive. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              library: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md

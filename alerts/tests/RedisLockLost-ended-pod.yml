@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -45,8 +57,9 @@ tests:
               page: "true"
             exp_annotations:
               summary: A Redis lock was lost while its work went on
-              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Seen by: exporter 10.0.2.1:9722 in pod shop-1. Run: kubectl exec --namespace='shop' 'shop-1' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock' || kubectl exec --namespace='shop' 'beside-main' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run: kubectl exec --namespace='shop' 'shop-1' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock' || kubectl exec --namespace='shop' 'beside-main' -c redis-lock-exporter -- redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.2.1:9722 in pod shop-1
+              library: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md

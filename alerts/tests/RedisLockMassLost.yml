@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -44,7 +56,7 @@ tests:
               signal: event
             exp_annotations:
               summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
-              description: "Store main (job redis-lock): 5 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams. Run: redis-lock-exporter findings --store='main'"
+              description: "Store main (job redis-lock): 5 resources lost locks within 5m. Their single pages are muted, except those of other teams. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Run: redis-lock-exporter findings --store='main'"
               seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main

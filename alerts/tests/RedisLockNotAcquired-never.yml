@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -33,7 +45,7 @@ tests:
               subject: schedule
             exp_annotations:
               summary: A scheduled job has not taken its Redis lock within its interval
-              description: "Lock resource stock in store main (job redis-lock): no grant for 57m 0s, longer than the interval of its schedule: the job did not run, or ran without its lock."
+              description: "Lock resource stock in store main (job redis-lock): no grant for 57m 0s, longer than the interval of its schedule: the job did not run, or ran without its lock. Check its scheduler."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotAcquired.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -34,7 +46,8 @@ tests:
               subject: redis
             exp_annotations:
               summary: Redis locks are not traced as --trace asks
-              description: "Store main (job redis-lock): for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder may look like a dead one."
+              description: "Store main (job redis-lock): for 5m or longer, the trace was off or had fallen back most of the time. A late holder may look like a dead one. Read the log of the exporter."
+              reasons: over_budget
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md

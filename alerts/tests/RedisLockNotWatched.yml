@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -36,7 +48,8 @@ tests:
               subject: redis
             exp_annotations:
               summary: Changes of Redis locks are not followed, so most expiries are not seen
-              description: "Store main (job redis-lock): for 5m or longer, some or all selected locks were only scanned now and then, most of the time (lagging, too_many_changes). A lost lock would probably not page."
+              description: "Store main (job redis-lock): for 5m or longer, some or all selected locks were only scanned now and then, most of the time. A lost lock would probably not page. Read the log of the exporter."
+              reasons: lagging, too_many_changes
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md

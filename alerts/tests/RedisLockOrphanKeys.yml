@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -31,7 +43,7 @@ tests:
               subject: expiry
             exp_annotations:
               summary: Redis holds locks of clients that are gone
-              description: "Lock resource stock in store main (job redis-lock): keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires."
+              description: "Lock resource stock in store main (job redis-lock): keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires. Wait for that, or free them as the runbook says."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockOrphanKeys.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,7 +44,8 @@ tests:
               subject: redis
             exp_annotations:
               summary: No exporter can read Redis
-              description: "Store main (job redis-lock): no sample succeeded for 4m or longer (connection): callers very likely get no locks, and held ones cannot be extended."
+              description: "Store main (job redis-lock): no sample succeeded for 4m or longer: callers very likely get no locks, and held ones cannot be extended. Check Redis, and the network to it."
+              reasons: connection
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -33,7 +45,7 @@ tests:
               reason: out_of_memory
             exp_annotations:
               summary: Redis refuses locks
-              description: "Store main (job redis-lock): for 3m 0s, Redis has refused writes (out_of_memory) and granted no lock."
+              description: "Store main (job redis-lock): for 3m 0s, Redis has refused writes (out_of_memory) and granted no lock. Remove that cause in Redis."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,7 +44,7 @@ tests:
               subject: redis
             exp_annotations:
               summary: "Redis was down a moment ago: alerts on what that left behind are muted"
-              description: "Store main (job redis-lock): no sample succeeded for 4m or longer, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts."
+              description: "Store main (job redis-lock): no sample succeeded for 4m or longer, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts. There is nothing to do."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisWasDown.md

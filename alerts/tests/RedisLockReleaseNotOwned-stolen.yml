@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,8 +44,9 @@ tests:
               cause: stolen
             exp_annotations:
               summary: "Unlock returned 0: a release found its Redis lock gone"
-              description: "Lock resource stock in store main (job redis-lock): a release found the lock in the hands of another (cause stolen). The lease is shorter than the work, or the key was deleted. Run: redis-lock-exporter findings --store='main' --resource='stock'"
+              description: "Lock resource stock in store main (job redis-lock): a release found the lock in the hands of another (cause stolen). The lease is shorter than the work, or the key was deleted. Check what the holder wrote at the end. Run: redis-lock-exporter findings --store='main' --resource='stock'"
               seen_by: exporter 10.0.0.1:9722
+              library: ""
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               subject: redis
             exp_annotations:
               summary: The last sample of Redis is old
-              description: "Store main (job redis-lock): the last good sample is 13m 0s old. Keys without expiry, orphans, ghosts and expiries are not seen."
+              description: "Store main (job redis-lock): the last good sample is 13m 0s old. Keys without expiry, orphans, ghosts and expiries are not seen. Read the log of the exporter."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleStale.md

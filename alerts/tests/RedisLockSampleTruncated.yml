@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,7 +44,8 @@ tests:
               subject: redis
             exp_annotations:
               summary: Samples of Redis do not reach every lock
-              description: "Store main (job redis-lock): for a long time no sample read every key itself (node_failed). What it did not reach is not monitored."
+              description: "Store main (job redis-lock): for a long time no sample read every key itself. What it did not reach is not monitored. Read the log of the exporter."
+              reasons: node_failed
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md

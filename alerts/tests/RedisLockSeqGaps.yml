@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -29,7 +41,7 @@ tests:
               subject: events
             exp_annotations:
               summary: Batches of lock events were lost on the way
-              description: "Job redis-lock: batches never arrived although their client kept sending."
+              description: "Job redis-lock: batches never arrived although their client kept sending. Let each client post to one exporter."
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
               dashboard_url: https://grafana.example.com/d/redis-lock-exporter?var-cluster=eu1&var-namespace=shop&var-job=redis-lock
     promql_expr_test:

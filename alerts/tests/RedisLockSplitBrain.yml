@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               subject: ownership
             exp_annotations:
               summary: "Two Redis masters grant the same lock: an old master still answers clients"
-              description: "Store main (job redis-lock): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook). Run: redis-lock-exporter findings --store='main'"
+              description: "Store main (job redis-lock): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts. Cut the old master off first, then check what the holders wrote. Run: redis-lock-exporter findings --store='main'"
               seen_by: exporter 10.0.0.1:9722
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -32,7 +44,7 @@ tests:
               subject: events
             exp_annotations:
               summary: The exporter does not know whether many holds are still live
-              description: "Store main (job redis-lock): nothing can be said about 11% of the holds: their clients did not send their full list since a restart or a gap."
+              description: "Store main (job redis-lock): nothing can be said about 11% of the holds: their clients did not send their full list since a restart or a gap. Check that the clients reach the exporter."
               command: redis-lock-exporter findings --store='main'
               findings_url: https://exporter.example.com/?store=main
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockUnsureHolders.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -30,7 +42,7 @@ tests:
               sign: oldest_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1. Check whether the holder is alive."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -51,7 +63,7 @@ tests:
               sign: oldest_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2. Check whether the holder is alive."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -72,7 +84,7 @@ tests:
               sign: further_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: 1."
+              description: "Lock resource stock in store main (job redis-lock): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: 1. Check whether their holders are alive."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -90,7 +102,7 @@ tests:
               sign: oldest_hold
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 1."
+              description: "Lock resource stock in store main (job redis-lock): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: 2. Check whether the holder is alive."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -370,6 +382,51 @@ tests:
         values: 1x150
       - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", reason="no_expiry"}
         values: _x89 1x61
+    promql_expr_test:
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 60m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 70m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 75m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 90m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 100m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 110m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 118m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 125m
+        exp_samples: []
+      - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
+        eval_time: 149m
+        exp_samples: []
+  - name: "silent: a second left-over lock of a leader"
+    interval: 1m
+    input_series:
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", reason="left_over", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", mode="held", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.1:9722", store="main", resource="stock", source="client", pod="shop-1"}
+        values: 1x150
+      - series: redis_lock_troubled_keys{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", reason="left_over", pod="shop-2"}
+        values: _x89 1x10 stale _x50
+      - series: redis_lock_store_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", mode="held", pod="shop-2"}
+        values: 1x150
+      - series: redis_lock_resource_source_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.2.2:9722", store="main", resource="stock", source="client", pod="shop-2"}
+        values: 1x150
+      - series: redis_lock_resource_info{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", kind="leader", page="true", expiry="optional", events="expected"}
+        values: 1x150
     promql_expr_test:
       - expr: ALERTS{alertname="RedisLockWatchdogRunaway", alertstate="firing", sign!="oldest_hold"}
         eval_time: 60m

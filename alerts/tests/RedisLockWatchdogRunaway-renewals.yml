@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -42,7 +54,7 @@ tests:
               sign: renewals
             exp_annotations:
               summary: A Redis lock is held far longer than usual
-              description: "Lock resource stock in store main (job redis-lock): the P99 of renewals per hold is 200; the default maxHoldMs allows 30."
+              description: "Lock resource stock in store main (job redis-lock): the P99 of renewals per hold is 200; the default maxHoldMs allows 30. Find the work that takes so long."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md

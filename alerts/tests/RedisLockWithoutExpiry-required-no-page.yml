@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -35,7 +47,7 @@ tests:
               subject: expiry
             exp_annotations:
               summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-              description: "Lock resource stock in store main (job redis-lock): a key has no expiry, and the policy of this resource requires one. Such keys: 1."
+              description: "Lock resource stock in store main (job redis-lock): a key has no expiry, and the policy of this resource requires one. Such keys: 1. Fix the code that sets the key."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md

@@ -3,6 +3,18 @@
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
+group_eval_order:
+  - redis-lock-alerts-events
+  - redis-lock-alerts-expiries
+  - redis-lock-alerts-redis
+  - redis-lock-alerts-states
+  - redis-lock-alerts-holders
+  - redis-lock-alerts-leases
+  - redis-lock-alerts-renewals
+  - redis-lock-alerts-calls
+  - redis-lock-alerts-coverage
+  - redis-lock-alerts-exporter
+  - redis-lock-alerts-no-page
 tests:
   - name: fires, and not before its time
     interval: 1m
@@ -31,7 +43,7 @@ tests:
               subject: renewal
             exp_annotations:
               summary: A Redis lock is renewed although its holder released it
-              description: "Lock resource stock in store main (job redis-lock): a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever."
+              description: "Lock resource stock in store main (job redis-lock): a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever. Restart its process."
               command: redis-lock-exporter findings --store='main' --resource='stock'
               findings_url: https://exporter.example.com/?store=main&resource=stock
               runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md

@@ -79,8 +79,13 @@ export class ClientEvent implements PendingEvent {
     return this.#subject.name.lock;
   }
 
+  /** A call that met a holder always has its key, because the lock may be hot, and this client may seldom get it. */
   get batchKey(): BatchKey | undefined {
-    return this.#subject.name.batchKey;
+    const { name } = this.#subject;
+    const { kind, outcome, attempts } = this.#event;
+    const wasRefused =
+      kind === 'acquire' && (outcome === 'contended' || outcome === 'timeout' || Number(attempts) > 1);
+    return wasRefused ? name.requiredBatchKey : name.batchKey;
   }
 
   /** Returns the same object each time. */

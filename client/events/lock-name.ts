@@ -1,5 +1,12 @@
 import { lockId } from '../../contract/lock-id.js';
-import { cleanResourceName, DEFAULT_RESOURCE, type ResourceClassifier } from '../../contract/resource.js';
+import { includesRandomId, replaceRandomIds } from '../../contract/random-ids.js';
+import {
+  cleanResourceName,
+  createResourceClassifier,
+  DEFAULT_RESOURCE,
+  type ResourceClassifier,
+  type ResourceRule,
+} from '../../contract/resource.js';
 import type { BatchKey } from '../../contract/wire/batch.js';
 import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/constants.js';
 import { fenceKey } from '../../lua/fence-key.js';
@@ -30,6 +37,7 @@ export class LockName implements LockLabel {
   readonly #classify: ResourceClassifier;
   readonly #guesses: Guesses;
   #batchKey: BatchKey | null | undefined;
+  #bareKey: BatchKey | undefined;
   #fenceKey: LockKey | undefined;
   #lock: string | undefined;
   #resource: string | undefined;
@@ -79,12 +87,23 @@ export class LockName implements LockLabel {
     return this.#batchKey ?? undefined;
   }
 
+  /** As {@link batchKey}, but also if no name would change. Undefined for a key that is too long. */
+  get requiredBatchKey(): BatchKey | undefined {
+    const { keyBase64 } = this;
+    if (keyBase64 !== undefined) this.#bareKey ??= { keyBase64 };
+    return this.batchKey ?? this.#bareKey;
+  }
+
   #findBatchKey(): BatchKey | null {
     const { classifyChosen, mayChangeStore } = this.#guesses;
     // The exporter reads a plain word after `lock:` as the client does. It removes ids from other names.
-    const isPlain = this.#keyPrefix === '' && this.resource !== DEFAULT_RESOURCE && !/\d/.test(this.resource);
+    const { resource } = this;
+    const isWord = resource !== DEFAULT_RESOURCE && !/\d/.test(resource);
+    // The key tells the exporter whether such a word was chosen.
+    const isLikeId = isWord && includesRandomId(resource);
+    const isPlain = this.#keyPrefix === '' && isWord && !isLikeId;
     const isGuessed = !isPlain && classifyChosen && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
-    const keyBase64 = isGuessed || mayChangeStore ? this.keyBase64 : undefined;
+    const keyBase64 = isGuessed || isLikeId || mayChangeStore ? this.keyBase64 : undefined;
     if (keyBase64 === undefined) return null;
     return isGuessed ? { keyBase64, guessedResource: this.resource } : { keyBase64 };
   }
@@ -136,10 +155,23 @@ export class LockNames {
 /** Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids. */
 export function resourceGroupOf({ resource, batchKey, key }: LockName): string {
   if (batchKey?.guessedResource === undefined) return resource;
-  const words = String(key).split(/[^\p{L}\d]/u);
+  const words = replaceRandomIds(String(key)).split(/[^\p{L}\d]/u);
   return words
     .map((word) => (/^[\da-f]{4,}$|^\d|\d\D/i.test(word) ? '*' : word.replace(/\d+/, '*')))
     .join(' ');
+}
+
+/** Makes `classifyChosen`. A segment after the user's prefix counts as chosen unless it has a random id. */
+export function createChosenClassifier(
+  rules: readonly ResourceRule[] | undefined,
+  keyPrefixes: readonly string[] = [],
+): ResourceClassifier {
+  const byRule = createResourceClassifier(rules, []);
+  const byRuleOrPrefix = createResourceClassifier(rules, keyPrefixes);
+  return (key) => {
+    const resource = byRuleOrPrefix(key);
+    return includesRandomId(resource) ? byRule(key) : resource;
+  };
 }
 
 function joinPrefix(keyPrefix: string, key: LockKey): LockKey {

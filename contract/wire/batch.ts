@@ -79,7 +79,7 @@ const envelope = {
     .max(MAX_BATCH_EVENTS)
     .optional()
     .describe(
-      'Keys of the events whose store or resource the exporter may change, each as keyBase64. With guessedResource, it may replace that resource in the key’s events',
+      'Keys of the events whose store or resource the exporter may change, and of calls that met a holder, each as keyBase64. With guessedResource, it may replace that resource in the key’s events',
     ),
   serverId: field.serverId
     .optional()

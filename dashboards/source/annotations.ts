@@ -3,7 +3,7 @@ import type { PromAnnotation } from './grafana-types.js';
 import { COLOURS } from './meaning.js';
 import { alerts, family, lookup, target } from './metrics.js';
 import { DATA_SOURCE, type Due } from './panel-source.js';
-import { unlessOtherTeam } from './teams.js';
+import { unlessOtherRecordedTeam } from './teams.js';
 
 /** How often the expression of an annotation is evaluated: an event shorter than that is still seen, counters remember. */
 const STEP = '60s';
@@ -28,7 +28,7 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
   {
     name: 'Mark pages',
     // One region however many fire: in an incident a region for each would drown the graphs in red.
-    expr: `max(${unlessOtherTeam(alerts('page="true"'))})`,
+    expr: `max(${unlessOtherRecordedTeam(alerts('page="true"'))})`,
     colour: COLOURS.bad,
     title: 'Somebody is paged',
     text: 'The overview lists the alerts',

@@ -1,22 +1,37 @@
-import { attempts, NAMED } from './common-queries.js';
-import { BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { RECORDED } from '../../exporter/model/across-exporters.js';
+import { NAMED } from './common-queries.js';
+import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
 import { fullestOverTime, lastMinute } from './fullest-keys.js';
 import { timeseries } from './graph-panel.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
-import { counts, family, lookup, recorded, sums } from './metrics.js';
+import { counts, family, recorded, sums } from './metrics.js';
 import type { PanelSource, Section } from './panel-source.js';
+import { failureShare, perPoint, RULE_STEP, total, UNRECORDED } from './recorded-sums.js';
 import { BUSY } from './steps.js';
 import { table } from './table-panel.js';
 import { everOfTeam, mutexesOfTeam, ofTeam } from './teams.js';
 
+const CALLS = recorded(RECORDED.calls);
 const NO_DAYS = 'No days yet, or the daily recording rules are not loaded';
 
 /** How busy locks are over the time shown, and what that costs their callers. */
 export function busyLocks(): Section {
   const unmet = 'reason=~"contended|wait_limit|deadline"';
-  const waits = (series: typeof sums) => sumBy(ONE_RESOURCE, rate(series('acquire_wait_seconds')));
-  const graph = { width: 12, noData: NOTHING.traffic } as const;
+  const scraped = (selector: string) => sumBy(ONE_RESOURCE, rate(selector));
+  const waits = (series: typeof sums) => scraped(series('acquire_wait_seconds', UNRECORDED));
+  const meanWait = anyOf(
+    maxBy(ONE_RESOURCE, perPoint('avg', recorded(RECORDED.meanWait))),
+    `${waits(sums)}\n/ (${waits(counts)} > 0)`,
+  );
+  const unmetShare = anyOf(
+    failureShare(unmet, '$__interval'),
+    share(
+      scraped(family('acquire_failures_total', unmet, UNRECORDED)),
+      scraped(family('acquire_total', UNRECORDED)),
+    ),
+  );
+  const graph = { width: 12, noData: NOTHING.traffic, minStep: RULE_STEP } as const;
   return {
     title: 'When were they busy, and what did it cost callers?',
     collapsed: true,
@@ -28,7 +43,7 @@ export function busyLocks(): Section {
         description:
           'Good: far below the callers’ wait limit. It rises steeply once a key is held for 80 % of the time.',
         unit: 's',
-        queries: [{ legend: NAMED, expr: mutexesOfTeam(`${waits(sums)}\n/ (${waits(counts)} > 0)`) }],
+        queries: [{ legend: NAMED, expr: mutexesOfTeam(`(${meanWait})`) }],
       }),
       timeseries({
         ...graph,
@@ -37,17 +52,7 @@ export function busyLocks(): Section {
           'Good: low and steady. If it rises with steady traffic, holds get longer. It is high by design for a job that only one instance runs.',
         unit: 'percentunit',
         softMax: 0.05,
-        queries: [
-          {
-            legend: NAMED,
-            expr: mutexesOfTeam(
-              share(
-                sumBy(ONE_RESOURCE, rate(family('acquire_failures_total', unmet))),
-                attempts(ONE_RESOURCE),
-              ),
-            ),
-          },
-        ],
+        queries: [{ legend: NAMED, expr: mutexesOfTeam(`(${unmetShare})`) }],
       }),
       lastMinute(),
     ],
@@ -66,13 +71,14 @@ export function growing(): Section {
           'Good: the same shape, slightly higher. Compare the same hours of the week; a new peak that the week before lacks needs an owner.',
         noData: NOTHING.traffic,
         unit: 'ops',
+        minStep: RULE_STEP,
         width: 12,
         queries: [
-          { legend: 'now', meaning: 'line', expr: sumBy([], ofTeam(rate(family('acquire_total')))) },
+          { legend: 'now', meaning: 'line', expr: sumBy([], ofTeam(perPoint('avg', CALLS))) },
           {
             legend: 'a week before',
             meaning: 'unknown',
-            expr: sumBy([], ofTeam(`rate(${family('acquire_total')}[$__rate_interval] offset 7d)`)),
+            expr: sumBy([], ofTeam(perPoint('avg', CALLS, ' offset 7d'))),
             due: 'weeks',
           },
         ],
@@ -83,10 +89,9 @@ export function growing(): Section {
 }
 
 function growth(): PanelSource {
-  const calls = (offset = '') =>
-    sumBy(BY_RESOURCE, everOfTeam(`increase(${family('acquire_total')}[7d]${offset})`));
+  const calls = (offset = '') => sumBy(BY_RESOURCE, everOfTeam(total(CALLS, '7d', offset)));
   // A week that was only partly monitored would look like growth.
-  const monitored = `last_over_time(${lookup('store_info')}[1h] offset 14d)`;
+  const monitored = `last_over_time(${RECORDED.calls}[1h] offset 14d)`;
   const [now, before] = [calls(), `(${calls(' offset 7d')} and on (store) ${monitored})`];
   return table({
     title: 'Growth in a week',

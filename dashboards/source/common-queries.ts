@@ -1,6 +1,7 @@
 import { AT_EXPORTER } from '../../exporter/model/across-exporters.js';
 import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
-import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, rate, share, sumBy } from './expressions.js';
+import { VERDICT_RULE } from '../../exporter/model/reasons.js';
+import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup, target } from './metrics.js';
 import { mutexesOfTeam } from './teams.js';
 
@@ -36,21 +37,20 @@ export function attempts(by: readonly string[] = []): string {
   return sumBy(by, `rate(${family('acquire_total')}[$__rate_interval])`);
 }
 
-/** The share of each resource's calls in one of these parts. @param over `rate`, or the increase in the time shown */
-export function failureRate(over: (selector: string) => string, part = FAILED): string {
-  const calls = sumBy(ONE_RESOURCE, over(family('acquire_total')));
-  return share(sumBy(ONE_RESOURCE, over(family('acquire_failures_total', part))), calls);
-}
-
 /** A resource's first renewal creates its counter. Until then it has 0, if a source would see and count one. */
-export function renewalsPerMinute(): string {
+export function renewalsPerMinute(perSecond: string): string {
   const overloaded = lookup('watching', 'reason="overloaded"');
   const sources = anyOf(
     family('resource_source_info', 'source="client"'),
     `${family('resource_source_info', 'source=~"trace_always|watch"')} unless on (${AT_EXPORTER}) ${overloaded}`,
   );
-  const renewals = `60 * ${sumBy(ONE_RESOURCE, rate(family('renewals_total')))} > 0`;
+  const renewals = `60 * ${sumBy(ONE_RESOURCE, perSecond)} > 0`;
   return `(${anyOf(renewals, `0 * ${maxBy(ONE_RESOURCE, sources)}`)})`;
+}
+
+/** {@link renewalsPerMinute} from the rule. While no rules run, a missing series is unknown, and not 0. */
+export function recordedRenewals(perSecond: string): string {
+  return `${renewalsPerMinute(perSecond)}\nand on (cluster, namespace, store) ${VERDICT_RULE}`;
 }
 
 /** The callers that wait now, by resource. */

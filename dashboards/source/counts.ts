@@ -1,3 +1,5 @@
+// Rare events are read from the scraped counters: a rule runs later than a page, and its windows do not add up exactly.
+
 import { PARTIAL, UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
@@ -10,6 +12,7 @@ export type Period = 'shown' | 'bar';
 const AT_TARGET = [...ONE_RESOURCE, 'instance'];
 const REPORTS = lookup('resource_source_info', 'source=~"client|application"');
 const REPORTERS = `on (instance, store, resource) last_over_time(${REPORTS}[$__range] @ end())`;
+const REPORTERS_OF_BAR = `on (instance, store, resource) last_over_time(${REPORTS}[$__rate_interval])`;
 /** Resources whose clients have reported every loss. Redis shows the same losses later, and they would be further bars. */
 const ALL_REPORTED = `on (${ONE_RESOURCE.join(', ')}) ${UNREPORTED_RULE} + max_over_time(${UNREPORTED_RULE}[$__range] @ end()) == 0`;
 
@@ -38,7 +41,7 @@ export function counted(name: CountName, period: Period): string {
  * @param reports the series of `each` that may add up
  */
 function once(each: string, period: Period, proofs: string[] = [], reports = each): string {
-  const reported = sumBy(ONE_RESOURCE, `${reports}\nand ${REPORTERS}`);
+  const reported = sumBy(ONE_RESOURCE, `${reports}\nand ${period === 'bar' ? REPORTERS_OF_BAR : REPORTERS}`);
   if (period === 'bar')
     return maxBy(
       ONE_RESOURCE,

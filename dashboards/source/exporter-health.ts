@@ -63,7 +63,7 @@ function spots(): PanelSource {
   return stat({
     title: 'Blind spots',
     description:
-      'Good: all 0. What is counted here cannot be judged and must not be read as safe: exporters that are down, stores whose last sample failed, samples that are old or cut short, stores that are watched or traced less than was asked, and resources folded into one.',
+      'Good: all 0. What is counted here cannot be judged and may hide a loss: exporters that are down, stores whose last sample failed, samples that are old or cut short, stores that are watched or traced less than was asked, and resources folded into one.',
     noData: NOTHING.exporter,
     unit: 'locale',
     decimals: 0,

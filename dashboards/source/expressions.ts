@@ -80,11 +80,6 @@ export function quantile(q: number, name: FamilyName, by: By = [], ...more: stri
   return `histogram_quantile(${q}, ${sumBy([...by, 'le'], rate(buckets(name, ...more)))}) >= 0`;
 }
 
-/** {@link quantile} over the whole time shown. */
-export function quantileShown(q: number, name: FamilyName, by: By = [], ...more: string[]): string {
-  return `histogram_quantile(${q}, ${sumBy([...by, 'le'], increaseShown(buckets(name, ...more)))}) >= 0`;
-}
-
 /** {@link quantile} only where it sits at the largest bucket: what is true may be anything above. */
 export function saturatedQuantile(q: number, name: FamilyName, by: By = [], ...more: string[]): string {
   return quantile(q, name, by, ...more).replace(/>= 0$/, `>= ${largestBucket(name)}`);

@@ -1,38 +1,40 @@
-import { HOT_BUSY_RULE, meanRecordedBusy } from '../../exporter/model/across-exporters.js';
+import { HOT_BUSY_RULE, meanRecordedBusy, RECORDED } from '../../exporter/model/across-exporters.js';
 import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { anyOf, groupBy, maxBy, timeShare } from './expressions.js';
 import type { Variable } from './grafana-types.js';
 import { timeseries } from './graph-panel.js';
 import { ABOUT_KEYS, BY_LOCK, LOWER_BOUND, ONE_LOCK, ofEachLock, withKeys } from './hot-locks.js';
 import { LOCK_LINK, RESOURCE_LINK } from './links.js';
-import { lookup, recorded } from './metrics.js';
+import { lookup, lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
+import { perPoint, RULE_STEP, UNRECORDED } from './recorded-sums.js';
 import { stat } from './stat-panel.js';
 import { BUSY, NEARLY_FULL } from './steps.js';
 import { table } from './table-panel.js';
 import { everMutexesOfTeam } from './teams.js';
 import { hiddenList } from './variables.js';
 
-const NO_HOT_LOCKS = 'No busy key seen. Needs a minute of traffic, and the recording rules';
+const NO_HOT_LOCKS = 'No busy key seen. Needs the recording rules';
 
 const ON = `on (${ONE_LOCK.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
-/** One long hold fills a minute too, but is no traffic that a split would spread. */
-const manyHolds = (...matchers: string[]) => `and ${ON} ${most(lookup('hot_holds', ...matchers))} > 1`;
 
 /** Holds a minute. Fewer are those of a leader whose resource lacks that kind, which would otherwise top the table. */
 const LEAST_HOLDS = 0.1;
 
 /** Selects the locks of {@link fullestLocks}. */
 const FULLEST = 'lock=~"$fullest"';
-const RECORDED = recorded(HOT_BUSY_RULE, FULLEST);
+const BUSY_SHARE = recorded(HOT_BUSY_RULE, FULLEST);
 /** The busy share of each lock in its busiest minute. */
-const PEAK = most(RECORDED);
-const SATURATED = [
-  `${PEAK} >= ${SATURATED_BUSY}`,
-  manyHolds(FULLEST),
-  `and ${ON} ${most(lookup('hot_contended_ratio', FULLEST))} > 0`,
-].join('\n');
+const PEAK = most(BUSY_SHARE);
+/** {@link PEAK} on the right of a join. */
+const ANY_PEAK = most(lookupRecorded(HOT_BUSY_RULE, FULLEST));
+const everAbove = (least: number, rule: `resource${string}`, gauge: string) =>
+  `and ${ON} (${most(lookupRecorded(rule, FULLEST))} or ${most(lookup(gauge, FULLEST, UNRECORDED))}) > ${least}`;
+/** One long hold fills a minute too, but is no traffic that a split would spread. */
+const MANY_HOLDS = everAbove(1, RECORDED.hotHolds, 'hot_holds');
+const CONTENDED = everAbove(0, RECORDED.hotContended, 'hot_contended_ratio');
+const SATURATED = [`${PEAK} >= ${SATURATED_BUSY}`, MANY_HOLDS, CONTENDED].join('\n');
 
 const ofMutexes = (figure: string) => maxBy(BY_LOCK, everMutexesOfTeam(figure));
 
@@ -46,14 +48,16 @@ const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
 
 /**
  * The ten locks that were held longest, and the ten with the fullest rush, which hardly moves the mean of a week. A week
- * has series of up to 100,000 passing locks for each exporter, so they are ranked once, and not again for each column.
+ * can have series of many thousand locks, so they are ranked once, and not again for each column.
  */
 export function fullestLocks(): Variable {
   const all = recorded(HOT_BUSY_RULE);
-  const changesHands = `avg_over_time(${lookup('hot_holds')}[$__range]) >= ${LEAST_HOLDS}`;
+  // Older rules recorded only the attempts, which are at least as many as the holds. A lock with neither stays in.
+  const holds = (how: string) =>
+    `(${[RECORDED.hotHolds, RECORDED.hotAttempts].map((rule) => `${how}_over_time(${rule}[$__range])`).join(' or ')})`;
   const rankings = [
-    `sum_over_time(${all}[$__range]) > 0 and ${ON} ${changesHands}`,
-    `${most(all)} >= ${NEARLY_FULL} ${manyHolds()}`,
+    `sum_over_time(${all}[$__range]) > 0 unless ${ON} ${holds('avg')} < ${LEAST_HOLDS}`,
+    `${most(all)} >= ${NEARLY_FULL} unless ${ON} ${holds('max')} <= 1`,
   ];
   const locks = anyOf(...rankings.map((ranking) => `topk(10, ${everMutexesOfTeam(ranking)})`));
   return hiddenList('fullest', 'lock', locks);
@@ -72,19 +76,19 @@ export function keysToSplit(): PanelSource {
     lists: true,
     textPx: 18,
     steps: BUSY,
-    queries: [{ legend: '{{key}}', expr: `sort_desc(${withKeys(fullest, PEAK)})`, due: 'trouble' }],
+    queries: [{ legend: '{{key}}', expr: `sort_desc(${withKeys(fullest, ANY_PEAK)})`, due: 'trouble' }],
   });
 }
 
 /** One row for each of the fullest keys of the time shown, with the same figures as the report. */
 export function fullestKeys(): PanelSource {
-  const mean = timeShare(ofMutexes(meanRecordedBusy(RECORDED, '$__range')));
-  const levels = [
-    `4 * ${groupBy(ONE_LOCK, SATURATED)}`,
-    `3 * ${groupBy(ONE_LOCK, `${PEAK} >= ${NEARLY_FULL} ${manyHolds(FULLEST)}`)}`,
-    `2 * ${groupBy(ONE_LOCK, `${PEAK} >= ${NEARLY_FULL}`)}`,
-    groupBy(ONE_LOCK, PEAK),
-  ];
+  const mean = timeShare(ofMutexes(meanRecordedBusy(BUSY_SHARE, '$__range')));
+  const from = (busy: number) => `group without (job) (${ANY_PEAK} >= ${busy})`;
+  const levels = anyOf(
+    `(4 * ${from(SATURATED_BUSY)} ${CONTENDED}\nor 3 * ${from(NEARLY_FULL)})\n${MANY_HOLDS}`,
+    `2 * ${from(NEARLY_FULL)}`,
+    from(0),
+  );
   return table({
     ...KEY_TABLE,
     title: 'Which keys are fullest, and how much more traffic can they take?',
@@ -99,7 +103,7 @@ export function fullestKeys(): PanelSource {
       Advice: 215,
     },
     columns: [
-      { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, PEAK) },
+      { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, ANY_PEAK) },
       { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofMutexes(PEAK) },
       {
         title: 'Traffic can grow',
@@ -117,7 +121,7 @@ export function fullestKeys(): PanelSource {
           '2': ['Filled by a single long hold', 'plain'],
           '1': ['Has room', 'plain'],
         },
-        expr: ofMutexes(`(${anyOf(...levels)})`),
+        expr: ofMutexes(`${groupBy(ONE_LOCK, PEAK)}\n* ${ON} (${levels})`),
         due: 'minutes',
       },
     ],
@@ -126,7 +130,7 @@ export function fullestKeys(): PanelSource {
 
 /** When the keys of the table were busy. */
 export function fullestOverTime(): PanelSource {
-  const peaks = `max_over_time(${RECORDED}[$__interval])`;
+  const peaks = perPoint('max', BUSY_SHARE);
   return timeseries({
     title: 'Busy share of the fullest keys',
     description: `Good: below 70 %. Each point is the busiest minute since the point before, so a short rush is not missed. A line has gaps while its key is not among the ten hottest. ${LOWER_BOUND}`,
@@ -136,23 +140,22 @@ export function fullestOverTime(): PanelSource {
     height: 10,
     softMax: 1,
     steps: BUSY,
-    // Prometheus evaluates rules once a minute by default.
-    minStep: '1m',
+    minStep: RULE_STEP,
     queries: [{ legend: '{{key}}', expr: withKeys(ofMutexes(peaks), peaks), due: 'minutes' }],
   });
 }
 
 /** The hot locks as the exporters show them now. */
 export function lastMinute(): PanelSource {
-  const recent = `last_over_time(${lookup('hot_busy_ratio')}[10m])`;
+  const recent = `last_over_time(${lookup('hot_busy_ratio')}[5m])`;
   return table({
     ...KEY_TABLE,
     title: 'Hot keys of the last minute',
     description: `Good: busy below 70 %. Near 100 % more callers only wait longer: split the key, or shorten the work under it. ${LOWER_BOUND} ${ABOUT_KEYS}`,
-    noData: 'None yet: there are some after a full minute of traffic',
+    noData: 'No key was hot in the last full minute',
     widths: { resource: 140, store: 90, Busy: 90, Holds: 90, Refused: 90, 'Mean hold': 110 },
     columns: [
-      { ...SHARE, title: 'Busy', steps: BUSY, expr: withKeys(ofEachLock('busy'), recent) },
+      { ...SHARE, title: 'Busy', steps: BUSY, expr: withKeys(ofEachLock('busy'), recent, '[1d]') },
       { title: 'Holds', unit: 'locale', decimals: 0, expr: ofEachLock('holds'), due: 'minutes' },
       { ...SHARE, title: 'Refused', expr: ofEachLock('refused') },
       { title: 'Mean hold', unit: 's', expr: ofEachLock('meanHold'), due: 'minutes' },

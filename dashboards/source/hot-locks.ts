@@ -40,11 +40,12 @@ export const ABOUT_KEYS =
  * Adds the label `key` to a figure by {@link BY_LOCK}: a key that any exporter has published in the time shown, or else
  * the lock id. In a store without any key, the id is followed by the name of the setting.
  * @param locks any series of at least the locks of the figure
+ * @param window where to look for keys, if not in the time shown
  */
-export function withKeys(figure: string, locks: string): string {
+export function withKeys(figure: string, locks: string, window = '[$__range] @ end()'): string {
   const id = ['store', 'lock'];
   const on = `on (${id.join(', ')})`;
-  const published = `last_over_time(${lookup('hot_key_info')}[$__range] @ end())`;
+  const published = `last_over_time(${lookup('hot_key_info')}${window})`;
   const named = (series: string, text: string) =>
     `label_replace(${series}, "key", "${text}", "lock", "(.*)")`;
   const ids = groupBy(id, locks);

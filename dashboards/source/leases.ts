@@ -1,22 +1,16 @@
-import { COUNTS, LEASE_USE as LEASE, matchersOf } from '../../exporter/model/counts.js';
-import {
-  anyOf,
-  BY_RESOURCE,
-  groupBy,
-  increaseShown,
-  maxBy,
-  ONE_RESOURCE,
-  quantileShown,
-  sumBy,
-} from './expressions.js';
+import { RECORDED } from '../../exporter/model/across-exporters.js';
+import { COUNTS, LEASE_USE as LEASE } from '../../exporter/model/counts.js';
+import { LEVELS, VERDICT_RULE } from '../../exporter/model/reasons.js';
+import { anyOf, BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { counts, family, lookup } from './metrics.js';
+import { counts, lookup, lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
+import { leaseUseShown, total, UNRECORDED } from './recorded-sums.js';
 import { stat } from './stat-panel.js';
 import { LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
-import { everMutexesOfTeam, withoutLeaders } from './teams.js';
+import { everMutexesOfTeam } from './teams.js';
 
 /** As in the report, a lease should be twice as long as its holds. Both shares are bounds of buckets. */
 const HALF = 0.5;
@@ -25,17 +19,24 @@ const NEARLY_ALL = 0.8;
 const ENOUGH: Steps = [[1000, 'plain']];
 
 const ON = `on (${ONE_RESOURCE.join(', ')})`;
-const RENEWED = `${increaseShown(lookup('renewals_total'))} > 0`;
-const USED = quantileShown(LEASE.quantile, LEASE.metric, ONE_RESOURCE);
+const most = (selector: string) => `max_over_time(${selector}[$__range])`;
+const RENEWED = `${most(RECORDED.renewals)} > 0`;
+const USED = leaseUse(recorded);
+
+/** Older rules recorded no buckets, only the P99 of every five minutes. The P99 of those tends to be too high. */
+function leaseUse(select: typeof recorded, ...buckets: string[]): string {
+  const estimate = `quantile_over_time(${LEASE.quantile}, (${select(RECORDED.leaseUseP99, UNRECORDED)} >= 0)[$__range:1m])`;
+  return `(${estimate} or ${leaseUseShown(select(RECORDED.leaseUse, ...buckets))})`;
+}
 
 /** The leases that the table advises to lengthen. */
 export function leasesToLengthen(): PanelSource {
-  const short = everMutexesOfTeam(`${USED} > ${HALF}\nunless ${ON} ${RENEWED}`);
+  const short = everMutexesOfTeam(`${USED} > ${HALF}\nunless ${most(recorded(RECORDED.renewals))} > 0`);
   return stat({
     title: 'Leases to lengthen, and how much of them the holds use',
     description:
       'Good: none. Up to three resources whose lease is not renewed, and whose slowest 1 % of holds use over half of it. One pause can then lose the lock.',
-    noData: 'No lease seen too short',
+    noData: 'No lease seen too short. Needs the recording rules',
     unit: 'percentunit',
     decimals: 0,
     width: 12,
@@ -50,12 +51,16 @@ export function leasesToLengthen(): PanelSource {
 
 /** Says in words whether the lease of each resource fits. */
 export function leases(): PanelSource {
-  const holds = sumBy(BY_RESOURCE, everMutexesOfTeam(increaseShown(counts('hold_seconds'))));
+  const counted = anyOf(
+    sumBy(ONE_RESOURCE, increaseShown(counts('hold_seconds', UNRECORDED))),
+    sumBy(ONE_RESOURCE, total(recorded(RECORDED.holds), '$__range')),
+  );
+  const holds = sumBy(BY_RESOURCE, everMutexesOfTeam(`(${counted})`));
   return table({
     title: 'Which lease should change?',
     description:
       'Good: the lease fits, or is renewed. The most urgent first. A lease is too short if the slowest 1 % of holds use over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” judges by the longest hold, and suggests a length. Leaders and throttles are left out.',
-    noData: NOTHING.holds,
+    noData: NOTHING.recordedHolds,
     width: 24,
     height: 7,
     rows: ['resource', 'store'],
@@ -97,23 +102,17 @@ export function leases(): PanelSource {
 /** The first case that applies. A hold that expires is often not measured, so the other holds cannot show a fit. */
 function advice(): string {
   // Three buckets decide as all of them would, and a week of them is much less to read.
-  const coarse = increaseShown(`${lookup(LEASE.metric)}_bucket{le=~"${HALF}|${NEARLY_ALL}|.Inf"}`);
-  const used = `histogram_quantile(${LEASE.quantile}, ${sumBy([...ONE_RESOURCE, 'le'], coarse)}) >= `;
-  const cutShort = [COUNTS.lost, COUNTS.expired].map(
-    (count) => `${maxBy(ONE_RESOURCE, increaseShown(lookup(count.metrics[0], ...matchersOf(count))))} > 0`,
-  );
-  const each = (series: string) => groupBy(ONE_RESOURCE, series);
-  const renewed = each(RENEWED);
+  const used = leaseUse(lookupRecorded, `le=~"${HALF}|${NEARLY_ALL}|.Inf"`);
+  // The rule also counts holds that were given up on purpose, and the verdict does not.
+  const lost = `${most(RECORDED.lost)} > 0 and ${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
+  const expired = `${maxBy(ONE_RESOURCE, increaseShown(lookup(COUNTS.expired.metrics[0])))} > 0`;
+  const each = (series: string) => `group without (job) (${series})`;
   const cases = anyOf(
-    `5 * ${each(`${used}0 > ${HALF} unless ${renewed}`)}`,
-    `4 * (${renewed} and ${used}${NEARLY_ALL})`,
-    `3 * ${each(cutShort.join(' or '))}`,
-    `2 * ${renewed}`,
-    each(`${used}0`),
+    `5 * ${each(`${used} > ${HALF} unless ${RENEWED}`)}`,
+    `4 * ${each(`${used} >= ${NEARLY_ALL}`)}`,
+    `3 * ${each(`${lost} or ${expired}`)}`,
+    `2 * ${each(RENEWED)}`,
+    each(`${most(RECORDED.leaseUseP99)} >= 0`),
   );
-  const chosen = family('resource_info', 'team=~"$team"', 'kind=~"mutex|try"');
-  return maxBy(
-    BY_RESOURCE,
-    withoutLeaders(`${each(`last_over_time(${chosen}[$__range])`)}\n* ${ON} (${cases})`),
-  );
+  return maxBy(BY_RESOURCE, everMutexesOfTeam(`${each(most(recorded(VERDICT_RULE)))}\n* ${ON} (${cases})`));
 }

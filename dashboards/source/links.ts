@@ -12,7 +12,7 @@ export const DASHBOARD_TITLES = {
 export type DashboardUid = keyof typeof DASHBOARD_TITLES;
 
 const TOOLTIPS: Readonly<Record<DashboardUid, string>> = {
-  'redis-lock-overview': 'Are locks safe now?',
+  'redis-lock-overview': 'Was a lock lost?',
   'redis-lock-resource': 'Everything about one class of locks',
   'redis-lock-capacity': 'Hot locks, headroom, growth',
   'redis-lock-exporter': 'Can the other dashboards be trusted?',

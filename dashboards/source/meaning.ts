@@ -29,6 +29,8 @@ export const NOTHING = {
   traffic: 'No traffic seen',
   renewals: 'No renewal seen',
   holds: 'No hold was measured',
+  recordedCalls: 'No calls recorded. Needs the rules, and the full trace or the lock client',
+  recordedHolds: 'No hold was recorded by the rules',
   client: 'Needs the lock client',
 } as const;
 

@@ -49,6 +49,11 @@ export function recorded(name: `resource${string}`, ...more: string[]): string {
   return `${name}{${[...matchersOf(['job', 'cluster', 'namespace', 'store', 'resource']), ...more].join(',')}}`;
 }
 
+/** {@link lookup} for a recording rule. */
+export function lookupRecorded(name: `resource${string}`, ...more: string[]): string {
+  return name + (more.length > 0 ? `{${more.join(',')}}` : '');
+}
+
 /**
  * Firing alerts of this project. Not every alert has an instance, a store or a resource, and one that lacks the
  * label must still be seen when the variable is narrowed down: the empty alternative matches what is missing. `more` are further

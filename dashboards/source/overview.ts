@@ -1,12 +1,14 @@
+import { RECORDED } from '../../exporter/model/across-exporters.js';
 import { FAILED, NAMED } from './common-queries.js';
 import { events } from './counts.js';
-import { maxBy, ONE_RESOURCE, rate, sumBy } from './expressions.js';
+import { maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
-import { alerts, family } from './metrics.js';
+import { alerts, family, recorded } from './metrics.js';
 import type { DashboardSource, PanelSource, Section } from './panel-source.js';
 import { timeline } from './panels.js';
+import { perPoint, RULE_STEP } from './recorded-sums.js';
 import { resourceTable } from './resource-table.js';
 import { countTiles, troubleTile, verdictTile } from './state-tiles.js';
 import { table } from './table-panel.js';
@@ -17,11 +19,13 @@ export function overview(): DashboardSource {
   return {
     uid: 'redis-lock-overview',
     description:
-      'Are the Redis locks safe, which resource is in trouble, and why? Every lost lock means that data may be wrong.',
+      'Was a Redis lock lost, which resource is in trouble, and why? Every lost lock means that data may be wrong.',
     from: 'now-1h',
     refresh: '30s',
     sections: [
-      { panels: [verdictTile(), troubleTile(), ...countTiles(), ...fourNumbers(), resourceTable()] },
+      {
+        panels: [verdictTile(), troubleTile(), ...countTiles(), ...fourNumbers('recorded'), resourceTable()],
+      },
       { title: 'Alerts and Redis', collapsed: true, panels: [firing(), redis(), failures()] },
       ofClient(),
     ],
@@ -70,14 +74,15 @@ function failures(): PanelSource {
     title: 'Failed calls by reason',
     description:
       'Good: near 0. wait_limit and deadline: the lock was busy. signal and closed: the caller ended the wait. connection, command_timeout, readonly and loading: look at Redis.',
-    noData: NOTHING.calls,
+    noData: NOTHING.recordedCalls,
     unit: 'ops',
     width: 6,
     softMax: 1,
+    minStep: RULE_STEP,
     queries: [
       {
         legend: '{{reason}}',
-        expr: sumBy(['reason'], ofTeam(rate(family('acquire_failures_total', FAILED)))),
+        expr: sumBy(['reason'], ofTeam(perPoint('avg', recorded(RECORDED.failures, FAILED)))),
       },
     ],
   });
@@ -94,7 +99,7 @@ function ofClient(): Section {
         title: 'Two holders at once',
         description:
           'Good: no bars. The lost locks that another caller was granted before the work ended. Follow the runbook of RedisLockOverlap.',
-        noData: NOTHING.client,
+        noData: 'None seen. Needs the lock client',
         queries: [{ legend: NAMED, expr: ofTeam(sumBy(ONE_RESOURCE, events('overlaps', 'bar'))) }],
       }),
       timeseries({

@@ -39,11 +39,11 @@ export function resourceDetail(): DashboardSource {
   return {
     uid: 'redis-lock-resource',
     description:
-      'One class of locks: whether it is safe, who asks for it, how long it is waited for and held, how near that comes to the lease, how it was lost, and what Redis holds. Choose a resource at the top.',
+      'One class of locks: whether one was lost, who asks for it, how long it is waited for and held, how near that comes to the lease, how it was lost, and what Redis holds. Choose a resource at the top.',
     from: 'now-3h',
     refresh: '30s',
     sections: [
-      { panels: [verdictTile(), nextStepTile(), ...countTiles(), ...fourNumbers(), ...facts()] },
+      { panels: [verdictTile(), nextStepTile(), ...countTiles(), ...fourNumbers('scraped'), ...facts()] },
       {
         title: '$resource: since when?',
         panels: [losses(), keysAndWaiters(), busy(), attemptsByOutcome(), ends(), sinceLastGrant()],
@@ -72,7 +72,7 @@ function facts(): PanelSource[] {
       ...tile,
       title: 'Would a loss page?',
       description:
-        'Good: yes. Grey: the policy of the resource asks for no page. The web UI says what to change.',
+        'Good: yes, or usually. Without the lock client, a loss is inferred from Redis, and some are missed. Grey: the policy of the resource asks for no page. The web UI says what to change.',
       words,
       queries: [{ expr: `min(${expr})` }],
     }),

@@ -1,22 +1,14 @@
-import { settled } from '../../exporter/model/across-exporters.js';
-import { LEASE_USE as LEASE } from '../../exporter/model/counts.js';
+import { RECORDED, settled } from '../../exporter/model/across-exporters.js';
 import { VERDICT_RULE } from '../../exporter/model/reasons.js';
-import { failureRate, REFUSED, renewalsPerMinute, waiters } from './common-queries.js';
+import { FAILED, REFUSED, recordedRenewals, waiters } from './common-queries.js';
 import { counted, lost, unmatched, zeroIfMeasured } from './counts.js';
-import {
-  anyOf,
-  BY_RESOURCE,
-  increaseShown,
-  maxBy,
-  ONE_RESOURCE,
-  quantileShown,
-  sumBy,
-} from './expressions.js';
+import { anyOf, BY_RESOURCE, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { busiest } from './hot-locks.js';
 import { KEYS_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
-import { family } from './metrics.js';
+import { family, lookup, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
+import { failureShare, leaseUseShown } from './recorded-sums.js';
 import { ANY, LEASE_USE } from './steps.js';
 import { type Column, table } from './table-panel.js';
 import { everOfTeam, ofTeam, unlessOtherTeam } from './teams.js';
@@ -30,7 +22,7 @@ export function resourceTable(): PanelSource {
   return table({
     title: 'Resources',
     description:
-      'Good: safe, and a loss pages. The most urgent first. Lost, Refused, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Refused calls were turned away at once, and failed ones gave up or had an error. Busy is the share of the last minute in which the hottest lock was held, at least. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
+      'Good: no loss seen, and a loss pages. The most urgent first. Lost, Refused, Failed, Hold ÷ lease and Unlock = 0 cover the time shown; the other columns are of now. Refused, Failed, Hold ÷ lease and Renewals are those of all pods, whatever Instance is chosen. Refused calls were turned away at once, and failed ones gave up or had an error. Busy is the share of the last minute in which the hottest lock was held, at least. “–”: not measured, or a leader. A name leads to the details, and a verdict to the keys in the web UI.',
     noData: NOTHING.locks,
     width: 24,
     height: 10,
@@ -64,13 +56,13 @@ function ofTimeShown(): Column[] {
   const worst = (figure: string) => maxBy(BY_RESOURCE, everOfTeam(figure));
   return [
     { ...COUNT, title: 'Lost', steps: ANY('bad'), expr: total(zeroIfMeasured(lost('shown'))) },
-    { ...SHARE, title: 'Refused', decimals: 1, expr: worst(failureRate(increaseShown, REFUSED)) },
-    { ...SHARE, title: 'Failed', decimals: 1, expr: worst(failureRate(increaseShown)) },
+    { ...SHARE, title: 'Refused', decimals: 1, expr: worst(failureShare(REFUSED, '$__range')) },
+    { ...SHARE, title: 'Failed', decimals: 1, expr: worst(failureShare(FAILED, '$__range')) },
     {
       ...SHARE,
       title: 'Hold ÷ lease',
       steps: LEASE_USE,
-      expr: worst(quantileShown(LEASE.quantile, LEASE.metric, ONE_RESOURCE)),
+      expr: worst(leaseUseShown()),
     },
     {
       ...COUNT,
@@ -83,7 +75,12 @@ function ofTimeShown(): Column[] {
 
 function ofNow(): Column[] {
   return [
-    { title: 'Renewals', unit: 'opm', decimals: 0, expr: sumBy(BY_RESOURCE, ofTeam(renewalsPerMinute())) },
+    {
+      title: 'Renewals',
+      unit: 'opm',
+      decimals: 0,
+      expr: sumBy(BY_RESOURCE, ofTeam(recordedRenewals(recorded(RECORDED.renewals)))),
+    },
     { ...SHARE, title: 'Busy', expr: settled(busiest()), due: 'minutes' },
     { ...COUNT, title: 'Waiting', expr: waiters(), due: 'trouble' },
     {
@@ -100,13 +97,19 @@ export function paging(): Column {
   const ruled = `${family('loss_would_page')} and on (cluster, namespace, job) ${VERDICT_RULE}`;
   const each = anyOf(
     `0.5 + ${family('loss_would_page', 'reason="settings"')}`,
-    ruled,
+    `${ruled} and on (${ONE_RESOURCE.join(', ')}) ${lookup('resource_source_info', 'source="client"')}`,
+    `0.75 * ${ruled}`,
     `0 * ${family('loss_would_page')}`,
   );
   return {
     title: 'Loss pages',
     unit: 'none',
-    words: { '0': ['No', 'warn'], '0.5': ['No', 'unknown'], '1': ['Yes', 'plain'] },
+    words: {
+      '0': ['No', 'warn'],
+      '0.5': ['No', 'unknown'],
+      '0.75': ['Usually', 'plain'],
+      '1': ['Yes', 'plain'],
+    },
     expr: `min by (${BY_RESOURCE.join(', ')}) (${ofTeam(maxBy(ONE_RESOURCE, each))})`,
   };
 }

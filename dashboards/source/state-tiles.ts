@@ -22,9 +22,9 @@ function worst(byResource: string) {
 
 export function verdictTile(): PanelSource {
   return stat({
-    title: 'Are the locks safe?',
+    title: 'Was a lock lost?',
     description:
-      'Good: safe. The verdict of the web UI on the last 15 minutes, or a loss earlier in the time shown. Unsafe: a lock was lost. Needs attention: work is blocked, or at risk. Not known: a lock expired, or something was not seen.',
+      'Good: no loss seen. Work that runs without a lock is not seen. The verdict of the web UI on the last 15 minutes, or a loss earlier in the time shown. Unsafe: a lock was lost. Needs attention: work is blocked, or at risk. Not known: a lock expired, or something was not seen.',
     noData: NO_VERDICT,
     unit: 'none',
     width: 5,
@@ -39,7 +39,7 @@ export function troubleTile(): PanelSource {
     ...LIST,
     title: 'Where, and why?',
     description:
-      'Good: none. The three most urgent resources that are not known to be safe. Click one for its details and the next step.',
+      'Good: none. The three most urgent resources with a loss, with trouble, or of which too little is known. Click one for its details and the next step.',
     noData: 'No resource to name',
     unit: 'none',
     width: 9,
@@ -52,7 +52,7 @@ export function nextStepTile(): PanelSource {
   return stat({
     title: 'What to do next',
     description:
-      'Good: nothing to fix. The next step for the verdict. The web UI names the keys and their holders.',
+      'Good: no loss seen. The next step for the verdict. The web UI names the keys and their holders.',
     noData: 'Let Prometheus scrape the exporter, or change the filters above.',
     unit: 'none',
     width: 9,

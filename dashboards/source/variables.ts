@@ -20,7 +20,8 @@ const DESCRIPTIONS: Readonly<Record<Name, string>> = {
   cluster: 'Only where the targets have a label "cluster"; All also fits those without.',
   namespace: 'Only where the targets have a label "namespace"; All also fits those without.',
   job: 'Scrape job of the exporters.',
-  instance: 'One exporter. Counters that applications export themselves are shown only with All.',
+  instance:
+    'One exporter. Resource detail shows its figures; the rates and shares of Overview and Capacity review stay those of all. Counters that applications export themselves are shown only with All.',
   store: 'One Redis, by its configured name.',
   team: 'Shows only the resources of this team. Panels about a whole store or exporter stay as they are.',
   resource: 'Class of locks.',

@@ -41,8 +41,8 @@ function meaningOf(rank: number): Meaning {
 }
 
 /**
- * The rank of the most urgent reason. The gauge is fresher than the rule, and only the gauge can say "safe", so that
- * this answer ends with the exporter's last scrape. Where a sidecar has judged only its part, the rule decides.
+ * The rank of the most urgent reason. The gauge is fresher than the rule, and only the gauge can say "No loss seen",
+ * so that this answer ends with the last scrape. Where a sidecar has judged only its part, the rule decides.
  * @param by no labels for the verdict on everything, which includes reasons that name no resource
  */
 export function verdict(by: By): string {

@@ -63,7 +63,7 @@ export function httpPage(): string {
     table(
       ['path', 'parameters', 'returns'],
       [
-        ['[`/api/v1/verdict`](#verdict)', '`resource`', 'whether the locks are safe'],
+        ['[`/api/v1/verdict`](#verdict)', '`resource`', 'whether a lock was lost'],
         ['[`/api/v1/findings`](#findings)', '–', 'what was found lately'],
         ['[`/api/v1/findings/ID`](#findings)', '–', 'one finding with the timeline around it'],
         ['[`/api/v1/timeline`](#timeline)', '`lock`: a lock id', 'what is remembered of one lock'],
@@ -112,7 +112,7 @@ export function httpPage(): string {
 function verdict(): string[] {
   return [
     '## verdict',
-    'The [verdict](../on-call.md#are-the-locks-safe) of the web UI, for all resources or for one.',
+    'The [verdict](../on-call.md#was-a-lock-lost) of the web UI, for all resources or for one.',
     fieldTable(VERDICT_FIELDS),
     'One of `reasons`:',
     fieldTable(REASON_FIELDS),

@@ -25,7 +25,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   ],
   paging: [
     'object',
-    'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` in which no connection closed; otherwise null.',
+    'Whether a lost lock would page now, by the shipped alerts. `pages`: `yes`, `at_times` or `no`. `text`: on what condition, or what would change it. `calmShare`: where `--watch-connections` decides, the share of `followedMs` in which no connection closed; otherwise null. `isInferred`: true for a `yes` that rests on the inference, which the web UI shows as "Usually"; otherwise absent.',
   ],
   longestHold: [
     'object or null',
@@ -57,6 +57,22 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
   ],
   holds: [COUNT, 'Holds that ended, and whose length is known.'],
   releases: ['number or null', 'Holds that were seen to finish, also those too short to measure.'],
+  releasedInTime: [
+    COUNT,
+    'Holds that were released within their lease. Without the lock client, a forced unlock can count too.',
+  ],
+  allExpired: [
+    COUNT,
+    'All holds whose lease ran out: `expired`, those of lock clients, and keys that seem meant to expire.',
+  ],
+  oldestHoldMs: [
+    'ms, or absent',
+    'Age of the oldest running hold; 0 if none is seen. Absent while Redis is not read.',
+  ],
+  sinceGrantMs: [
+    'ms, or absent',
+    'Time since the last grant. Absent if none was seen since the start, or grants are not followed now.',
+  ],
   leaseUseP99: [
     'object or null',
     'The bucket of `redis_lock_lease_peak_use_ratio` with the 99th percentile: `above` and `atMost`, which is null in the last bucket.',
@@ -81,7 +97,7 @@ export const RESOURCE_FIELDS: Fields<ResourceFigures> = {
 export const VERDICT_FIELDS: Fields<Verdict> = {
   answer: [
     'word',
-    'The worst answer of all resources and stores: `unsafe`, `unknown`, `trouble`, `safe` or `unjudged`.',
+    'The worst answer of all resources and stores: `unsafe`, `unknown`, `trouble`, `safe` or `unjudged`. `safe` is shown as "No loss seen".',
   ],
   sinceAtMs: [
     'wall time',

@@ -2,10 +2,12 @@ import { suggest } from '../config/values.js';
 import { judgeFinding } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { shortTime } from '../model/durations.js';
-import { RECENT_MS } from '../model/figures.js';
+import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
+import { NOT_SEEN } from '../model/verdict.js';
 import type { FindingAnswer, FindingsAnswer } from '../store/answers/answers.js';
 import { mergeFindings } from '../store/answers/merge-answers.js';
 import { byGravity, mergeVerdicts, type Verdict } from '../store/answers/verdict.js';
+import { countsText } from '../text/counts.js';
 import { holdsAround } from '../text/excerpt.js';
 import { ASK_SIDECAR, findingFacts, SUMMARY_LABELS, sidecarMayKnow } from '../text/finding.js';
 import { partyText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
@@ -73,7 +75,6 @@ ${GROUP_HELP}`,
         ...troubleLines(verdict?.troubles ?? [], commands),
         ...warningLines(verdict?.warnings ?? []),
       ];
-      const nothing = trouble.length > 0 ? 'No expired or lost lock' : 'Nothing';
       const lines =
         findings.length > 0
           ? [
@@ -84,7 +85,8 @@ ${GROUP_HELP}`,
           : [
               ...trouble,
               '',
-              ...nothingLines(all, { nothing, resource, verdict, nowMs }),
+              ...nothingLines(all, { resource, verdict, nowMs }),
+              ...(verdict ? await countLines(exporters, resource) : []),
               ...savingLines(all),
             ];
       tools.writeOut(`${lines.join('\n').trimStart()}\n`);
@@ -135,9 +137,14 @@ async function askVerdict(
   }
 }
 
+/** One line for each exporter, because two may count the same holds. */
+async function countLines(exporters: ExporterGroup, resource: string | undefined): Promise<string[]> {
+  const answers = await exporters.ask<{ resources: ResourceFigures[] }>('/api/v1/resources');
+  const each = answers.map((one) => one.resources.filter((row) => !resource || row.resource === resource));
+  return [...each.map((rows) => `Last 15 minutes: ${countsText(rows).join(' ')}`), NOT_SEEN];
+}
+
 interface NothingForm {
-  /** The subject of "… was found". */
-  readonly nothing: string;
   readonly resource: string | undefined;
   readonly verdict: Verdict | undefined;
   readonly nowMs: number;
@@ -146,7 +153,7 @@ interface NothingForm {
 /** Says since when nothing was found, and what may have been missed. */
 function nothingLines(
   { sinceAtMs, findings }: FindingsAnswer,
-  { nothing, resource, verdict, nowMs }: NothingForm,
+  { resource, verdict, nowMs }: NothingForm,
 ): string[] {
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
   const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
@@ -158,8 +165,8 @@ function nothingLines(
   return [
     resource !== undefined && others.length > 0
       ? `No finding of resource "${plainText(resource)}" is listed${hint} since ${start}. Resources with findings: ${others.join(', ')}`
-      : `${nothing} was found since ${start}.`,
-    ...(doubts.length > 0 ? [`That does not mean that locks are safe: ${listOf(doubts)}.`] : []),
+      : `${verdict?.answer === 'unsafe' ? 'No finding' : 'No loss seen'} since ${start}.`,
+    ...(doubts.length > 0 ? [`But note: ${listOf(doubts)}.`] : []),
     ...(blindSpots.length > 0 ? [`Not covered: ${listOf(blindSpots)}.`] : []),
   ];
 }

@@ -1,5 +1,6 @@
-import { groupsText, ruleGroups, starterGroups } from '../../alerts/source/groups.js';
+import { ruleGroups, starterGroups } from '../../alerts/source/groups.js';
 import { DEFAULT_OPTIONS } from '../../alerts/source/rule.js';
+import { groupsText, READING_HELP } from '../../alerts/source/rule-text.js';
 import { THRESHOLDS } from '../../alerts/source/thresholds.js';
 import { duration, InvalidValue, type ValueType } from '../config/values.js';
 import { MS_PER_SECOND } from '../model/basics.js';
@@ -67,7 +68,7 @@ const FLAGS = {
     description: 'a label for every alert; team, cluster and namespace only where the alert has none',
   }),
   interval: valueFlag('--interval TIME', orEmpty(duration(1000, 120_000)), {
-    description: `how often the alerts are evaluated, if ${THRESHOLDS.durations.evaluation}s is too often; at most 2m`,
+    description: `one interval for all alerts, in place of ${THRESHOLDS.durations.evaluation}s and ${THRESHOLDS.durations.slowEvaluation}s; at most 2m`,
   }),
   noKeep: switchFlag('--no-keep-firing-for', 'for a service that does not know keep_firing_for'),
 };
@@ -101,7 +102,7 @@ ${flagsHelp(FLAGS)}
       ? [...ruleGroups(THRESHOLDS, options).values()].flat()
       : starterGroups(THRESHOLDS, options);
     writeOut(
-      `# Written by redis-lock-exporter rules. Write it again after an upgrade.\n${groupsText(groups)}`,
+      `# Written by redis-lock-exporter rules. Write it again after an upgrade.\n${READING_HELP}${groupsText(groups)}`,
     );
   },
 };

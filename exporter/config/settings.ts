@@ -36,7 +36,8 @@ export function policiesOf({ policies, commonPolicy, team, teams }: Settings) {
 }
 
 export function selectionOf(settings: Settings): GivenSelection {
-  return { ...settings, discover: discovers(settings), resources: [...settings.policies.keys()] };
+  const [resources, teamResources] = [[...settings.policies.keys()], [...settings.teams.keys()]];
+  return { ...settings, discover: discovers(settings), resources, teamResources };
 }
 
 /** `--discover` needs a mode that reads all lock keys. */

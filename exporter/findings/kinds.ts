@@ -1,6 +1,6 @@
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
-import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock } from './lease-advice.js';
+import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -215,8 +215,6 @@ const TOUCHED_EXPIRIES: Readonly<Record<string, KindRow>> = Object.fromEntries(
 /** The fields of a finding that decide how it is shown and judged. */
 interface JudgedFacts extends LeaseFacts {
   readonly kind: string;
-  readonly holderSeenAlive?: true;
-  readonly certain?: boolean | null;
   readonly cause?: string | null;
   readonly failover?: FailoverEffect | undefined;
 }
@@ -275,9 +273,10 @@ export function judgeFinding(finding: JudgedFacts): Judgement {
 function adviceOf(row: KindRow, finding: JudgedFacts): string {
   const { cause, trace, library, isLibraryGuessed } = finding;
   const { fix } = causeRow(cause) ?? CAUSES.unknown;
-  const steps = fix === LONGER_LEASE ? [leaseAdvice(finding), row.advice] : [row.advice, fix];
+  const noUnlock = missingUnlockAdvice(finding);
+  const steps = fix === LONGER_LEASE ? [noUnlock ?? leaseAdvice(finding), row.advice] : [row.advice, fix];
   const isExpiry = row === FINDING_KINDS.expired || row === UNSEEN_EXPIRY;
-  const isSilent = fix === LONGER_LEASE && mayHaveSkippedUnlock(finding);
+  const isSilent = fix === LONGER_LEASE && !noUnlock && mayHaveSkippedUnlock(finding);
   return [
     isExpiry && isSilent && WAS_KILLED,
     ...(row.advisesByCause ? steps : [row.advice]),

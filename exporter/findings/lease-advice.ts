@@ -1,4 +1,4 @@
-import { libraryAdvice, sessionAdvice } from '../libraries/advice.js';
+import { libraryAdvice, logAdvice, sessionAdvice } from '../libraries/advice.js';
 import { libraryById } from '../libraries/all.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime } from '../model/durations.js';
@@ -7,6 +7,7 @@ import type { TraceFacts } from './trace-facts.js';
 
 /** Holds that use more than this share of their lease are creeping towards it. */
 const FAR_BELOW_LEASE = 1 / 3;
+const HANGS = 'a deadlock, a call without a timeout, or a pause of the process';
 const LATE_RENEWALS =
   'The renewals stopped or came late, so look for a pause or a lost connection, and make the lease longer than that.';
 
@@ -24,6 +25,8 @@ export interface LeaseFacts {
   } | null;
   readonly suspectUntilUs?: number | null;
   readonly loss?: { readonly leaseMs: number } | null;
+  readonly holderSeenAlive?: true;
+  readonly certain?: boolean | null;
   readonly report?: object;
   readonly usualHoldMs?: number;
   readonly shortenedToMs?: number;
@@ -35,7 +38,17 @@ export function leaseAdvice(finding: LeaseFacts): string {
   if (shortenedToMs !== undefined)
     return `A renewal shortened the lease to ${leaseTime(shortenedToMs)}. It replaces the time that is left and does not add to it, so check its value and its unit. If both are right: ${fixOf(finding, 1)}`;
   const renewals = (hold?.renewals ?? 0) + Number(trace?.by === 'renew');
-  return [fixOf(finding, renewals), !hold?.renewals && hangAdvice(finding)].filter(Boolean).join(' ');
+  const short = !hold?.renewals && shortHoldsText(finding);
+  // One large job looks the same as a hang, so the setting is named too.
+  return `${fixOf(finding, renewals)}${short ? ` The holder may have hung: ${short}. Look for ${HANGS}.` : ''}`;
+}
+
+/** Replaces {@link leaseAdvice} where no holder came back and usual holds are short. */
+export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
+  const short = shortHoldsText(finding);
+  if (!short || !mayHaveSkippedUnlock(finding) || finding.shortenedToMs !== undefined) return undefined;
+  const logs = (!finding.isLibraryGuessed && logAdvice(finding.library)) || '';
+  return `No unlock ${finding.certain === false ? 'was seen' : 'arrived'} in time, although ${short}. The holder ${finding.holderSeenAlive ? '' : 'was killed, '}skipped its unlock, hung or was unusually slow. Look for a path without a release, ${HANGS}. ${logs}`.trim();
 }
 
 /** Whether nothing shows that the holder went on to unlock. A late GET may be an unlock that then skips its DEL. */
@@ -69,19 +82,12 @@ function generalFix({ hold, trace, shortenedToMs }: LeaseFacts): string {
 }
 
 function measured({ hold, suspectUntilUs }: LeaseFacts): string | undefined {
-  if (!hold?.leaseMs) return undefined;
-  const work =
-    suspectUntilUs && hold.sinceUs
-      ? `took ${measuredTime((suspectUntilUs - hold.sinceUs) / US_PER_MS)}`
-      : 'outlasted it';
-  return `The lease was ${leaseTime(hold.leaseMs)}, and the hold ${work}.`;
+  if (!hold?.leaseMs || !hold.sinceUs || !suspectUntilUs) return undefined;
+  return `The lease was ${leaseTime(hold.leaseMs)}, and the hold took ${measuredTime((suspectUntilUs - hold.sinceUs) / US_PER_MS)}.`;
 }
 
-/** One large job looks the same as a hang, so this never replaces the setting. */
-function hangAdvice(finding: LeaseFacts): string | undefined {
-  const { hold, loss, usualHoldMs } = finding;
+function shortHoldsText({ hold, loss, usualHoldMs }: LeaseFacts): string | undefined {
   const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
   if (!usualHoldMs || !leaseMs || usualHoldMs > FAR_BELOW_LEASE * leaseMs) return undefined;
-  const what = mayHaveSkippedUnlock(finding) ? 'hung or never unlocked' : 'hung';
-  return `The holder may have ${what}: other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}. Look for a deadlock, a call without a timeout, or a pause of the process.`;
+  return `other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}`;
 }

@@ -37,7 +37,7 @@ export interface Answers {
   /** Undefined for an id that is not listed. */
   finding(id: string): FindingAnswer | undefined;
   resources(): { readonly resources: readonly ResourceFigures[] };
-  /** Whether all locks are safe, or those of one resource. */
+  /** The verdict on all locks, or on one resource. */
   verdict(resource?: string): Verdict;
   hot(limit: number): HotAnswer;
   unpublished(): { readonly samples: readonly UnpublishedSample[] };

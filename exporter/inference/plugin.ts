@@ -26,7 +26,7 @@ export function createInference(
     busyMs: context.busyMs ?? (() => 0),
     loads: () => running.map(({ load }) => load),
     onChange: () => {
-      for (const { relief } of running) relief.update();
+      for (const { shedding } of running) shedding.update();
     },
   });
   const givesUp = (work: GivenUp) => overload.givesUp(work);

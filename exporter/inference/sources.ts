@@ -10,7 +10,7 @@ import type { ShownHolds } from './holds/shown-holds.js';
 import type { StartDrain } from './trace/drain-worker.js';
 import type { KeyUses, TracePort, Tracing } from './trace/events.js';
 import { makeTracing } from './trace/tracing.js';
-import type { WatchRelief } from './watch/follower.js';
+import type { WatchShedding } from './watch/follower.js';
 import { makeWatch } from './watch/setup.js';
 import type { SharedStreams } from './watch/shared-streams.js';
 import type { LiveWatch } from './watch/watch.js';
@@ -23,7 +23,7 @@ export interface InferencePorts {
   readonly uses?: KeyUses;
   /** Default: the watch reads every change. */
   readonly shown?: ShownHolds;
-  readonly relief: WatchRelief;
+  readonly shedding: WatchShedding;
   readonly timingNeed: () => TimingNeed;
   /** Counts an expiry whose holder's connections were not checked, because too many were waiting. */
   readonly countUnchecked: () => void;
@@ -53,15 +53,15 @@ export function connectInference(
   tools: SourceTools,
 ): InferenceSources {
   const { settings, selection, emit, connectionName, sweepSoon, ...shared } = redis;
-  const { timingNeed, shown, relief } = ports;
+  const { timingNeed, shown, shedding } = ports;
   const isWatching = settings.sampleMode === 'watch';
   let deposed: DeposedMaster | undefined;
   const watch = makeWatch(settings, {
     ...asPart('watch', shared),
     port: ports.watch,
     needsCloseTiming: () => timingNeed() === 'decisive' || connections?.countsClosely === true,
-    sparing: shown,
-    relief,
+    readPolicy: shown,
+    shedding,
     streamOf: tools.streams.of(settings, shared.clock),
     sweepSoon,
     onDeposed: ({ address, ...old }, options) => {
@@ -75,7 +75,7 @@ export function connectInference(
     ...asPart('trace', shared),
     patterns: () => selection.allPatterns,
     port: ports.trace,
-    givesUp: relief.givesUp,
+    givesUp: shedding.givesUp,
     startDrain: tools.startDrain,
     uses: discovers(settings) ? ports.uses : undefined,
     recognizer: selection.recognizer,

@@ -20,7 +20,7 @@ import { UnknownEnds } from './holds/unknown-ends.js';
 import { WatchedHolds } from './holds/watched-holds.js';
 import { WrongTokens } from './holds/wrong-tokens.js';
 import type { Load } from './overload/overload.js';
-import { Relief } from './overload/relief.js';
+import { LoadShedding } from './overload/shedding.js';
 import { reachOf } from './reach.js';
 import type { InferencePorts, InferenceSources } from './sources.js';
 import { isSpent, type TracePort, type UnfollowedReason } from './trace/events.js';
@@ -49,7 +49,7 @@ export class StoreInference implements Inference {
   readonly discovery: StoreDiscovery;
   readonly wrongTokens = new WrongTokens();
   readonly traced: TracedHolds;
-  readonly relief: Relief;
+  readonly shedding: LoadShedding;
   readonly #watched: WatchedHolds;
   readonly #shown: ShownHolds;
   readonly #holds: HoldsContext;
@@ -89,11 +89,11 @@ export class StoreInference implements Inference {
     };
     this.#watched = new WatchedHolds(this.#holds);
     this.traced = new TracedHolds(this.#holds);
-    this.relief = new Relief(state, options.givesUp ?? (() => false));
+    this.shedding = new LoadShedding(state, options.givesUp ?? (() => false));
     this.#shown = new ShownHolds(this.#holds, {
       isTracedAlways: () => this.sources?.tracing.state().mode === 'always',
       traceLagMs: () => this.sources?.tracing.backlog().lagMs ?? 0,
-      isUncounted: (resource) => this.relief.uncounted.has(resource),
+      isUncounted: (resource) => this.shedding.uncounted.has(resource),
       onStep: (step) => this.#watched.liveHolders.changeRead(step),
     });
     this.reach = reachOf(state, this.#holds.reach, () => this.sources);
@@ -107,7 +107,7 @@ export class StoreInference implements Inference {
   get load(): Load {
     const { watch, tracing } = this.sources ?? {};
     const { lagMs = 0, bytes: backlogBytes = 0 } = tracing?.backlog() ?? {};
-    return { lagMs: Math.max(lagMs, watch?.lagMs ?? 0), backlogBytes, changes: this.relief.changes };
+    return { lagMs: Math.max(lagMs, watch?.lagMs ?? 0), backlogBytes, changes: this.shedding.changes };
   }
 
   connect(redis: SampledRedis): Followers {
@@ -121,7 +121,7 @@ export class StoreInference implements Inference {
       trace: this.#tracePort(),
       uses: this.discovery.uses,
       shown: this.#shown,
-      relief: this.relief,
+      shedding: this.shedding,
       timingNeed: () => timingNeedOf(coverage.all.values()),
       countUnchecked: () => metrics.count('exporter_ledger_evicted_total', 1, 'connections'),
     });
@@ -162,7 +162,7 @@ export class StoreInference implements Inference {
     this.traced.ends.tick(nowMs);
     this.#holds.unknownEnds.tick(nowMs);
     this.#holds.reach.modeIs(this.sources?.tracing.state().mode ?? 'off');
-    this.relief.tick(nowMs);
+    this.shedding.tick(nowMs);
     this.#shown.tick(nowMs);
   }
 

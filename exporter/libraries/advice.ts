@@ -23,7 +23,7 @@ export function sessionAdvice(resource = ''): string | undefined {
 }
 
 /** The sentence that names the errors of a late holder. Undefined for a library without any. */
-function logAdvice(library: string | null | undefined): string | undefined {
+export function logAdvice(library: string | null | undefined): string | undefined {
   const logs = libraryById(library ?? undefined)?.advice.logs;
   if (logs === undefined) return undefined;
   const search = (errors: readonly string[]) => `for ${errors.map((error) => `\`${error}\``).join(' or ')}`;

@@ -1,8 +1,8 @@
+import { includesRandomId, replaceRandomIds } from '../../contract/random-ids.js';
 import { DEFAULT_RESOURCE } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { isJavaString, unwrapped } from '../model/serialized.js';
 import { replaceSessionIds } from '../model/session-ids.js';
-import { UUID } from './holder-names.js';
 
 /** Separators between the segments of a key name, and those between the words of a segment too. */
 export const SEGMENT_SEPARATOR = /([:/|#{}])/;
@@ -12,7 +12,6 @@ export const WORD_SEPARATOR = /([:/|#{}._\- =])/;
 const CACHE_VERSION = /^:\d+:/;
 /** An e-mail address, also as in a URL, or characters that a pattern, a rule or a comment cannot contain. */
 const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
-const LONG_ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'gi');
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 /** The wildcard for Java's header, or JSON's quote, at the start of a shape. */
 const WRAPPING = /^[*"]/;
@@ -52,11 +51,12 @@ export function tidy(shape: string): string {
 }
 
 function segmentShape(segment: string): string {
-  if (UNWRITABLE.test(segment) || isRandom(segment.replace(WRAPPING, ''))) {
+  const rest = replaceRandomIds(segment);
+  if (UNWRITABLE.test(segment) || isRandom(rest.replace(WRAPPING, ''))) {
     // Only this suffix tells the lock of a PHP session from its data.
     return segment.endsWith('_LOCK') ? '*_LOCK' : '*';
   }
-  return segment.replace(LONG_ID, '*').replace(/[A-Za-z\d]+/g, wordShape);
+  return rest.replace(/[A-Za-z\d]+/g, wordShape);
 }
 
 function wordShape(word: string): string {
@@ -126,6 +126,24 @@ export function resourceNameOf(shape: string): string {
 export function withoutIds(resource: string): string {
   const shape = shapeOf(Buffer.from(resource).toString('latin1'));
   return shape.includes('*') ? resourceNameOf(shape) || DEFAULT_RESOURCE : resource;
+}
+
+/** As {@link withoutIds}, but a name without a random id stays whole, such as `shard-1` or `2fa`. */
+export function withoutRandomIds(resource: string): string {
+  return includesRandomId(resource) ? withoutIds(resource) : resource;
+}
+
+/**
+ * The name of a key if a segment that is mostly a random id with capitals is left out whole: `shop` for `shop:cart_ULID`.
+ * Settings may refer to it, because older exporters gave it. Undefined without such a segment.
+ */
+export function widerName(name: string): string | undefined {
+  const segments = name.split(SEGMENT_SEPARATOR).map((segment) => {
+    const rest = /^(?=.*[A-Z])[\w+=-]{16,}$/.test(segment) ? replaceRandomIds(segment) : segment;
+    return rest !== '*' && rest.length < segment.length / 2 ? '*' : segment;
+  });
+  const wider = segments.join('');
+  return (wider !== name && steadyName(shapeOf(wider))) || undefined;
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
-import { shapeOf, steadyName, withoutIds } from './key-shape.js';
+import { shapeOf, steadyName, widerName, withoutIds, withoutRandomIds } from './key-shape.js';
 import {
   type KeyPattern,
   type LockKeys,
@@ -29,7 +29,12 @@ const MAX_CACHED = 4096;
 export interface GivenSelection extends SelectionSettings {
   readonly ignore: readonly string[];
   readonly discover: boolean;
+  /** Names and patterns of the resources that have a team. Default none. */
+  readonly teamResources?: readonly string[];
 }
+
+/** The resources that have a policy or a team. */
+export type ListedResources = Pick<GivenSelection, 'resources' | 'teamResources'>;
 
 /** The settings that `--discover` adds. */
 export interface FoundSelection {
@@ -143,9 +148,8 @@ export class LiveSelection {
     this.#now = this.#build();
   }
 
-  /** @param resources those that the user has listed */
-  setResources(resources: readonly string[]): void {
-    this.#given = { ...this.#given, resources };
+  setResources({ resources, teamResources = [] }: ListedResources): void {
+    this.#given = { ...this.#given, resources, teamResources };
     this.#now = this.#build();
   }
 
@@ -158,7 +162,7 @@ export class LiveSelection {
       matches: (name) => givenKeys.matches(name) || isFound(name),
     };
     const locksOf = [...given.locksOf, ...found.locksOf];
-    const classify = given.discover ? this.#classifierWith(locksOf) : createLockClassifier(given);
+    const classify = given.discover ? this.#classifierWith(locksOf) : givenClassifier(given);
     const recognizer = withoutNames(new LockRecognizer(given.locksOf, found.locksOf), found.secret);
     return { patterns, keys, recognizer, classify };
   }
@@ -168,7 +172,9 @@ export class LiveSelection {
     const given = this.#given;
     const bySiblings = createResourceClassifier(this.#found.siblings, []);
     const hasSiblings = this.#found.siblings.length > 0;
-    const byGiven = createLockClassifier(given);
+    const byGiven = givenClassifier(given);
+    const isListed = listedMatcher(given);
+    const listsAny = given.resources.length > 0 || Boolean(given.teamResources?.length);
     const byFound = createLockClassifier({ ...given, ...this.#found, locksOf });
     const safe = cached(MAX_CACHED, (name) => (given.resources.includes(name) ? name : withoutIds(name)));
     const cap = new ResourceCap(MAX_FOUND_RESOURCES);
@@ -183,10 +189,34 @@ export class LiveSelection {
       if (joined !== DEFAULT_RESOURCE) return joined;
       if (isGiven || (found !== DEFAULT_RESOURCE && given.resources.includes(found))) return found;
       // A queue may be named "default", or by an id alone.
-      return cap.admit(found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found);
+      const resource = found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found;
+      const wider = listsAny && !isListed(resource) ? widerName(name) : undefined;
+      return cap.admit(wider !== undefined && isListed(wider) ? wider : resource);
     });
     return (key) => classify(key.toString('latin1'));
   }
+}
+
+/** Names keys by the user's settings. A random id stays in a name only if a rule, a policy or a team needs it. */
+function givenClassifier(given: GivenSelection): Classify {
+  const classify = createLockClassifier(given);
+  const byRule = createResourceClassifier(given.resourceRules, []);
+  const isListed = listedMatcher(given);
+  const safe = cached(MAX_CACHED, (name) => {
+    const short = withoutRandomIds(name);
+    const isNeeded = given.resources.includes(name) || (isListed(name) && !isListed(short));
+    return isNeeded ? name : short;
+  });
+  return (key) => {
+    const resource = classify(key);
+    const short = safe(resource);
+    return short === resource || byRule(key) === resource ? resource : short;
+  };
+}
+
+function listedMatcher({ resources, teamResources = [] }: ListedResources): (resource: string) => boolean {
+  const hasTeam = teamResources.length > 0 ? matcherOf(teamResources) : () => false;
+  return (resource) => resources.includes(resource) || hasTeam(Buffer.from(resource).toString('latin1'));
 }
 
 function followKeys(current: () => LockKeys): LockKeys {

@@ -11,8 +11,7 @@ import type { EVENT_FAMILIES } from './catalogue/events.js';
 import type { CounterFamily, FamiliesOf } from './families.js';
 
 type CountedMetric = (typeof COUNTS)[keyof typeof COUNTS]['metrics'][number];
-type Families = FamiliesOf<typeof EVENT_FAMILIES> &
-  Readonly<Record<CountedMetric | 'observed_released_total', CounterFamily>>;
+type Families = FamiliesOf<typeof EVENT_FAMILIES> & Readonly<Record<CountedMetric, CounterFamily>>;
 
 /** Stands for the resource in counts of a whole store or process. */
 export const WHOLE_STORE = '';
@@ -27,8 +26,6 @@ export interface HoldTotals extends Pick<Counts, 'renewals'> {
 
 /** The counters of one resource. */
 export interface ResourceTotals extends Counts, HoldTotals {
-  /** Releases that Redis has shown, also of holds that were too short to measure. */
-  released?: number;
   /** Of lock clients that report to another exporter. */
   unpublished?: HoldTotals | undefined;
   /** `calls` and `failedCalls` of each mode. */
@@ -52,8 +49,6 @@ export function readTotals(
     totalsOf(resource).holds = holds.countAt(Number.POSITIVE_INFINITY);
   for (const [[resource], { buckets }] of families[LEASE_USE.metric].entries())
     totalsOf(resource).leaseUse = [...buckets];
-  for (const [[resource], { value }] of families.observed_released_total.entries())
-    totalsOf(resource).released = value;
   for (const [resource, totals] of unpublished) totalsOf(resource).unpublished = totals;
   return all;
 }

@@ -21,6 +21,24 @@ export const HOT_BUSY_RULE = 'resource_lock:redis_lock_hot_busy_ratio:sum';
 /** The recording rule with the losses that Redis has shown beyond those that lock clients reported. Absent without a client. */
 export const UNREPORTED_RULE = 'resource:redis_lock_lost_unreported:increase15m';
 
+/** Further recording rules that other queries read. Each has one series for all exporters. */
+export const RECORDED = {
+  calls: 'resource:redis_lock_acquire:rate5m',
+  callsByMode: 'resource_mode:redis_lock_acquire:rate5m',
+  failures: 'resource_mode_reason:redis_lock_acquire_failures:rate5m',
+  meanWait: 'resource:redis_lock_acquire_wait_seconds:mean5m',
+  holds: 'resource:redis_lock_holds:rate5m',
+  held: 'resource:redis_lock_busy:share_rate5m',
+  leaseUse: 'resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m',
+  leaseUseP99: 'resource:redis_lock_lease_peak_use_ratio:p99_rate5m',
+  renewals: 'resource:redis_lock_renewals:rate5m',
+  lost: 'resource:redis_lock_lost:increase15m',
+  resources: 'resource_team_kind:redis_lock_resource_info:group',
+  hotAttempts: 'resource_lock:redis_lock_hot_attempts:sum',
+  hotHolds: 'resource_lock:redis_lock_hot_holds:sum',
+  hotContended: 'resource_lock:redis_lock_hot_contended_ratio:mean',
+} as const;
+
 /**
  * A gauge that counts keys. Those of sidecars add up, and the exporter beside Redis samples all of them again.
  * @param partial the sidecars at the time of `keys`
@@ -48,7 +66,7 @@ export function hotTotal(
   { by, select, isMeasuredOnly }: HotScope,
 ): string {
   const each = select(gauge);
-  const attempts = `on (${AT_EXPORTER}, lock) ${unfiltered('hot_attempts')}`;
+  const attempts = select('hot_attempts');
   const running =
     gauge === 'hot_attempts'
       ? [each]

@@ -68,6 +68,8 @@ export const COUNTS = {
   overruns: { metrics: ['overruns_total'], from: 'redis' },
   likelyLost: { metrics: ['likely_lost_total'], from: 'redis' },
   expired: { metrics: ['observed_unreported_expired_total'], from: 'redis' },
+  allExpired: { metrics: ['observed_expired_total'], from: 'redis' },
+  released: { metrics: ['observed_released_total'], from: 'redis' },
   unknownEnds: { metrics: ['observed_unknown_ends_total'], from: 'redis' },
   unwatchedS: { metrics: ['unwatched_seconds_total'], from: 'redis' },
 } as const satisfies Readonly<Record<string, Count>>;

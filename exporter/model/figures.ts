@@ -10,6 +10,7 @@ export interface ResourceFigures extends CountedFigures {
   /** Empty until its keys have shown one. Absent in the answers of older exporters. */
   readonly uses?: readonly Use[];
   readonly longestHold: LongestHold | null;
+  readonly oldestHoldMs?: number;
   /** Absent if there are none. */
   readonly fixedNames?: readonly FixedName[];
 }
@@ -39,6 +40,8 @@ export interface Paging {
   readonly text: string;
   /** Share of the period in which no connection closed; `null` unless the connections decide. */
   readonly calmShare: number | null;
+  /** A `yes` that rests on the inference. */
+  readonly isInferred?: true;
 }
 
 /** The figures that come from the counters. */
@@ -60,6 +63,9 @@ export interface CountedFigures {
   readonly holds: number | null;
   /** Holds that were seen to finish, also those too short to measure. */
   readonly releases: number | null;
+  readonly releasedInTime?: number | null;
+  readonly allExpired?: number | null;
+  readonly sinceGrantMs?: number;
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
   readonly renewals: number | null;
   readonly notOwned: number | null;

@@ -1,5 +1,5 @@
 import type { CountName } from './counts.js';
-import { TROUBLES, type TroubleKind, UNJUDGED, VERDICT_COUNTERS } from './verdict.js';
+import { NOT_SEEN, TROUBLES, type TroubleKind, UNJUDGED, VERDICT_COUNTERS } from './verdict.js';
 
 /** One reason for a verdict, as `redis_lock_verdict` and the dashboards show it. */
 export interface ReasonRow {
@@ -13,8 +13,6 @@ export interface ReasonRow {
 
 /** The lowest rank of each level. As in the web UI, work that is blocked now comes before a doubt about the past. */
 export const LEVELS = { unsafe: 500, blocked: 400, unknown: 300, risk: 200, safe: 100 } as const;
-
-const NOT_COVERED = 'A forced unlock is not seen without the lock client or an open trace.';
 
 function unknown(rank: number, brief: string, advice: string): ReasonRow {
   return { rank, text: `Not known: ${brief}`, advice };
@@ -56,7 +54,11 @@ export const REASONS = {
   },
   failing_calls: trouble(420, 'failing_calls'),
   blocking: trouble(410, 'blocking'),
-  not_read: unknown(380, 'a Redis is not read', 'Check Redis, and the exporter’s password and rights.'),
+  not_read: unknown(
+    380,
+    'a Redis is not read',
+    'Check Redis, --redis-url and the rights. The log says more.',
+  ),
   likely_split_brain: counted(370, 'likelySplitBrains'),
   likely_lost: counted(365, 'likelyLost'),
   expired: counted(360, 'expired'),
@@ -82,17 +84,9 @@ export const REASONS = {
   ),
   no_expiry: trouble(220, 'no_expiry'),
   near_lease: trouble(210, 'near_lease'),
-  safe_since_start: {
-    rank: 110,
-    text: 'Safe in the last few minutes',
-    advice: `Nothing to fix. These locks have been monitored for less than 15 minutes. ${NOT_COVERED}`,
-  },
-  safe: { rank: 100, text: 'Safe in the last 15 minutes', advice: `Nothing to fix. ${NOT_COVERED}` },
-  unjudged: {
-    rank: 0,
-    text: `Not judged: ${UNJUDGED}`,
-    advice: 'Nothing to fix, if these locks are really meant to expire.',
-  },
+  safe_since_start: { rank: 110, text: 'No loss seen in the last few minutes', advice: NOT_SEEN },
+  safe: { rank: 100, text: 'No loss seen in the last 15 minutes', advice: NOT_SEEN },
+  unjudged: { rank: 0, text: `Not judged: ${UNJUDGED}`, advice: 'Check that they are meant to expire.' },
 } as const satisfies Readonly<Record<string, ReasonRow>>;
 
 export type ReasonCode = keyof typeof REASONS;

@@ -5,8 +5,8 @@ import type { PagingEvent } from './paging-events.js';
 // The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and `reasons.ts` ranks its reasons.
 
 /**
- * The answers to "are the locks safe?", the worst first. `safe`: every hold was released in time, and none can have been
- * missed. `trouble`: the same, but something else needs attention. `unjudged`: the settings say that the locks are meant to expire.
+ * The answers, the worst first. `safe`: no loss was seen, and no gap. `trouble`: the same, but something else needs
+ * attention. `unjudged`: the settings say that the locks are meant to expire.
  */
 export const ANSWERS = ['unsafe', 'unknown', 'trouble', 'safe', 'unjudged'] as const;
 export type Answer = (typeof ANSWERS)[number];
@@ -257,6 +257,7 @@ export function blocksWork(kind: TroubleKind): boolean {
   return kind !== 'no_expiry' && kind !== 'near_lease';
 }
 
+export const NOT_SEEN = 'Work that runs without a lock is not seen.';
 export const UNJUDGED = 'expires by your setting';
 
 /** Age above which a renewed hold is a leader's or is stuck, where nothing shows how long the work takes. */

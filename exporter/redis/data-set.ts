@@ -17,6 +17,8 @@ export interface DataSet {
   /** Changes with a restart, a new role or SWAPDB. `null`: INFO is not allowed. */
   readonly name: string | null;
   readonly replication?: Replication | undefined;
+  /** Set once this master was seen as a replica: the offset of its last own write. */
+  readonly finalOffset?: number | undefined;
   /** Calls of FLUSHALL. */
   readonly fullFlushes: number;
   /** Calls of FLUSHDB, on any database. */
@@ -83,6 +85,17 @@ export async function readOffset(redis: Pick<SampleRedis, 'batch'>): Promise<num
   const [reply] = await redis.batch([infoCommand('replication')]);
   const info = Info.of(reply);
   return info && !info.isReplica ? replicationOf(info)?.offset : undefined;
+}
+
+/** Adds the final offset if the master has become a replica. A full sync erases that offset. */
+export function withFinalOffset(master: DataSet, { name, isReplica, replication }: DataSet): DataSet {
+  if (!isReplica || master.isReplica || runOf(master) !== runOf({ name })) return master;
+  const own = [replication, replication?.parent].find((history) => history?.id === master.replication?.id);
+  return { finalOffset: own?.offset, ...master };
+}
+
+export function runOf({ name }: Pick<DataSet, 'name'>): string | undefined {
+  return name?.split(' ')[0];
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type Settings, selectionOf } from '../config/settings.js';
-import { type FoundSelection, LiveSelection } from '../libraries/live-selection.js';
+import { type FoundSelection, type ListedResources, LiveSelection } from '../libraries/live-selection.js';
 import { LockReader } from '../libraries/lock-reader.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
@@ -91,7 +91,7 @@ export interface RedisSources {
   /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
   handOver(next: RedisSources | undefined): void;
   /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
-  nameResources(resources: readonly string[]): boolean;
+  nameResources(resources: ListedResources): boolean;
   /** Also samples the locks that `--discover` has found. Those that are followed already have no gap. */
   setFound(found: FoundSelection): void;
   start(): void;

@@ -29,7 +29,7 @@ export interface Inference {
 
   readonly reach: InferenceReach;
   /** The work that is given up now for lack of CPU, and the monotonic time at which any last was. */
-  readonly relief: { readonly givenUp: readonly GivenUp[]; readonly lastMs: number };
+  readonly shedding: { readonly givenUp: readonly GivenUp[]; readonly lastMs: number };
   readonly discovery: Discovery;
   /** Holds that stayed until they expired, because their release had the wrong token. Times are monotonic. */
   readonly wrongTokens: {

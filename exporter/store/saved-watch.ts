@@ -19,7 +19,7 @@ const resourceSchema = z.object({
   ends: z.object({ released: count, expired: count, cameBack: z.boolean(), longestMs: count }),
   /** Replaces `cameBack` and `longestMs`, which older exporters still read. */
   habits: savedHabitsSchema.optional(),
-  /** Wall time at which each counter that decides the verdict (are the locks safe?) last rose. */
+  /** Wall time at which each counter that decides the verdict last rose. */
   counts: z.partialRecord(z.enum(COUNT_NAMES), count),
 });
 

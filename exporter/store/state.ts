@@ -23,6 +23,7 @@ import { NoteStatus } from './records/note-status.js';
 import { Policies } from './records/policies.js';
 import { usualHoldMs } from './troubles/hold-limits.js';
 import { RefusedCallers } from './uses/refused-callers.js';
+import { ReportedNames } from './uses/reported-names.js';
 import { Uses } from './uses/uses.js';
 
 const MAX_CACHED_LOCKS = 2048;
@@ -57,6 +58,7 @@ export class StoreState {
   readonly coverage: Coverage;
   readonly policies: Policies = new Policies(this);
   readonly uses: Uses;
+  readonly reportedNames = new ReportedNames();
   readonly history: CountHistory;
   readonly leaseUse: LeaseUseLog;
 

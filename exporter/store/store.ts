@@ -1,5 +1,12 @@
 import type { Timer } from '../../contract/clock.js';
-import { changedOptions, discovers, needsInference, type Settings, sampledBy } from '../config/settings.js';
+import {
+  changedOptions,
+  discovers,
+  needsInference,
+  type Settings,
+  sampledBy,
+  selectionOf,
+} from '../config/settings.js';
 import type { KeptFinding } from '../findings/list.js';
 import { StateFile } from '../findings/state-file.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
@@ -94,7 +101,7 @@ export class Store {
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     const old = state.sampling;
     old?.notes?.retry();
-    if (changed.length === 0 && old?.nameResources([...settings.policies.keys()]) !== false) return;
+    if (changed.length === 0 && old?.nameResources(selectionOf(settings)) !== false) return;
     await old?.stop();
     old?.close();
     this.#keyJoin.sampleWithdrawn();

@@ -1,6 +1,5 @@
 import type { Answers } from '../http/answers.js';
 import { RequestRefused } from '../http/refusals.js';
-import { sumBy } from '../model/basics.js';
 import type { DiscoveryView, FoundResource } from '../store/answers/discovery-view.js';
 import { plainText } from '../text/plain.js';
 import { frame, type Html, html, type Part } from './html.js';
@@ -35,15 +34,16 @@ ${found.guesses.length > 0 && guessesTable(found.guesses)}
   return frame({ title: 'Found in Redis · Redis locks', body });
 }
 
-/** The link to that page, with the number of guesses; undefined without `--discover`. */
+/** The link to that page; undefined without `--discover`. */
 export function foundLink(answers: Pick<Answers, 'discoveries'>, { store }: View): Part {
-  const views = [...answers.discoveries().values()].flatMap((found) => found ?? []);
-  const guesses = sumBy(views, ({ guesses }) => guesses.length);
   const link = store === undefined ? FOUND_PATH : `${FOUND_PATH}?${new URLSearchParams({ store })}`;
-  return (
-    views.length > 0 &&
-    html`<a href="${link}">Found in Redis${guesses > 0 && html` <small>${guesses} not monitored</small>`}</a> `
-  );
+  return [...answers.discoveries().values()].some(Boolean) && html`<a href="${link}">Found in Redis</a> `;
+}
+
+export function guessesNote(answers: Pick<Answers, 'discoveries'>, view: View): Part {
+  const locks = [...answers.discoveries().values()].flatMap((found) => found?.guesses ?? []);
+  if (locks.length === 0) return undefined;
+  return html`<p><b>Not monitored:</b> ${patterns({ locks })}. ${foundLink(answers, view)}says why.</p>`;
 }
 
 /** @throws RequestRefused unless exactly one of the chosen stores has `--discover` */

@@ -35,11 +35,11 @@ function textOf(part: Part): string {
 /** The style of all pages. Colours have marks or words beside them, and text has a contrast of at least 4.5 to 1. */
 const STYLE = `
 :root{color-scheme:light dark;--text:#1b1f24;--dim:#59636e;--line:#dde2e8;--ground:#f6f7f9;--card:#fff;--link:#0b57b8;
---good:#17692f;--good-tint:#e6f5ea;--bad:#b92a12;--bad-tint:#fdece8;--warn:#7d5200;--warn-tint:#fdf3d4;--expiry:#c98a00;--hold:#4a7fc6}
+--bad:#b92a12;--bad-tint:#fdece8;--warn:#7d5200;--warn-tint:#fdf3d4;--expiry:#c98a00;--hold:#4a7fc6}
 @media(prefers-color-scheme:dark){:root{--text:#e6edf3;--dim:#9aa3ad;--line:#2e353e;--ground:#0d1117;--card:#161c24;--link:#85bcff;
---good:#5fd07a;--good-tint:#14291c;--bad:#ff8f73;--bad-tint:#381c18;--warn:#ecc258;--warn-tint:#30270f;--expiry:#ecc258;--hold:#5f9be0}}
+--bad:#ff8f73;--bad-tint:#381c18;--warn:#ecc258;--warn-tint:#30270f;--expiry:#ecc258;--hold:#5f9be0}}
 *{box-sizing:border-box}
-body{margin:0 auto;max-width:72rem;padding:1rem 1.25rem 2rem;background:var(--ground);color:var(--text);font:15px/1.5 system-ui,sans-serif;overflow-wrap:anywhere}
+body{margin:0 auto;max-width:78rem;padding:1rem 1.25rem 2rem;background:var(--ground);color:var(--text);font:15px/1.5 system-ui,sans-serif;overflow-wrap:anywhere}
 h1{font-size:1.4rem;line-height:1.3;font-weight:600;margin:.6rem 0 .4rem}
 summary{cursor:pointer}
 h2,summary{font-weight:700;font-size:1.05rem;margin:1.4rem 0 .45rem}
@@ -59,7 +59,7 @@ header{display:flex;flex-wrap:wrap;gap:.25rem 1.25rem;align-items:baseline;color
 form{display:flex;gap:.35rem;margin-left:auto}
 input,button{font:inherit;font-size:.88rem;padding:.2rem .6rem;border:1px solid var(--dim);border-radius:6px;background:var(--card);color:var(--text)}
 input{width:15rem;min-width:0}button{cursor:pointer}
-.safe{--tone:var(--good);--tint:var(--good-tint)}
+.safe{--tone:var(--link);--tint:var(--ground)}
 .unsafe{--tone:var(--bad);--tint:var(--bad-tint)}
 .unknown,.trouble{--tone:var(--warn);--tint:var(--warn-tint)}
 .old{--tone:var(--dim)}.unjudged{--tone:var(--dim);--tint:var(--ground)}
@@ -73,6 +73,7 @@ nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .verdict.unknown,.verdict.trouble{border-left-color:var(--expiry)}
 .verdict>.badge{font-size:.95rem}
 .verdict p{margin:.35rem 0 0}.verdict .lead{font-size:1.08rem;margin-bottom:.7rem}
+.verdict .counts{margin-top:.7rem;font-size:1.08rem}.counts b{display:block;font-weight:600}
 .verdict ul{margin:.8rem 0 0;padding:.7rem 0 0 1.1rem;border-top:1px solid var(--line);font-size:.88rem}
 .verdict .cycle{margin:.35rem 0 0;padding-left:.7rem;list-style:none;border-left:2px solid}.verdict li p{margin-top:.15rem}
 .verdict li::marker{color:var(--tone)}
@@ -114,7 +115,7 @@ path.dots{stroke:var(--shape);stroke-width:5;stroke-linecap:round;vector-effect:
 .sign.mark{color:var(--tone);font-weight:700}
 @media(max-width:52rem){
 body{padding:.75rem}h1{font-size:1.2rem}.verdict{padding:.85rem}.card,figure.card{padding-inline:.7rem}
-form{flex-basis:100%}input{flex:1}.pause{margin-left:auto}header{column-gap:.8rem}header small{display:none}
+form{flex-basis:100%}input{flex:1}.pause{margin-left:auto}header{column-gap:.8rem}
 .list thead{display:none}.list,.list tbody,.sorts thead{display:block;border:0}
 .list.sorts thead tr{padding:.3rem 0;gap:0 .8rem;border-bottom:1px solid var(--line)}.sorts th{padding:.15rem 0;font-size:.75rem}.sorts th:not(.sort){display:none}
 .sorts thead tr::before{content:"Sort by";align-self:center;color:var(--dim);font-size:.75rem}

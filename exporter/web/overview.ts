@@ -7,7 +7,7 @@ import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';
 import { findingsSection } from './findings.js';
 import { fixedNamesSection } from './fixed-names.js';
-import { foundLink } from './found.js';
+import { foundLink, guessesNote } from './found.js';
 import { hotSection, SEARCHED_HOT } from './hot.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { heldSection } from './locks.js';
@@ -24,7 +24,7 @@ const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 const REFRESH = { afterStartS: 2, startS: 10, usualS: 10 } as const;
 const HELD_LOCKS = { short: 5, all: 100 } as const;
 
-/** The page at `/`: whether locks are safe, what is wrong or held now, the figures of each resource, and then the past. */
+/** The page at `/`: the verdict, what is wrong or held now, the figures of each resource, and then the past. */
 export function overviewPage(
   answers: Pick<
     Answers,
@@ -68,7 +68,7 @@ export function overviewPage(
   const moreLocks = html`${locks.matching > locks.locks.length && `This list has only the ${locks.locks.length} that are held longest. `}Locks in trouble or with waiters come first. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true })}">Show more</a>`}`;
   const body = html`${header([foundLink(answers, view), headerLinks(status, view)])}
 <main>
-${verdictSection(scene)}
+${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${worstId !== undefined && worstSection(answers.finding(worstId))}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}

@@ -16,7 +16,7 @@ export const ANSWER_TEXTS: Readonly<Record<Answer, { readonly mark: string; read
   unsafe: { mark: '✕', word: 'Unsafe' },
   unknown: { mark: '?', word: 'Not known' },
   trouble: { mark: '!', word: 'Needs attention' },
-  safe: { mark: '✓', word: 'Safe' },
+  safe: { mark: '○', word: 'No loss seen' },
   unjudged: { mark: '–', word: 'Not judged' },
 };
 

@@ -1,5 +1,5 @@
 import { groupBy } from '../model/basics.js';
-import { leaseTime, measuredTime } from '../model/durations.js';
+import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures, Use } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
@@ -31,8 +31,8 @@ const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
 
 /** No source of the resource measures the number. */
 interface Unmeasured {
-  /** The setting or source that the figure needs. Undefined if the figure does not apply. */
-  readonly needs: string | undefined;
+  /** The setting or source that the figure needs. */
+  readonly needs: string;
   /** Replaces `needs` where `--trace` is set already. */
   readonly ifTraced?: string;
   /** Replaces `needs` where the sample mode is `watch` already. */
@@ -68,8 +68,9 @@ const NUMBERS: readonly NumberColumn[] = [
   { title: 'Unlock returned 0', cell: notOwnedCell, by: ({ notOwned }) => notOwned },
   { title: 'Renewals', cell: renewalsCell, by: ({ renewals }) => renewals },
   { title: 'Lost', cell: lostCell, by: ({ lost, overruns }) => lost || (overruns ?? lost) },
-  { title: 'Expired', cell: expiredCell, by: ({ expired }) => expired },
+  { title: 'Expired', cell: expiredCell, by: ({ allExpired }) => allExpired },
   { title: 'Longest hold', cell: longestCell, by: ({ longestHold }) => longestHold?.holdMs },
+  { title: 'Last grant', cell: grantCell, by: ({ sinceGrantMs }) => sinceGrantMs },
 ];
 
 /**
@@ -85,8 +86,7 @@ export function resourcesSection(scene: Scene, view?: View): Html {
     const gaps = rows.flatMap((row) => {
       const cell = column.cell(row);
       if (!('needs' in cell)) return [];
-      const needs = (isTraced && cell.ifTraced) || (isWatched && cell.ifWatched) || cell.needs;
-      return { resource: row.resource, needs };
+      return (isTraced && cell.ifTraced) || (isWatched && cell.ifWatched) || cell.needs;
     });
     return { ...column, gaps, isEmpty: gaps.length === rows.length };
   });
@@ -121,41 +121,21 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
-${rows.some(usesText) && OVERRULE}
-${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
+${rows.some(usesText) && OVERRULE}${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 ${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, at) => [at > 0 && '; ', text])}.</p>`}
 </section>`;
 }
 
-interface ColumnGaps {
-  readonly title: string;
-  readonly gaps: readonly { readonly resource: string; readonly needs: string | undefined }[];
-}
-
-/** One clause for each reason. Where the rows of a column have different reasons, it names their resources. */
-function missingTexts(columns: readonly ColumnGaps[]): Html[] {
-  const all = columns.flatMap(({ title, gaps }) => {
-    const reasons = [...groupBy(gaps, ({ needs }) => needs)].filter(([needs]) => needs);
-    return reasons.map(([needs = '', some]) => ({
-      needs,
-      subject: `“${title}”${reasons.length > 1 ? ` of ${resourceNames(some)}` : ''}`,
-    }));
-  });
+/** One clause for each reason. */
+function missingTexts(columns: readonly { title: string; gaps: readonly string[] }[]): Html[] {
+  const all = columns.flatMap(({ title, gaps }) => [...new Set(gaps)].map((needs) => ({ needs, title })));
   return [...groupBy(all, ({ needs }) => needs)].map(
     ([needs, some]) =>
-      html`${some.map(({ subject }) => subject).join(', ')} ${some.length > 1 ? 'need' : 'needs'} ${withCode(needs)}`,
+      html`${some.map(({ title }) => `“${title}”`).join(', ')} ${some.length > 1 ? 'need' : 'needs'} ${withCode(needs)}`,
   );
 }
 
-function resourceNames(rows: readonly { readonly resource: string }[]): string {
-  return namesText(
-    rows.map(({ resource }) => plainText(resource)),
-    NAMED_RESOURCES,
-  );
-}
-
-const OVERRULE = html`<p class="note">From recent use, the exporter guesses which locks are meant to be held long or to expire. If it is wrong, give the resource a <code>hold-limit</code> in the settings, or <code>kind: mutex</code> if its keys should be released.</p>`;
-
+const OVERRULE = html`<p class="note">If a guess (“seems”) is wrong, set <code>hold-limit</code> or <code>kind: mutex</code> for the resource.</p>`;
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
 /** Where no other exporter is seen, the verdict has a warning instead. */
@@ -163,7 +143,8 @@ function sidecarNote({ resources, verdict }: Scene): Part {
   const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
   const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
   if (rows.length === 0) return undefined;
-  return html`<p class="note">Lock clients of ${resourceNames(rows)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This exporter reads their holds and their loss notes from Redis. Their calls and overlaps are in the dashboards.</p>`;
+  const names = rows.map(({ resource }) => plainText(resource));
+  return html`<p class="note">Lock clients of ${namesText(names, NAMED_RESOURCES)} do not report here. Other exporters use this Redis, so they probably report to sidecars or shards. This exporter reads their holds and their loss notes from Redis. Their calls and overlaps are in the dashboards.</p>`;
 }
 
 function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): boolean {
@@ -180,7 +161,7 @@ function usesText({ uses = [] }: ResourceFigures): string | false {
 function nameCell(row: ReturnType<typeof rankedRows>[number], scene: Scene): Html {
   const { answer, trouble } = row;
   const shown = answer === 'unknown' && trouble && blocksWork(trouble) ? 'trouble' : answer;
-  const notes = [originText(row), blindText(row), answer === 'unjudged' ? UNJUDGED : usesText(row)];
+  const notes = [originText(row), answer === 'unjudged' ? UNJUDGED : usesText(row)];
   const detail = trouble
     ? html`<small class="warn">${TROUBLES[trouble].brief}</small>`
     : html`<small>${notes.filter(Boolean).join('; ')}</small>`;
@@ -208,11 +189,6 @@ function originText(figures: ResourceFigures): string {
   return figures.library === null ? 'library not known' : `library: ${libraryText(figures)}`;
 }
 
-function blindText({ sources }: ResourceFigures): string | false {
-  if (sources.length === 0) return 'not monitored now';
-  return sources.every((source) => source === 'sweep') && 'only scanned, so most expiries are missed';
-}
-
 function figure(value: string, detail?: Part, tone?: 'bad' | 'warn' | 'dim' | false): Html {
   return html`<span class="${tone}">${value}</span>${detail && html`<small>${detail}</small>`}`;
 }
@@ -222,7 +198,7 @@ function dash(why?: string): Html {
 }
 
 function orDash(cell: Html | Unmeasured): Html {
-  return 'needs' in cell ? dash(cell.needs && 'not measured') : cell;
+  return 'needs' in cell ? dash('not measured') : cell;
 }
 
 function lostCell({ lost, overruns, sources }: ResourceFigures): Html | Unmeasured {
@@ -233,10 +209,8 @@ function lostCell({ lost, overruns, sources }: ResourceFigures): Html | Unmeasur
   return figure(count.toLocaleString('en'), undefined, count > 0 && 'bad');
 }
 
-function expiredCell({ expired, sources }: ResourceFigures): Html | Unmeasured {
-  // A client reports the expiry of its lock as a loss.
-  if (!expired && sources.includes('client')) return { needs: undefined };
-  return expired === null ? WATCH : figure(expired.toLocaleString('en'), undefined, expired > 0 && 'warn');
+function expiredCell({ expired, allExpired: all = expired }: ResourceFigures): Html | Unmeasured {
+  return all === null ? WATCH : figure(all.toLocaleString('en'), undefined, Boolean(expired) && 'warn');
 }
 
 function longestCell({ longestHold, holds, isUncounted }: ResourceFigures): Html | Unmeasured {
@@ -246,6 +220,10 @@ function longestCell({ longestHold, holds, isUncounted }: ResourceFigures): Html
   if (isRunning) return figure(measuredTime(holdMs), 'still held');
   const lease = leaseMs !== null && `lease ${leaseTime(leaseMs)}`;
   return hasExpired ? figure(`> ${leaseTime(holdMs)}`, lease, 'bad') : figure(measuredTime(holdMs), lease);
+}
+
+function grantCell({ sinceGrantMs }: ResourceFigures): Html {
+  return sinceGrantMs === undefined ? dash('not measured') : figure(shortTime(sinceGrantMs), 'ago');
 }
 
 function leaseCell({ leaseUseP99, holds, expired, isUncounted }: ResourceFigures): Html | Unmeasured {
@@ -308,11 +286,8 @@ function lateCommands(sources: readonly Source[]): Unmeasured {
   return sources.includes('trace_always') ? { needs: 'releases with a random token' } : TRACE;
 }
 
-function pagingCell({ pages, text, calmShare }: Paging, state: 'open' | 'closed'): Html {
-  const caveat =
-    calmShare !== null &&
-    ' If any connection to Redis closes during a hold, its holder may have been killed, so the expiry of that hold does not page.';
+function pagingCell({ pages, text, isInferred }: Paging, state: 'open' | 'closed'): Html {
   if (pages === 'yes')
-    return html`<div class="why">${PAGING_WORDS[pages]}<small>${withCode(capital(text))}.${state === 'open' && caveat}</small></div>`;
-  return html`<details class="why"${state === 'open' && html` open`}><summary class="warn">${PAGING_WORDS[pages]}</summary><small>${withCode(capital(text))}.${caveat}</small></details>`;
+    return html`<div class="why">${isInferred ? 'Usually' : PAGING_WORDS[pages]}<small>${withCode(capital(text))}.</small></div>`;
+  return html`<details class="why"${state === 'open' && html` open`}><summary class="warn">${PAGING_WORDS[pages]}</summary><small>${withCode(capital(text))}.</small></details>`;
 }

@@ -1,22 +1,17 @@
 import { groupBy, sumBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
-import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
-import { blocksWork, UNJUDGED } from '../model/verdict.js';
+import { RECENT_MS } from '../model/figures.js';
+import { blocksWork, NOT_SEEN, UNJUDGED } from '../model/verdict.js';
 import type { Reason } from '../store/answers/verdict.js';
 import type { Trouble } from '../store/troubles/troubles.js';
+import { countsText } from '../text/counts.js';
 import { libraryText, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital } from '../text/plain.js';
-import { clockText } from './axis.js';
 import { type Html, html, type Part } from './html.js';
-import { amount, badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
+import { badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const SHOWN_PLACES = 3;
-const OPENINGS = {
-  unsafe: 'Locks are not safe',
-  unknown: 'It is not known whether locks are safe',
-  trouble: 'No lost lock was seen, but locks need attention',
-} as const;
 
 /** Reasons, troubles or warnings with one statement. */
 type Group = readonly [Line, ...Line[]];
@@ -28,44 +23,35 @@ export function leadingAnswer({ answer, troubles }: Scene['verdict']): Scene['ve
   return answer === 'unknown' && troubles.some(({ kind }) => blocksWork(kind)) ? 'trouble' : answer;
 }
 
-/** The verdict as a statement, with its reason, the next step, and the trouble beside it. */
-export function verdictSection(scene: Scene): Html {
-  const { answer, reasons, troubles, warnings, sinceAtMs } = scene.verdict;
+/** The verdict as a statement, with the next step, the counts, and the other reasons. */
+export function verdictSection(scene: Scene, unmonitored: Part): Html {
+  const { answer, reasons, troubles, warnings, blindSpots = [], sinceAtMs } = scene.verdict;
   const ofAnswer = (wanted: Reason['answer']) => reasons.filter((one) => one.answer === wanted);
   const troubled = troubles.map(
     ({ resource, ...trouble }): Line => ({ ...trouble, ...(resource && { resource }) }),
   );
   const isBlocked = troubles.some(({ kind }) => blocksWork(kind));
-  const leads = leadingAnswer(scene.verdict);
   const middle = isBlocked ? [...troubled, ...ofAnswer('unknown')] : [...ofAnswer('unknown'), ...troubled];
-  const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings];
-  const [first, ...others] = [...groupBy(lines, ({ statement }) => statement).values()];
-  const since = html`The check for lost locks goes back to ${clockText(sinceAtMs)} UTC.`;
-  const head =
-    answer === 'safe' || answer === 'unjudged'
-      ? html`<h1>${answer === 'safe' ? safeText(scene) : `Locks are not judged: every resource ${UNJUDGED}.`}</h1>
-<p>${answer === 'safe' ? basisText(scene) : 'Their kind is cron, so an expiry is their intended end.'} ${since}</p>${blindSpotsText(scene)}
-<p><b>Next step:</b> ${first ? lineText(first, scene) : 'none, if the resources below include all your locks.'}</p>${first && lockDetails(first)}`
-      : first &&
-        html`<h1>${leads === answer ? OPENINGS[answer] : 'Locks need attention'}: ${first[0].statement}.</h1>
-<p>${whereText(first, scene)} ${answer === 'trouble' && since}</p>
+  const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings, ...blindSpots];
+  const others = [...groupBy(lines, ({ statement }) => statement).values()];
+  const first = answer === 'safe' || answer === 'unjudged' ? undefined : others.shift();
+  const period = periodText(Math.min(scene.nowMs - sinceAtMs, RECENT_MS));
+  const head = first
+    ? html`<h1>${capital(first[0].statement)}.</h1>
+<p>${whereText(first, scene)}</p>
 ${latestText(first[0], scene)}${lockDetails(first)}
-<p><b>Next step:</b> ${withCode(first[0].advice)}</p>${releaseHint(first[0], scene)}`;
+<p><b>Next step:</b> ${withCode(first[0].advice)}</p>${releaseHint(first[0], scene)}`
+    : html`<h1>${answer === 'safe' ? `No loss seen in the last ${period}` : `Every resource ${UNJUDGED}`}.</h1>`;
   const items = others.map(
     (group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`,
   );
   return html`<section class="verdict ${answer}">
-${badge(leads)}
-${head}
+${badge(leadingAnswer(scene.verdict))}
+${head}${unmonitored}
+<p class="counts">${countsText(scene.resources).map((text) => html`<b>${text}</b> `)}</p>
+<p class="dim">Counted over the last 15 minutes, or since the start. ${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
-}
-
-function blindSpotsText(scene: Scene): Part {
-  return [...groupBy(scene.verdict.blindSpots ?? [], ({ statement }) => statement).values()].map(
-    (group) =>
-      html`<p><b>Not covered:</b> ${group[0].statement}. <span class="dim">${whereText(group, scene)} ${withCode(group[0].advice)}</span></p>`,
-  );
 }
 
 /** Among several resources, a further trouble takes one line. The pages of its locks have the rest. */
@@ -116,35 +102,4 @@ function whereText(group: Group, scene: Scene): Part {
   // The exporter keeps only the latest findings.
   const count = sumBy(group, (one) => one.finding?.count ?? 0);
   return html`${where}: ${count === 1 ? 'once,' : `at least ${count} times, most recently`} ${shortTime(nowMs - finding.foundAtMs)} ago.`;
-}
-
-function safeText({ verdict, nowMs }: Scene): string {
-  return `Locks are safe: no lost lock was seen in the last ${periodText(Math.min(nowMs - verdict.sinceAtMs, RECENT_MS))}.`;
-}
-
-function basisText({ resources: all, stores, verdict }: Scene): Html {
-  const resources = all.filter(({ store, resource }) =>
-    verdict.resources.some(
-      (one) => one.store === store && one.resource === resource && one.answer === 'safe',
-    ),
-  );
-  const periodMs = Math.min(RECENT_MS, Math.max(...resources.map((one) => one.periodMs)));
-  const reported = resources.filter(({ sources }) => sources.includes('client')).length;
-  const isTraced = ({ sources }: ResourceFigures) =>
-    sources.includes('trace_always') && !sources.includes('client');
-  const traced = resources.filter(isTraced).length;
-  const elsewhere = resources.filter((one) => one.reportsElsewhere && !isTraced(one)).length;
-  const watched = resources.length - reported - traced - elsewhere;
-  const basis = [
-    reported > 0 && `${amount(reported, 'resource')} reported by the lock client`,
-    traced > 0 && `${amount(traced, 'resource')} traced`,
-    watched > 0 && `${amount(watched, 'resource')} monitored without the trace`,
-    elsewhere > 0 &&
-      `${amount(elsewhere, 'resource')} of a lock client, as Redis shows ${elsewhere > 1 ? 'them' : 'it'}`,
-  ].filter(Boolean);
-  const finished = sumBy(resources, ({ releases }) => releases ?? 0);
-  const holds = finished > 0 ? `This rests on ${amount(finished, 'finished hold')}` : 'No hold has ended';
-  return html`${holds} in ${periodText(periodMs)}: ${basis.join(', ')}.
-${all.length > resources.length && `It leaves out ${amount(all.length - resources.length, 'resource')} of the kind cron.`}
-${stores.some(({ watchesAll }) => !watchesAll) && 'Some keys are only scanned now and then, so short holds may be missing.'}`;
 }

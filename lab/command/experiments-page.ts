@@ -21,7 +21,7 @@ It needs Linux, Redis 7 and Prometheus, and for some scenarios g++, make and Pyt
 
 Each scenario has its own Redis, exporter and Prometheus. Workers are lock clients with their own connections. They share the lab's process, unless the scenario pauses or kills them.
 
-Prometheus loads \`alerts/alert-rules.yml\` unchanged. Scrapes run every second, and so do sweeps unless the scenario needs none. \`--sample-duty\` is 100%, and \`--first-increment-hold\` is ${FIRST_INCREMENT_HOLD_MS / 1000} s. There is no Alertmanager, so the lists include alerts that it would mute.
+Prometheus loads \`alerts/alert-rules.yml\`, and evaluates every group every 5 s. Scrapes run every second, and so do sweeps unless the scenario needs none. \`--sample-duty\` is 100%, and \`--first-increment-hold\` is ${FIRST_INCREMENT_HOLD_MS / 1000} s. There is no Alertmanager, so the lists include alerts that it would mute.
 
 - An alert without \`for\` must be **firing**.
 - An alert with \`for\` must be **pending**: Prometheus finds its condition true, and would fire it if that lasted for the time in brackets. The lab does not wait that long. The rule tests in \`alerts/tests/\` cover the wait.

@@ -18,7 +18,7 @@ interface RuleGroup {
   }[];
 }
 
-/** The shipped alert rules, unchanged, in a Prometheus that scrapes one exporter every second. */
+/** The shipped alert rules in a Prometheus that scrapes one exporter every second. */
 export class AlertRules {
   readonly #lab: Lab;
   readonly #prometheus: PrometheusServer;
@@ -30,14 +30,14 @@ export class AlertRules {
 
   /** Resolves after the first scrape that shows a good sample of Redis. */
   static async start(lab: Lab, metricsUrl: string): Promise<AlertRules> {
+    // A scenario is over before the tickets' own interval has passed.
+    const rules = readShipped(RULE_FILE).replaceAll('interval: 30s', 'interval: 5s');
     const config = {
       global: { scrape_interval: '1s' },
       rule_files: [RULE_FILE],
       scrape_configs: [{ job_name: 'redis-lock', static_configs: [{ targets: [new URL(metricsUrl).host] }] }],
     };
-    const prometheus = await lab.use(
-      startPrometheus({ config, files: { [RULE_FILE]: readShipped(RULE_FILE) } }),
-    );
+    const prometheus = await lab.use(startPrometheus({ config, files: { [RULE_FILE]: rules } }));
     await lab.until('the first scrape', async () => (await prometheus.query('redis_lock_up == 1')).length);
     return new AlertRules(lab, prometheus);
   }

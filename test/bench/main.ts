@@ -8,6 +8,7 @@ import { runFootprintBench } from './footprint.js';
 import { runIngestBench } from './ingest.js';
 import { runMemoryBench } from './memory.js';
 import { runPeakBench } from './peak.js';
+import { runPrometheusBench } from './prometheus.js';
 import { runRatesBench } from './rates.js';
 import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   rates: () => runRatesBench(),
   peak: runPeakBench,
   sizing: runSizingBench,
+  prometheus: runPrometheusBench,
 };
 
 /** A bar is a level that was reached, with a margin for noise, so a missed bar is a regression. */

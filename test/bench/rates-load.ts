@@ -68,8 +68,7 @@ export async function libraryLocker(server: RedisServer): Promise<Locker> {
 /** Locks with our client, which reports to the exporter at this address. */
 export async function clientLocker({ host, port }: RedisServer, exporterUrl: string): Promise<Locker> {
   // Longer than the defaults, so that a stall of the machine does not end the bench.
-  const timeouts = { commandTimeout: LEASE_MS, socketTimeout: 3 * LEASE_MS };
-  const redis = createLockConnection({ host, port, lazyConnect: true, ...timeouts });
+  const redis = createLockConnection({ host, port, lazyConnect: true, commandTimeoutMs: LEASE_MS });
   await redis.connect();
   const emitter = createHttpEmitter({ url: exporterUrl, app: 'bench' });
   const client = new LockClient({ redis, emitter, commandTimeoutMs: LEASE_MS });

@@ -40,9 +40,9 @@ const HOT = [
   ['lock:till:1', 4, 0.75, false],
   ['lock:throne:1', 1, 0, false],
   ['lock:shop:0', 150, 0, true],
-  ...Array.from({ length: 5 }, (_, n) => [`lock:shop:x${n}`, 1, 0, true] as const),
+  ...Array.from({ length: 5 }, (_, n) => [`lock:shop:x${n}`, 6, 0, true] as const),
   ['lock:pair:0', 150, 0, true],
-  ['lock:pair:x0', 1, 0, true],
+  ['lock:pair:x0', 6, 0, true],
 ] as const;
 
 /** An exporter whose first window of hot locks has just ended. A real client has done in it what `HOT` says. */
@@ -61,10 +61,13 @@ async function startHeatedExporter(context: TestContext) {
     expect(await user.ask({ op: 'acquire', key: 'lock:till:1', ...lease })).toMatchObject({ ok: false });
   // Most attempts go to one of six locks, and to one of two.
   await user.ask({ op: 'rush', key: 'lock:shop:', lanes: 1, count: 150, ...lease });
-  await user.ask({ op: 'cycles', key: 'lock:shop:x', count: 5, pauseMs: 100, ...lease });
   await user.ask({ op: 'rush', key: 'lock:pair:', lanes: 1, count: 150, ...lease });
-  await user.ask({ op: 'cycles', key: 'lock:pair:x', count: 1, pauseMs: 100, ...lease });
-  await waitFor(async () => sumOf(await exporter.metrics(), 'redis_lock_release_total') === 306, {
+  // With fewer holds, these would be passing keys.
+  for (let round = 0; round < 6; round += 1) {
+    await user.ask({ op: 'cycles', key: 'lock:shop:x', count: 5, pauseMs: 100, ...lease });
+    await user.ask({ op: 'cycles', key: 'lock:pair:x', count: 1, pauseMs: 100, ...lease });
+  }
+  await waitFor(async () => sumOf(await exporter.metrics(), 'redis_lock_release_total') === 336, {
     what: 'every release to be counted',
     everyMs: 200,
   });
@@ -140,7 +143,10 @@ it.concurrent('the panels that need minutes, days, weeks or trouble have data, a
   const { prometheus, unhealthyRules } = script.monitoring;
   let waiting = listQueries()
     .filter(({ due, kind }) => SLOW.includes(due) || (kind === 'annotation' && due === 'trouble'))
-    .map((query) => ({ ...query, expr: query.expr.replaceAll('7d', '5s').replaceAll('14d', '10s') }));
+    .map((query) => ({
+      ...query,
+      expr: query.expr.replaceAll('7d:30s', '5s:1s').replaceAll('7d', '5s').replaceAll('14d', '10s'),
+    }));
   for (const when of SLOW) expect(waiting.map(({ due }) => due)).toContain(when);
   const pay = (family: string, labels = {}) => series(family, { store: 'hot', resource: 'pay', ...labels });
   const traffic = {

@@ -54,20 +54,20 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     const lost = await desk.notified(`/page firing RedisLockLost orders ${resource}`);
     expect(lost.labels).toEqual({ ...alertLabels('Lost', 'orders', resource), ...PAGE, ...OWNERSHIP });
     expect(lost.annotations).toMatchObject({
-      description: `Lock resource ${resource} in store orders (job redis-lock): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
+      description: `Lock resource ${resource} in store orders (job redis-lock): a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
       seen_by: `exporter ${target}`,
     });
   }
   expect(ghost.labels).toEqual({ ...alertLabels('GhostHolder', 'orders', 'cart'), ...TICKET, ...OWNERSHIP });
   expect(ghost.annotations).toMatchObject({
-    description: `Lock resource cart in store orders (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Run: redis-lock-exporter findings --store='orders' --resource='cart'`,
+    description: `Lock resource cart in store orders (job redis-lock): a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Stop that work if you can. Run: redis-lock-exporter findings --store='orders' --resource='cart'`,
     seen_by: `exporter ${target}`,
   });
 
   const flush = await desk.notified('/page firing RedisLockMassLost flushed');
   expect(flush.labels).toEqual({ ...alertLabels('MassLost', 'flushed'), ...PAGE, ...OWNERSHIP });
   expect(flush.annotations.description).toBe(
-    "Store flushed (job redis-lock): 8 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams. Run: redis-lock-exporter findings --store='flushed'",
+    "Store flushed (job redis-lock): 8 resources lost locks within 5m. Their single pages are muted, except those of other teams. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Run: redis-lock-exporter findings --store='flushed'",
   );
 
   const fence = await desk.notified('/page firing RedisLockFenceRegression orders ship');
@@ -78,7 +78,7 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     subject: 'fencing',
   });
   expect(fence.annotations).toMatchObject({
-    description: `Lock resource ship in store orders (job redis-lock): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
+    description: `Lock resource ship in store orders (job redis-lock): a grant got a fence that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
     seen_by: `exporter ${target}`,
   });
 
@@ -89,7 +89,7 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     ...OWNERSHIP,
   });
   expect(abandoned.annotations).toMatchObject({
-    description: `Lock resource job in store orders (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
+    description: `Lock resource job in store orders (job redis-lock): a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
     seen_by: `exporter ${target}`,
   });
 
@@ -136,8 +136,9 @@ it.concurrent('each state is one notification, and one more when it is over', as
   });
   const outage = await desk.notified('/page firing RedisLockRedisDown frozen');
   expect(outage.labels).toMatchObject({ ...PAGE, signal: 'state' });
+  expect(outage.annotations.reasons).toBe('command_timeout');
   expect(outage.annotations.description).toMatch(
-    /^Store frozen \(job redis-lock\): no sample succeeded for 121s or longer \(command_timeout\): callers very likely get no locks/,
+    /^Store frozen \(job redis-lock\): no sample succeeded for 121s or longer: callers very likely get no locks/,
   );
   await script.add({
     [series('zombie_renewals_total', { store: 'orders', resource: 'lamp' })]: 4,
@@ -157,12 +158,12 @@ it.concurrent('each state is one notification, and one more when it is over', as
     subject: 'expiry',
   });
   expect(orphan.annotations.description).toBe(
-    'Lock resource report in store dead (job redis-lock): keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires.',
+    'Lock resource report in store dead (job redis-lock): keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires. Wait for that, or free them as the runbook says.',
   );
   const deaf = await desk.notified('/ticket firing RedisLockUnsureHolders deaf');
   expect(deaf.labels).toEqual({ ...alertLabels('UnsureHolders', 'deaf'), ...ticket, subject: 'events' });
   expect(deaf.annotations.description).toBe(
-    'Store deaf (job redis-lock): nothing can be said about 100% of the holds: their clients did not send their full list since a restart or a gap.',
+    'Store deaf (job redis-lock): nothing can be said about 100% of the holds: their clients did not send their full list since a restart or a gap. Check that the clients reach the exporter.',
   );
   const zombie = await desk.notified('/ticket firing RedisLockZombieRenewal orders lamp');
   expect(zombie.labels).toEqual({
@@ -209,7 +210,7 @@ it.concurrent('an exporter that does not answer is one ticket, over when it is b
     subject: 'exporter',
   });
   expect(ticket.annotations.description).toBe(
-    `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected.`,
+    `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected. Read the end of its log.`,
   );
   isUp = true;
   await desk.notified('/ticket resolved RedisLockExporterDown');

@@ -74,10 +74,7 @@ it.concurrent('where only overruns page, a deploy opens one ticket, and one over
     await script.set({ ...listed(resource), [of(resource, 'resource_overruns_only')]: 1 });
   await script.add({ ...expiries('cart', 10), ...expiries('order', 10) });
   const { labels, annotations } = await script.desk.notified('/ticket firing RedisLockLocksExpired shop');
-  expect([labels.severity, annotations.description]).toEqual([
-    'warning',
-    expect.stringContaining('(cart, order)'),
-  ]);
+  expect([labels.severity, annotations.resources]).toEqual(['warning', 'cart, order']);
   await script.desk.expectNothingElse();
 
   await script.add({ ...expiries('order', 1), ...overrun('order') });

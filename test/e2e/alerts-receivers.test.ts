@@ -144,11 +144,11 @@ Run: ${COMMAND}
   it('gets no name that reads as an emoji, and a command that a shell reads as before', async () => {
     const notify = await install('slack');
     const name = "a:email:x:+1::e-mail:it's:锁:z";
-    const command = `printf %s '${name.replace("'", "'\\''")}'`;
+    const command = `kubectl '${name.replace("'", "'\\''")}'`;
     const labels = { signal: 'event', cluster: name, namespace: name, store: name, resource: name };
     for (const [summary, description] of [
       ['Exporter', `${name} hangs.`],
-      ['Sidecar', `${name} hangs. Seen by: ${name}. Run: ${command}`],
+      ['Sidecar', `${name} hangs. Run: ${command}`],
     ] as const) {
       const annotations = { description, command, seen_by: name, findings_url: 'http://[fd00:a:b::1]/' };
       const joined = "a:\u2060email:\u2060x:\u2060+1::\u2060e-mail:\u2060it's:\u2060锁:z";
@@ -158,7 +158,9 @@ Run: ${COMMAND}
       const [says, seenBy, run = '', links] = text.split('\n');
       expect([says, seenBy]).toEqual([`${joined} hangs.`, expect.stringContaining(`Seen by: ${joined}`)]);
       expect(run).not.toMatch(/:[^:']+:/);
-      expect(execFileSync('sh', ['-c', run.replace('Run: ', '')], { encoding: 'utf8' })).toBe(name);
+      expect(execFileSync('sh', ['-c', run.replace('Run: kubectl', 'printf %s')], { encoding: 'utf8' })).toBe(
+        name,
+      );
       expect(links).toContain('<http://[fd00:a:b::1]/|');
     }
   });
@@ -254,15 +256,24 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
 });
 
 it.each(['slack', 'pagerduty'] as const)(
-  '%s gets only the command that asks the sidecar',
+  '%s gets each look-up on its own line, and only the command that asks the sidecar',
   async (receiver) => {
     const notify = await install(receiver);
     const lines = [
       'Its holder worked on.',
-      'Seen by: sidecar pod-1.',
+      'Reasons: churn',
+      'Resources: cart',
+      'Library: redlock',
+      'Seen by: sidecar pod-1',
       `Run: kubectl exec pod-1 -- ${COMMAND}`,
     ];
-    const annotations = { ...LOST.annotations, description: lines.join(' ') };
+    const annotations = {
+      ...LOST.annotations,
+      description: `${lines[0]} ${lines.at(-1)}`,
+      reasons: 'churn',
+      resources: 'cart',
+      library: 'redlock',
+    };
     const sent = JSON.stringify(await notify(LOST_TITLE, [{ ...LOST, annotations }]));
     expect(sent).toContain(`${lines.join('\\n')}\\n`);
     expect(sent).not.toContain(`Run: ${COMMAND}`);

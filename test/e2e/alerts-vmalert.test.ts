@@ -6,8 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { groupsText, ruleGroups } from '../../alerts/source/groups.js';
+import { ruleGroups } from '../../alerts/source/groups.js';
 import { DEFAULT_OPTIONS } from '../../alerts/source/rule.js';
+import { groupsText } from '../../alerts/source/rule-text.js';
 import { THRESHOLDS } from '../../alerts/source/thresholds.js';
 import { spawnChild } from '../support/processes.js';
 import { requireBinary } from '../support/require-binary.js';
@@ -27,6 +28,14 @@ const SERIES = [[], NAMES, ...NAMES.map((missing) => NAMES.filter((name) => name
   (names, at) => ({ ...labelsOf(names), series: String(at) }),
 );
 const BROKEN = /<no value>|<nil>|%!|\{\{/;
+
+/** Labels that say what an alert is about. Every exporter has them, so a sentence may call a missing one "<no value>". */
+const SUBJECT = ['job', 'instance', 'store', 'resource', 'reason', 'cause', 'lock', 'label'];
+
+function withoutSentences(alert: Texts): Texts {
+  if (SUBJECT.every((name) => name in alert)) return alert;
+  return { ...alert, description: alert.description?.split(' Run: ')[1] ?? '' };
+}
 
 /** Stands in for the data source and for Alertmanager. Each rule finds all series, and a template's query `queried`. */
 async function startMock(queried: Texts[]) {
@@ -82,10 +91,10 @@ it.each([
     const isOver = () => sent.size === rules.length * SERIES.length || errors().length > 0;
     await waitFor(isOver, { what: 'every alert', everyMs: 100 });
     expect(errors()).toEqual([]);
-    const texts = [...queries, ...[...sent.values()].flatMap(Object.values)];
+    const texts = [...queries, ...[...sent.values()].map(withoutSentences).flatMap(Object.values)];
     expect([...new Set(texts.filter((text) => BROKEN.test(text)))]).toEqual([]);
     expect(texts).toContain(
-      'redis_lock_resource_library_info{cluster="",namespace="",job="",store="",resource=""}',
+      'topk(1, redis_lock_resource_library_info{cluster="",namespace="",job="",store="",resource=""})',
     );
     expect(texts).toContain("redis-lock-exporter findings --store='my-store' --resource='my-resource'");
   },

@@ -96,10 +96,10 @@ describe('every dashboard under load', () => {
 
   it('is drawn at 1280 pixels with data in every panel, without an error, and with every column in sight', async () => {
     const mustHaveData = new Set(due('alive', 'load').map(({ where }) => where.replace(/ \/ \w+$/, '')));
-    // The panels of hot locks have a point only at each half minute.
-    const nextPointS = 30 * Math.ceil(Date.now() / 30_000);
+    // The panels of recorded figures have a point only at each full minute.
+    const nextPointS = 60 * Math.ceil(Date.now() / 60_000);
     await waitFor(async () => (await prometheus.query(`timestamp(up) > ${nextPointS}`)).length > 0, {
-      what: 'a scrape after the next half minute',
+      what: 'a scrape after the next full minute',
       everyMs: 500,
     });
     const pictures = await drawDashboards(prometheus.url);
@@ -271,9 +271,11 @@ async function heldFor(prometheus: PrometheusServer) {
   const asked = panels.flatMap(({ uid, panel }) =>
     panel.targets
       .filter(({ expr }) =>
-        /redis_lock_(last_hold_lease_ratio|hold_seconds_bucket|lease_peak_use_ratio_bucket)/.test(expr),
+        /redis_lock_(last_hold_lease_ratio|hold_seconds_bucket|lease_peak_use_ratio(_bucket|:p99))/.test(
+          expr,
+        ),
       )
-      .filter(({ expr }) => /last_hold|histogram_quantile/.test(expr))
+      .filter(({ expr }) => /last_hold|histogram_quantile|:p99/.test(expr))
       .map(({ expr, refId }) => ({
         where: `${uid} / ${panel.title} / ${refId}`,
         unit: panel.fieldConfig.defaults.unit,

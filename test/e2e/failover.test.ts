@@ -249,7 +249,7 @@ describe('a deposed master', () => {
     expect(finding.other.serverId).not.toBe(finding.holder.serverId);
     expect(await total('lost')).toBe(1);
     expect(await (await fetch(exporter.localUrl)).text()).toContain(
-      'two Redis masters granted the same lock',
+      'Two Redis masters granted the same lock',
     );
   });
 });

@@ -200,7 +200,7 @@ function reasonsBesideOtherDatabase(status: StoreStatus): Json[] {
     kindOf: () => 'mutex',
     nowMs: 0,
     recent: { periodMs: 0, steps: new Map() },
-    discovery: { hasScanned: true, problems: [], otherDatabases: [{ db: 1, resources: [] }] },
+    discovery: { hasScanned: true, problems: [], guesses: [], otherDatabases: [{ db: 1, resources: [] }] },
   });
   return reasons.map((reason) => ({ ...reason }));
 }

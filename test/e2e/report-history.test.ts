@@ -168,8 +168,9 @@ describe.each(Object.keys(MIXED))('with old and new exporters, %s', (job) => {
     ['HoldNearLease', ['late', 'tight']],
     ['HoldBeyondLease', ['late']],
   ])('the condition of %s holds only for %s', async (alert, resources) => {
-    const { expr = '' } = leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
-    expect(Object.keys(await highest(expr, job)).sort()).toEqual(resources);
+    const { expr = '', reads = [] } = leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
+    const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
+    expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
   });
 
   it('the daily P99 is that of the old one', async () => {

@@ -86,6 +86,6 @@ it('each lock that a library lost is counted, and each released hold, without a 
   await waitFor(async () => (await expired()) >= 6, { what: 'all losses to be counted' });
   expect([await expired(), await exporter.value('redis_lock_hold_seconds_count')]).toEqual([6, 9]);
   expect(await exporter.value('redis_lock_lost_total')).toBeUndefined();
-  const [, where] = /a lock expired.*\n(.*)/.exec(await (await fetch(exporter.localUrl)).text()) ?? [];
+  const [, where] = /A lock expired.*\n(.*)/.exec(await (await fetch(exporter.localUrl)).text()) ?? [];
   for (const resource of ['cart', 'price', 'stock']) expect(where).toContain(`>${resource}</a>`);
 });

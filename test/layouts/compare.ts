@@ -15,7 +15,7 @@ const TOLERANCE = 0.15;
 /** Describes where two results of one query differ. Verdicts, alerts and the sums of bars must be equal. */
 export function differences(expected: Answer, actual: Answer): string[] {
   const { expr } = expected;
-  const tolerance = /redis_lock_verdict\{|ALERTS/.test(expr) ? 0 : TOLERANCE;
+  const tolerance = /redis_lock_verdict[{_]|ALERTS/.test(expr) ? 0 : TOLERANCE;
   const hasBars = expr.includes(`offset ${STEP_MS}ms`);
   return [...new Set([...expected.lines.keys(), ...actual.lines.keys()])].flatMap((labels) => {
     const [want, got] = [expected.lines.get(labels) ?? [], actual.lines.get(labels) ?? []];

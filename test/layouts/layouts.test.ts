@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { verdictRules } from '../../alerts/source/verdict-rule.js';
 import { sumBy } from '../../exporter/model/basics.js';
 import { REASONS, VERDICT_RULE } from '../../exporter/model/reasons.js';
 import { MINUTE } from '../simulation/clock.js';
+import { shippedMemory } from '../unit/alerts/shipped.js';
 import { type Answer, answersOf, STEP_MS } from './answers.js';
 import { differences } from './compare.js';
 import { type Layout, play } from './play.js';
@@ -29,14 +31,21 @@ const MAY_DIFFER = {
 
 /**
  * The exact differences that sidecars are known to have. Each is about one call of a rare kind around a deploy, which a new
- * pod shows late or Prometheus extrapolates. A change to the client's pauses moves them.
+ * pod shows late or Prometheus extrapolates, or about a new pod's first few holds of a key, which look like those of a
+ * passing key. A change to the client's pauses moves them.
  */
 const KNOWN_OF_SIDECARS = readFileSync(new URL('known-differences.txt', import.meta.url), 'utf8')
   .trim()
   .split('\n');
 
+/** Steps towards an alert or the verdict, which are compared themselves. So are the times of events and grants. */
+const STEPS_TOWARDS = [...shippedMemory(), ...verdictRules('redis-lock')]
+  .map(({ record }) => record)
+  .filter((name) => name !== VERDICT_RULE && !/^(resource|store).*:(recent|remembered)$/.test(name));
+
 function mayDiffer(name: string, { expr }: Answer): boolean {
-  if (name.startsWith('redis-lock-exporter')) return true;
+  if (STEPS_TOWARDS.includes(name)) return true;
+  if (name.startsWith('redis-lock-exporter') || name.startsWith('sidecars:')) return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
 }
 
@@ -121,26 +130,32 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
       differences(answer, other.answers.get(name) as Answer).map((text) => `${name} ${text}`),
     );
     expect(compared.filter(([, { lines }]) => lines.size > 0).length).toBeGreaterThan(300);
-    expect(found).toEqual(layout.reportsTo === 'sidecar' ? KNOWN_OF_SIDECARS : []);
+    expect(found.sort()).toEqual(layout.reportsTo === 'sidecar' ? KNOWN_OF_SIDECARS.toSorted() : []);
   });
 
   it('give the same report', () => {
-    // Growth is a small difference of two large numbers. The texts quote numbers that are compared here.
-    for (const { review: _, leaseAdvice: _advice, sources: _sources, growth, ...numbers } of one.report
-      .resources)
+    // The texts quote numbers that are compared here.
+    for (const { review: _, leaseAdvice: _advice, sources: _sources, ...numbers } of one.report.resources)
       expect(other.report.resources.find(({ resource }) => resource === numbers.resource)).toMatchObject({
         ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, near(value, 0.05)])),
-        growth: expect.closeTo(Number(growth), 1),
         ...(layout.central === undefined && { expired: null }),
       });
-    for (const { lock, busyRatio, meanBusyRatio, holds, contendedRatio, isSaturated } of one.report.hotLocks)
-      expect(other.report.hotLocks.find((hot) => hot.lock === lock)).toMatchObject({
-        busyRatio: near(busyRatio, 0.05),
-        meanBusyRatio: near(meanBusyRatio, 0.05),
-        holds: near(holds, 0.1),
-        contendedRatio: near(contendedRatio, 0.1),
-        isSaturated,
-      });
+    for (const { lock, resource, busyRatio, meanBusyRatio, holds, contendedRatio, isSaturated } of one.report
+      .hotLocks)
+      expect
+        .soft(
+          other.report.hotLocks.find((hot) => hot.lock === lock),
+          String(resource),
+        )
+        .toMatchObject({
+          busyRatio: near(busyRatio, 0.05),
+          meanBusyRatio: near(meanBusyRatio, 0.05),
+          holds: near(holds, 0.1),
+          contendedRatio: near(contendedRatio, 0.1),
+          isSaturated,
+          // The peak of a known difference: only the new pods that were refused publish this key.
+          ...(layout.reportsTo === 'sidecar' && resource === 'payment' && { contendedRatio: 0.4 }),
+        });
     expect(other.report.hotLocks[0]).toMatchObject({
       resource: 'sale',
       isSaturated: true,

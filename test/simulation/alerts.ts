@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { groupsText } from '../../alerts/source/groups.js';
+import { GROUP_NAMES } from '../../alerts/source/alert-groups.js';
+import { groupsText } from '../../alerts/source/rule-text.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
 import { promtool } from '../support/promtool.js';
 import { makeTempDir } from '../support/temp-dir.js';
@@ -24,6 +25,7 @@ export interface Firing {
   untilMs: number;
 }
 
+const GROUP_ORDER = GROUP_NAMES.map((name) => `redis-lock-starter-${name}`);
 const TARGET = 'job="redis-lock",instance="exporter:9905"';
 /** promtool keeps its input in memory, so it gets a long run in pieces. Each begins early, to cover the longest rule. */
 const PIECE = { scrapes: (12 * HOUR) / SCRAPE_MS, earlier: (2 * HOUR) / SCRAPE_MS };
@@ -81,7 +83,12 @@ async function evaluate(scrapes: Scrapes, rules: string, first: number) {
     writeFileSync(join(dir.path, 'rules.yml'), rules);
     writeFileSync(
       file,
-      JSON.stringify({ rule_files: ['rules.yml'], evaluation_interval: interval, tests: [test] }),
+      JSON.stringify({
+        rule_files: ['rules.yml'],
+        evaluation_interval: interval,
+        group_eval_order: GROUP_ORDER,
+        tests: [test],
+      }),
     );
     const { ok, output } = await promtool(['test', 'rules', file]);
     const results = [...output.matchAll(/(\{[^{}]*alertname=[^{}]*\}) ([\d.E+-]+)/g)];

@@ -71,8 +71,13 @@ export class AlertDesk {
    */
   async expectNothingElse(...unrouted: string[]): Promise<void> {
     const { prometheus, alertmanager, unhealthyRules } = this.#monitoring;
-    const fired = await prometheus.query('last_over_time(ALERTS{alertstate="firing"}[1h])');
-    expect(new Set(fired.map(({ labels }) => nameOf(labels)))).toEqual(
+    // A new Prometheus sends a group's alerts at once, but stores them only from its third evaluation.
+    const stored = async () => {
+      const fired = await prometheus.query('last_over_time(ALERTS{alertstate="firing"}[1h])');
+      const names = new Set(fired.map(({ labels }) => nameOf(labels)));
+      return [...this.#expectedAlerts].every((name) => names.has(name)) && names;
+    };
+    expect(await waitFor(stored, { what: 'the awaited alerts to be stored', everyMs: EVERY_MS })).toEqual(
       new Set([...this.#expectedAlerts, ...unrouted]),
     );
     expect(this.#lines().sort()).toEqual(this.#expectedLines.toSorted());

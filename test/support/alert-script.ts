@@ -141,7 +141,7 @@ export function withTimestamps(page: string): string {
 function shortWaits(): Thresholds['durations'] {
   const shorten = (name: string, seconds: number) => {
     if (UNCHANGED.includes(name)) return seconds;
-    if (name === 'evaluation' || name.endsWith('For')) return 1;
+    if (/([eE]valuation|For)$/.test(name)) return 1;
     return name.endsWith('Keep') ? seconds / KEEP_FACTOR : seconds;
   };
   const entries = Object.entries(THRESHOLDS.durations).map(([name, seconds]) => [

@@ -77,10 +77,12 @@ export async function startMonitoring(options: MonitoringOptions): Promise<Monit
 }
 
 function scraping({ target, scrapeMs, thresholds, hour }: MonitoringOptions, alertmanager: string) {
+  // A test with short hours waits until every group has run, also that of the report.
+  const sooner = (text: string) => (hour ? text.replace('interval: 10m', `interval: ${hour}s`) : text);
   const files = Object.fromEntries(
     [...ruleFiles(thresholds, DEFAULT_OPTIONS, hour)].map(([name, text]) => [
       name,
-      thresholds ? text : readShipped(name),
+      thresholds ? sooner(text) : readShipped(name),
     ]),
   );
   const interval = `${scrapeMs}ms`;

@@ -73,7 +73,7 @@ export function parsePromql(text: string): PromqlTree {
   const all = (name: string) => descendants(root).filter((node) => node.name === name);
   return {
     text,
-    selectors: () => all('VectorSelector').map((node) => toSelector(node, slice)),
+    selectors: () => all('VectorSelector').flatMap((node) => toSelectors(node, slice)),
     functions: () => all('FunctionIdentifier').map(slice),
     aggregations: () => all('AggregateExpr').map((node) => toAggregation(node, slice)),
     binaries: () => all('BinaryExpr').map((node) => toBinary(node, slice)),
@@ -107,19 +107,23 @@ function childrenOf(node: SyntaxNode): SyntaxNode[] {
   return children;
 }
 
-function toSelector(node: SyntaxNode, slice: Slice): PromqlSelector {
+/** A name of the form `prefix(a|b)` gives one selector for each metric. */
+function toSelectors(node: SyntaxNode, slice: Slice): PromqlSelector[] {
   const matchers = node.getChild('LabelMatchers');
   const plain = node.getChild('Identifier');
   const quoted = matchers?.getChild('QuotedLabelName');
   const parsed = matchers ? childrenOf(matchers).flatMap((child) => toMatcher(child, slice)) : [];
   const named = parsed.find(({ label, op }) => label === '__name__' && op === '=')?.value;
   const range = rangeOf(node, slice);
-  return {
-    name: plain ? slice(plain) : quoted ? unquote(slice(quoted)) : (named ?? ''),
+  const pattern = parsed.find(({ label, op }) => label === '__name__' && op === '=~')?.value ?? '';
+  const [, prefix, list] = /^(\w+)\(([\w|]+)\)$/.exec(pattern) ?? [];
+  const single = plain ? slice(plain) : quoted ? unquote(slice(quoted)) : (named ?? '');
+  return (list?.split('|').map((end) => prefix + end) ?? [single]).map((name) => ({
+    name,
     matchers: parsed.filter(({ label }) => label !== '__name__'),
     ...(range === undefined ? {} : { range }),
     within: wrappersOf(node, slice),
-  };
+  }));
 }
 
 function toMatcher(node: SyntaxNode, slice: Slice): PromqlMatcher[] {

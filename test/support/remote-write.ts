@@ -9,7 +9,8 @@ export interface WrittenSeries {
 
 /** The NaN that Prometheus reserves for this purpose. */
 const STALE_BITS = 0x7ff0000000000002n;
-const TAG = { value: 0x09, timestamp: 0x10 };
+const TAG = { sample: 0x12, value: 0x09, timestamp: 0x10 };
+const MAX_SAMPLE_BYTES = 22;
 /** Snappy's tag of a literal whose length follows in four bytes. */
 const LONG_LITERAL = 63 << 2;
 
@@ -29,14 +30,26 @@ function encodeSeries({ labels, samples }: WrittenSeries): Buffer {
   const pairs = Object.entries(labels)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => field(1, [field(1, [Buffer.from(name)]), field(2, [Buffer.from(value)])]));
-  return field(1, [...pairs, ...samples.map(encodeSample)]);
+  return field(1, [...pairs, encodeSamples(samples)]);
 }
 
-function encodeSample([atMs, value]: WrittenSeries['samples'][number]): Buffer {
-  const bytes = Buffer.from([TAG.value, ...new Array(8).fill(0), TAG.timestamp, ...varint(atMs)]);
-  if (value === 'stale') bytes.writeBigUInt64LE(STALE_BITS, 1);
-  else bytes.writeDoubleLE(value, 1);
-  return field(2, [bytes]);
+/** All in one buffer, because a history has millions. */
+function encodeSamples(samples: WrittenSeries['samples']): Buffer {
+  const bytes = Buffer.alloc(samples.length * MAX_SAMPLE_BYTES);
+  let end = 0;
+  for (const [atMs, value] of samples) {
+    const start = end;
+    bytes[start] = TAG.sample;
+    bytes[start + 2] = TAG.value;
+    end =
+      value === 'stale'
+        ? bytes.writeBigUInt64LE(STALE_BITS, start + 3)
+        : bytes.writeDoubleLE(value, start + 3);
+    end = bytes.writeUInt8(TAG.timestamp, end);
+    for (const byte of varint(atMs)) end = bytes.writeUInt8(byte, end);
+    bytes[start + 1] = end - start - 2;
+  }
+  return bytes.subarray(0, end);
 }
 
 /** A length-delimited field of Protocol Buffers. */
@@ -46,7 +59,11 @@ function field(number: number, parts: readonly Buffer[]): Buffer {
 }
 
 function varint(value: number): number[] {
-  return value < 128 ? [value] : [128 + (value % 128), ...varint(Math.floor(value / 128))];
+  const bytes: number[] = [];
+  let rest = value;
+  for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push(128 + (rest % 128));
+  bytes.push(rest);
+  return bytes;
 }
 
 /** One literal, without compression. */

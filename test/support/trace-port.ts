@@ -5,7 +5,7 @@ import type { TraceState } from '../../exporter/model/source-states.js';
 import type { TracedEvent } from '../../exporter/model/traced-events.js';
 
 /** A process that is never short of CPU. */
-export const NO_RELIEF = {
+export const NO_SHEDDING = {
   changed() {},
   givesUp: () => false,
   uncounted: new Set<string>(),

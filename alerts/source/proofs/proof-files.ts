@@ -1,4 +1,7 @@
 import { stringify } from 'yaml';
+import { GROUP_NAMES } from '../alert-groups.js';
+import { namesLibrary } from '../annotations.js';
+import type { AlertSpec } from '../rule.js';
 import {
   type Line,
   MINUTES,
@@ -17,6 +20,9 @@ const RUNBOOKS = 'https://runbooks.example.com/redis-lock';
 const GRAFANA = 'https://grafana.example.com/d';
 
 const EXPORTER = 'https://exporter.example.com';
+
+/** Without an order, promtool may evaluate a ticket before the group whose series it reads. */
+const GROUP_ORDER = GROUP_NAMES.map((name) => `redis-lock-alerts-${name}`);
 
 const SCOPES = {
   resource: {
@@ -60,9 +66,9 @@ export function proofFileName({ alert, variant }: Proof): string {
 }
 
 /** A test file for promtool: the alert fires with these labels and annotations, then, and only then. */
-export function proofFile(proof: Proof, summary: string): string {
+export function proofFile(proof: Proof, specs: readonly AlertSpec[]): string {
   const tests = [
-    firing(proof, summary),
+    firing(proof, specs),
     ...Object.entries(proof.alsoFires ?? {}).map(([name, lines]) =>
       onLabels(proof, `fires: ${name}`, lines, [proof.firesAt]),
     ),
@@ -78,7 +84,12 @@ export function proofFile(proof: Proof, summary: string): string {
 
 /** A test file of the shipped alert rules, with a scrape and an evaluation each minute. */
 export function testFile(why: string, tests: readonly object[], minutes = 1): string {
-  const file = { rule_files: ['../alert-rules.yml'], evaluation_interval: `${minutes}m`, tests };
+  const file = {
+    rule_files: ['../alert-rules.yml'],
+    evaluation_interval: `${minutes}m`,
+    group_eval_order: GROUP_ORDER,
+    tests,
+  };
   return `# Generated from alerts/source/proofs/ by \`npm run alerts\`; the tests compare. Do not edit.\n# ${why}\n${stringify(file, { lineWidth: 0, aliasDuplicateObjects: false })}`;
 }
 
@@ -96,15 +107,19 @@ export function seriesName(metric: string, labels: Readonly<Record<string, strin
   return `${metric}{${inner.join(', ')}}`;
 }
 
-function firing(proof: Proof, summary: string): object {
+function firing(proof: Proof, specs: readonly AlertSpec[]): object {
   const alertname = `RedisLock${proof.alert}`;
-  const beside = proof.beside ? [{ ...proof, ...proof.beside }] : [];
+  const { beside } = proof;
+  const besideAt = (minute: number) =>
+    beside
+      ? [{ ...proof, labels: beside.labels, says: minute < ONSET ? beside.says : beside.saysFromOnset }]
+      : [];
   const at = (minute: number, own: Proof[]) => ({
     eval_time: `${minute}m`,
     alertname,
-    exp_alerts: [...own, ...beside].map((one) => ({
+    exp_alerts: [...own, ...besideAt(minute)].map((one) => ({
       exp_labels: labelsOf(one),
-      exp_annotations: annotationsOf(one, summary),
+      exp_annotations: annotationsOf(one, specs),
     })),
   });
   const ends = [
@@ -128,13 +143,24 @@ function labelsOf(proof: Proof): Record<string, string> {
   return { ...scopeOf(proof).labels, ...proof.labels };
 }
 
-function annotationsOf(proof: Proof, summary: string): object {
+function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
   const { says, dashboard } = scopeOf(proof);
   const command = proof.labels.signal === 'event' ? FINDINGS[proof.scope]?.command : undefined;
+  const { severity, signal, sign } = proof.labels;
+  const spec = specs.find(
+    (one) =>
+      one.name === proof.alert &&
+      one.severity === severity &&
+      one.signal === signal &&
+      one.labels?.sign === sign,
+  );
+  if (!spec) throw new Error(`no alert fits the proof ${proofFileName(proof)}`);
   return {
-    summary,
-    description: `${says}: ${proof.says}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
+    summary: spec.summary,
+    description: `${says}: ${proof.says} ${spec.next}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
+    ...(namesLibrary(spec) && { library: '' }),
+    ...proof.lookedUp,
     ...FINDINGS[proof.scope],
     runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,

@@ -29,9 +29,11 @@ export interface Proof {
   /** The alert whose runbook it links to. Default: its own. */
   readonly runbook?: string;
   /** Another sign of the same alert, which fires throughout. */
-  readonly beside?: Pick<Proof, 'labels' | 'says'>;
+  readonly beside?: Pick<Proof, 'labels' | 'says'> & { readonly saysFromOnset: string };
   /** A matcher for the alerts that the cases judge, where others of the same name fire too. */
   readonly only?: string;
+  /** Annotations with the result of a look-up, such as `reasons`. */
+  readonly lookedUp?: Readonly<Record<string, string>>;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
   /** The command in the description, if it names a sidecar or a pod. */

@@ -89,7 +89,11 @@ const FURTHER_HOLD: Proof = {
     'beside a lock that lacks an expiry': [OLD_HANG, OLD_ENDLESS, troubled('stuck')],
     ...unscraped(troubled('stuck'), ONSET + 1, withGap(OLD_HANG, ONSET + 1, 1)),
   },
-  beside: { labels: LONG_HOLD.labels, says: LONG_HOLD.says },
+  beside: {
+    labels: LONG_HOLD.labels,
+    says: LONG_HOLD.says,
+    saysFromOnset: LONG_HOLD.says.replace(': 1.', ': 2.'),
+  },
   silent: {
     'the second hold ends within a minute': [OLD_HANG, later(troubled('stuck', 90)), UP],
     'a sidecar shows the hang that the exporter beside Redis has shown': [
@@ -103,6 +107,11 @@ const FURTHER_HOLD: Proof = {
       later({ ...OLD_HANG, labels: { ...OLD_HANG.labels, instance: '10.0.0.2:9722' } }),
     ],
     'a lock that only lacks an expiry': [OLD_HANG, later(OLD_ENDLESS)],
+    'a second left-over lock of a leader': [
+      ...atSidecar(1, { ...OLD_HANG, labels: { ...OLD_HANG.labels, reason: 'left_over' } }),
+      ...atSidecar(2, later(troubled('left_over'))),
+      policyLine({ kind: 'leader' }),
+    ],
     'a leader': [OLD_HANG, later(troubled('stuck')), policyLine({ kind: 'leader' })],
   },
   skip: ON_GAUGES,

@@ -228,7 +228,7 @@ function watchdogRunaway(): Proof[] {
       stillAt: 97,
       goneAt: 101,
       labels: { ...labels, signal: 'event', sign: 'max_hold' },
-      says: 'a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long.',
+      says: 'a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires.',
       silent: {
         'a leader': [maxHold, leader],
         'a loss that was not its plan': [

@@ -14,7 +14,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_overlaps_total',
     keepMinutes: 25,
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'a second holder got the lock while the first still worked. Treat what both wrote as suspect.',
+    says: 'a second holder got the lock while the first still worked.',
   }),
   ...pageAndTicket({
     alert: 'Lost',
@@ -22,7 +22,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_lost_total',
     more: { detected_by: 'deadline' },
     labels: { severity: 'critical', subject: 'ownership' },
-    says: 'a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.',
+    says: 'a lock ended while its holder was alive and had not released it.',
     silent: {
       'a hold given up on purpose at maxHoldMs': [
         counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once()),
@@ -38,7 +38,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     kind: 'fence_regression',
     counter: 'redis_lock_fence_regressions_total',
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.',
+    says: 'a grant got a fence that is not above an earlier one.',
   }),
   ...pageAndTicket({
     alert: 'DuplicateExecution',
@@ -46,7 +46,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     counter: 'redis_lock_duplicate_executions_total',
     more: { absorbed: 'false' },
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'an action ran twice and nothing made the second one harmless. Reconcile the data now.',
+    says: 'an action ran twice and nothing made the second one harmless.',
     silent: {
       'a duplicate that was absorbed': [
         counter('redis_lock_duplicate_executions_total', { ...AT_RESOURCE, absorbed: 'true' }, once()),
@@ -179,7 +179,7 @@ function splitBrain(): Proof {
     at: AT_STORE,
     more: { certain: 'true' },
     labels: { severity: 'critical', page: 'true', subject: 'ownership' },
-    says: 'two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).',
+    says: 'two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts.',
     silent: { 'one that is only likely: the clocks of the two servers may explain it': [split(false)] },
   });
   return { ...proof, scope: 'store' };
@@ -242,7 +242,7 @@ function massLost(): Proof {
     goneAt: ONSET + 42,
     labels: { severity: 'critical', page: 'true', subject: 'ownership', signal: 'event' },
     scope: 'store',
-    says: '5 resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.',
+    says: '5 resources lost locks within 5m. Their single pages are muted, except those of other teams.',
     seenBy: 'exporter 10.0.0.1:9722',
     alsoFires: {
       'one scrape of their times': times(0, 0, 0, 0, 0).map(scrapedOnce),

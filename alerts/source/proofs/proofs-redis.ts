@@ -44,6 +44,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
   {
     ...redisDown(),
     alert: 'RedisWasDown',
+    lookedUp: {},
     why: 'As RedisDown, but it goes on for 25 minutes after the first good sample in minute 85.',
     stillAt: 108,
     goneAt: 111,
@@ -97,7 +98,8 @@ export const REDIS_PROOFS: readonly Proof[] = [
     firesAt: 86,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for a long time no sample read every key itself (node_failed). What it did not reach is not monitored.',
+    says: 'for a long time no sample read every key itself. What it did not reach is not monitored.',
+    lookedUp: { reasons: 'node_failed' },
     silent: {
       'truncated for ten minutes': [gauge('redis_lock_sample_truncated', AT_STORE, fault(0, 1, 80))],
     },
@@ -247,7 +249,8 @@ function notWatched(): Proof {
     goneAt: 97,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for 5m or longer, some or all selected locks were only scanned now and then, most of the time (lagging, too_many_changes). A lost lock would probably not page.',
+    says: 'for 5m or longer, some or all selected locks were only scanned now and then, most of the time. A lost lock would probably not page.',
+    lookedUp: { reasons: 'lagging, too_many_changes' },
     alsoFires: {
       ...Object.fromEntries(['starting', 'refused', 'partly', 'patterns'].map(always)),
       'Redis refuses the exporter': [...watching(changing), ...byReason('redis_lock_up', () => 'no_auth')],
@@ -288,7 +291,8 @@ function cannotPage(): Proof {
     firesAt: 135,
     labels: { ...WARNING, subject: 'redis' },
     scope: 'store',
-    says: 'for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: 1. For churn: connections come and go, so use --trace auto. For refused: give the Redis user +info +client|list, or use --trace auto.',
+    says: 'for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: 1.',
+    lookedUp: { reasons: 'churn, refused' },
     alsoFires: {
       'it is able in every fourth scrape': paging((now) => (now % 4 === 1 ? 'ok' : 'churn')),
       'a second exporter is unable too': [
@@ -324,7 +328,8 @@ function unfollowed(): Proof {
     goneAt: ONSET + 31,
     labels: { ...WARNING, subject: 'redis', signal: 'event' },
     scope: 'store',
-    says: 'locks expired, and the trace did not wait for their holders (moved). A loss among them would not have paged.',
+    says: 'locks expired, and the trace did not wait for their holders. A loss among them would not have paged.',
+    lookedUp: { reasons: 'moved' },
     silent: { 'every holder was awaited': [expiries(0)] },
   };
 }
@@ -337,7 +342,8 @@ function notTraced(): Proof {
     alert: 'NotTraced',
     why: 'Above the budget from minute 70 to 89. That is most of the window from minute 72 on, for 5 minutes.',
     lines: [...tracing(90, 'over_budget'), ...byReason('redis_lock_up', () => 'ok')],
-    says: 'for 5m or longer, the trace was off or had fallen back most of the time (over_budget). A late holder may look like a dead one.',
+    says: 'for 5m or longer, the trace was off or had fallen back most of the time. A late holder may look like a dead one.',
+    lookedUp: { reasons: 'over_budget' },
     alsoFires: {
       'MONITOR is refused': byReason('redis_lock_tracing', () => 'refused'),
       'Redis refuses the exporter': [
@@ -383,7 +389,8 @@ function redisDown(): Proof {
     goneAt: back,
     labels: { severity: 'critical', page: 'true', signal: 'state', subject: 'redis' },
     scope: 'store',
-    says: 'no sample succeeded for 4m or longer (connection): callers very likely get no locks, and held ones cannot be extended.',
+    says: 'no sample succeeded for 4m or longer: callers very likely get no locks, and held ones cannot be extended.',
+    lookedUp: { reasons: 'connection' },
     silent: {
       'a wrong password': byReason('redis_lock_up', (now) => (now < ONSET ? 'ok' : 'no_auth')),
       'a restart without permissions': byReason('redis_lock_up', (now) =>
@@ -409,7 +416,8 @@ function exporterRefused(): Proof {
     goneAt: 93,
     labels: { ...WARNING, subject: 'access' },
     scope: 'store',
-    says: 'Redis is running, but refuses an exporter (no_auth). That exporter cannot read the locks, so silence does not mean that they are safe.',
+    says: 'Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe.',
+    lookedUp: { reasons: 'no_auth' },
     alsoFires: {
       'a permission is missing': up('no_permission'),
       'another exporter is let in': [
@@ -498,7 +506,8 @@ function overrun(): Proof[] {
     goneAt: ONSET + 56,
     labels: { severity: 'critical', signal: 'event', subject: 'foreign', page },
     scope: 'resource',
-    says: `a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected. Library: ${page === 'true' ? '' : 'perhaps '}redis-py.`,
+    says: `a lock ended while its holder was alive and had not released it.`,
+    lookedUp: { library: `${page === 'true' ? '' : 'perhaps '}redis-py` },
     alsoFires: {
       ...timeCases('overrun', [LISTED, policyLine({ page })]).fires,
       'with page-on: overruns': [overruns(1), LISTED, OVERRUNS_ONLY, policyLine({ page })],
@@ -573,7 +582,8 @@ function locksExpired(): Proof[] {
     notYet: 70,
     scope: 'store',
     labels: { ...labels, severity: 'warning', page: 'false' },
-    says: 'several locks ended at their expiry (stock), with no sign of a live holder. That is normal if their processes were killed, as in a deploy.',
+    says: 'several locks ended at their expiry, with no sign of a live holder. That is normal if their processes were killed, as in a deploy.',
+    lookedUp: { resources: 'stock' },
     alsoFires: {
       'a deploy kills the holders of three resources': ['stock', 'cart', 'order'].flatMap((resource) =>
         atResource(resource, [expired(5), LISTED, OVERRUNS_ONLY, policyLine({})]),

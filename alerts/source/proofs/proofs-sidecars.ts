@@ -1,4 +1,13 @@
-import { AT_RESOURCE, AT_STORE, counter, gauge, type Line, once, withoutLabel } from './lines.js';
+import {
+  APPLICATION,
+  AT_RESOURCE,
+  AT_STORE,
+  counter,
+  gauge,
+  type Line,
+  once,
+  withoutLabel,
+} from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar, sourceLine } from './sidecar-lines.js';
@@ -18,18 +27,19 @@ export function sidecarProofs(proof: Proof): Proof[] {
     policyLine({}),
     sourceLine('trace'),
     ...atSidecar(1, givenUp),
-    ...[2, 3].flatMap((pod) => atSidecar(pod, ...proof.lines)),
+    ...atSidecar(2, ...proof.lines, eventTime('lost')),
+    ...atSidecar(3, ...proof.lines),
   ];
   const naming = (variant: string, all: readonly Line[], seenBy: string, sidecarCommand: string): Proof => ({
     ...proof,
     variant,
     why: 'The page names the two sidecars that counted a loss, and neither the third nor the exporter beside Redis.',
     lines: all,
-    says: `${proof.says} Seen by: ${seenBy}.`,
     seenBy,
     sidecarCommand,
     alsoFires: {},
     silent: {},
+    skip: { traffic: 'a time does not depend on traffic' },
   });
   const noted = [
     eventTime('lost'),
@@ -38,7 +48,6 @@ export function sidecarProofs(proof: Proof): Proof[] {
     besideRedis('jobs'),
     besideRedis('main'),
   ];
-  const skip = { traffic: 'a time does not depend on traffic' };
   return [
     {
       ...naming(
@@ -49,13 +58,19 @@ export function sidecarProofs(proof: Proof): Proof[] {
       ),
       why: 'The page names a pod that was scraped once, and its command falls back on the exporter beside Redis.',
       firesAt: proof.firesAt + 1,
-      skip,
     },
     {
       ...naming('unreported', [...noted, ...atSidecar(1)], '', inPod('beside-main')),
       why: 'Only the exporter beside Redis knows of the loss. The page waits for no sidecar.',
-      says: proof.says,
-      skip,
+    },
+    {
+      ...naming(
+        'application',
+        proof.lines.map((line) => ({ ...line, labels: { ...line.labels, ...APPLICATION } })),
+        'application 10.0.1.7:8080',
+        FINDINGS,
+      ),
+      why: 'The page names the application that has counted the loss.',
     },
     naming(
       'pods',

@@ -1,4 +1,4 @@
-import type { AlertRule } from '../rule.js';
+import type { AlertSpec } from '../rule.js';
 import type { Proof } from './proof.js';
 import { proofFile, proofFileName } from './proof-files.js';
 import { ACQUIRE_PROOFS } from './proofs-acquire.js';
@@ -29,12 +29,6 @@ export const PROOFS: readonly Proof[] = [
 ];
 
 /** Every proof's file by its name in `alerts/tests/`. */
-export function proofFiles(rules: readonly AlertRule[]): Map<string, string> {
-  const summaries = new Map(rules.map(({ alert, annotations }) => [alert, annotations.summary ?? '']));
-  return new Map(
-    PROOFS.map((proof) => [
-      proofFileName(proof),
-      proofFile(proof, summaries.get(`RedisLock${proof.alert}`) ?? ''),
-    ]),
-  );
+export function proofFiles(specs: readonly AlertSpec[]): Map<string, string> {
+  return new Map(PROOFS.map((proof) => [proofFileName(proof), proofFile(proof, specs)]));
 }

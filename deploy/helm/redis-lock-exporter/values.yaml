@@ -192,8 +192,8 @@ alerts:
   starterOnly: false
   # Added to every alert, such as env: production. team, cluster and namespace apply only where an alert has none.
   labels: {}
-  # How often the alerts are evaluated, from 1s to 2m.
-  interval: 5s
+  # One interval for all alerts, from 1s to 2m. Empty: 5s for pages about events, and 30s for the others.
+  interval: ""
   # false: for a Prometheus or ruler that does not know the field keep_firing_for.
   keepFiringFor: true
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { ClientCommand, TraceEvent, Tracer, TraceSelection } from '../../inference/trace/events.js';
+import type { ClientCommand, Conclusion, Tracer, TraceSelection } from '../../inference/trace/events.js';
 import { LeaseProbe } from '../../inference/trace/lease-probe.js';
 import { openMonitor } from '../../inference/trace/monitor.js';
 import { createTracer } from '../../inference/trace/rules/tracer.js';
@@ -10,7 +10,7 @@ import type { Omission } from './omissions.js';
 
 /** The receiver of one audit. */
 export interface AuditListener {
-  readonly emit: (event: TraceEvent) => void;
+  readonly emit: (event: Conclusion) => void;
   readonly onCommand: (command: ClientCommand) => void;
   /** `share` of the input, from 0 to 1; undefined when its length is not known. */
   readonly onProgress: (share: number | undefined, commands: number) => void;

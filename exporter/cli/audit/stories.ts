@@ -1,4 +1,4 @@
-import type { BlindSpot, Comeback, Lapse, TracedHold, TraceEvent } from '../../inference/trace/events.js';
+import type { BlindSpot, Comeback, Conclusion, Lapse, TracedHold } from '../../inference/trace/events.js';
 
 /** Everything that was seen of one hold. */
 export interface HoldStory {
@@ -12,7 +12,7 @@ export interface HoldStory {
   renewedUs?: number;
   lapse?: Lapse | undefined;
   /** The first command of its holder after the lapse. */
-  comeback?: Extract<TraceEvent, { kind: 'lost' }>;
+  comeback?: Extract<Conclusion, { kind: 'lost' }>;
   next?: Comeback['next'];
   releasedUs?: number;
   hiddenBy?: BlindSpot | undefined;
@@ -30,7 +30,7 @@ export class Stories {
     this.#maxHolds = maxHolds;
   }
 
-  add(event: TraceEvent): void {
+  add(event: Conclusion): void {
     if (!('hold' in event) || (this.isCut && this.#open.size === 0)) return;
     const { hold, kind, atUs } = event;
     const id = `${hold.db} ${hold.owner} ${hold.grantedUs} ${hold.key}`;

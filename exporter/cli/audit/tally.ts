@@ -1,10 +1,10 @@
 import type {
   BlindSpot,
   Comeback,
+  Conclusion,
   Mistake,
   TracedHold,
   TracedKey,
-  TraceEvent,
 } from '../../inference/trace/events.js';
 import { stuckMsOf } from '../../model/verdict.js';
 
@@ -47,7 +47,7 @@ export class ResourceTally {
 
 /** A holder that came back after its hold had lapsed. */
 export interface Loss {
-  readonly first: Extract<TraceEvent, { kind: 'lost' }>;
+  readonly first: Extract<Conclusion, { kind: 'lost' }>;
   /** Its number within its resource, from 1. */
   readonly rank: number;
   last: Comeback & { readonly atUs: number };
@@ -56,7 +56,7 @@ export interface Loss {
 
 export interface MistakeTally {
   count: number;
-  readonly example: Extract<TraceEvent, { kind: 'mistake' }>;
+  readonly example: Extract<Conclusion, { kind: 'mistake' }>;
   readonly resources: Set<string>;
 }
 
@@ -75,7 +75,7 @@ export class Tally {
     this.#maxLosses = maxLosses;
   }
 
-  add(event: TraceEvent): void {
+  add(event: Conclusion): void {
     if (event.kind === 'unmatched_release' || event.kind === 'early_release') return;
     const lock = 'hold' in event ? event.hold : event;
     const hasRoom = this.resources.has(lock.resource) || this.resources.size < MAX_RESOURCES;
@@ -141,7 +141,7 @@ export class Tally {
 
   #addAfterLapse(
     resource: ResourceTally,
-    event: Extract<TraceEvent, { kind: 'lost' | 'late_renewal' | 'late_release' | 'silent' | 'unfollowed' }>,
+    event: Extract<Conclusion, { kind: 'lost' | 'late_renewal' | 'late_release' | 'silent' | 'unfollowed' }>,
   ): void {
     const { counts } = resource;
     const { hold, lapse } = event;

@@ -95,7 +95,7 @@ export function overviewColumns(
 
 const MEANINGS: Readonly<Record<string, string>> = {
   REFUSED: 'REFUSED calls were turned away at once; FAILED calls gave up or had an error.',
-  GROWTH: 'GROWTH compares the calls in the second half of the period with those in the first.',
+  GROWTH: 'GROWTH compares the calls of the last days with those of as many days before.',
   'USED P99': 'USED is the share of the lease.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   EXPIRED: 'EXPIRED locks ended without a release.',

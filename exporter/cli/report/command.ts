@@ -80,12 +80,14 @@ ${helpEntry('--store NAME', 'only this store')}
         : await readFromPrometheus(new Prometheus(prometheus, headers, tools.fetchAnswer), days, line.flags);
     const chosen = store === undefined ? ofAll : onlyStore(ofAll, store);
     const lacksKeys = prometheus !== undefined && !csv && chosen.hotLocks.length > 0;
-    const sharesNames = !csv && chosen.samples.some(({ labels }) => isCatchAll(labels.resource ?? ''));
+    const mayShareNames = !csv && chosen.samples.length > 0;
     const running = () => findExporter(exporter, settings, tools);
     const named = lacksKeys ? await running().ask((client) => withKeys(client, chosen.hotLocks)) : undefined;
-    const fixedNames = sharesNames
+    const listed = mayShareNames
       ? await running().ask((client) => readFixedNames(client, { store, resource }).catch(ignoreRefusal))
       : undefined;
+    const hasCatchAll = chosen.samples.some(({ labels }) => isCatchAll(labels.resource ?? ''));
+    const fixedNames = hasCatchAll || listed?.locks.length ? listed : undefined;
     const numbers = { ...chosen, hotLocks: named ?? chosen.hotLocks, fixedNames };
     const all = resourceReports(numbers);
     const reports = all.filter((one) => resource === undefined || one.resource === resource);

@@ -1,7 +1,7 @@
 import { COUNTS, type CountName, LEASE_USE } from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
 import { type Quantiles, quantilesOf } from './quantiles.js';
-import { type CountedSeries, LATER_CALLS } from './series.js';
+import type { CountedSeries } from './series.js';
 
 /** `application`: counters that an application exports itself. */
 export const REPORT_SOURCES = [...SOURCES, 'application'] as const;
@@ -23,8 +23,6 @@ export interface ResourceNumbers extends Quantiles {
   /** Holds that were lost or expired. Each counts once. */
   readonly lost: number | null;
   readonly overlaps: number | null;
-  /** Calls in the later half of the period, compared with the earlier one: 0.1 is a tenth more. */
-  readonly growth: number | null;
   /** The part of {@link lost} that Redis showed as expired: the holder died, or worked on. */
   readonly expired: number | null;
   /** The part of {@link lost} with evidence that the holder was alive. */
@@ -62,9 +60,8 @@ export function numbersOf(
   // The watch shows no length of short holds.
   const lacksShort = !from('client', 'trace_always', 'application') && released > measured;
   const holds = isMeasured && !lacksShort ? measured : released;
-  const { growth, ...calls } = callNumbers(counted, sources);
   return {
-    ...calls,
+    ...callNumbers(counted, sources),
     waitP99Ms,
     holds: countIf(isMeasured || ofApplication('release_total'), holds),
     ...quantiles,
@@ -73,7 +70,6 @@ export function numbersOf(
     // Sweeps miss most expiries, so their 0 says nothing.
     lost: countIf(isMeasured || ofApplication('lost_total') || ofApplication(LATE) || lost > 0, lost),
     overlaps: countIf(from('client'), counted.sum('overlaps_total')),
-    growth,
     expired: countIf(from('trace', 'watch') || expired > 0, expired),
     lostWhileAlive: countIf(showsLosses, whileAlive),
     lateReleases: countIf(
@@ -88,7 +84,7 @@ export function numbersOf(
 function callNumbers(
   counted: CountedSeries,
   sources: readonly ReportSource[],
-): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio' | 'growth'> {
+): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio'> {
   const isKnown = (name: string) =>
     sources.includes('client') ||
     counted.has(name, { mode: 'unknown' }) ||
@@ -96,13 +92,11 @@ function callNumbers(
   const calls = counted.largest('calls');
   const share = (name: CountName) =>
     calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, counted.largest(name) / calls) : null;
-  const later = counted.sum(LATER_CALLS);
   return {
     calls: countIf(isKnown('acquire_total'), calls),
     failedRatio: share('failedCalls'),
     refusedRatio: share('refusedCalls'),
     gaveUpRatio: share('gaveUpCalls'),
-    growth: counted.has(LATER_CALLS) && calls - later >= 1 ? later / (calls - later) - 1 : null,
   };
 }
 

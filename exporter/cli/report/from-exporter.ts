@@ -1,16 +1,20 @@
 import { METRIC_PREFIX } from '../../metrics/catalogue/spec.js';
 import type { ResourceFigures } from '../../model/figures.js';
+import { REPORT_FAMILIES } from '../../model/report-series.js';
 import { type FixedNames, listFixedNames } from '../../text/fixed-names.js';
 import { originOf } from '../ask.js';
 import { CommandError } from '../command.js';
 import { type ExporterClient, NOT_FOUND } from '../exporter-client.js';
-import { type CountedSample, REPORT_FAMILIES, type ReportedHotLock, type ReportNumbers } from './series.js';
+import { limitHot } from './hot-limit.js';
+import type { CountedSample, ReportedHotLock, ReportNumbers } from './series.js';
 
 interface Status {
   readonly uptimeS: number;
   readonly listeners: { readonly metrics: string };
 }
 
+/** Ranked locks of all stores together. More are asked for, because any of them may be saturated. */
+const HOT_LOCKS = 20;
 const THIS_HOST = /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1?\])$/;
 const LINE = /^redis_lock_(\w+)\{(.*)\} (\S+)$/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
@@ -19,7 +23,7 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\"': '"', '\\
 /** Reads one exporter's counts since its start. @throws CommandError */
 export async function readFromExporter(exporter: ExporterClient): Promise<ReportNumbers> {
   const { uptimeS, listeners } = (await exporter.ask('/api/v1/status')) as Status;
-  const { locks, isPartial } = (await exporter.ask('/api/v1/hot')) as {
+  const { locks, isPartial } = (await exporter.ask('/api/v1/hot?limit=1000')) as {
     locks: readonly ReportedHotLock[];
     isPartial?: true;
   };
@@ -29,7 +33,7 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
     samples: [...parseMetrics(page), ...unpublished],
-    hotLocks: locks,
+    hotLocks: limitHot(locks, HOT_LOCKS),
     isPartial,
   };
 }
@@ -39,7 +43,7 @@ export async function readFixedNames(
   exporter: ExporterClient,
   { store, resource }: { readonly store: string | undefined; readonly resource: string | undefined },
 ): Promise<FixedNames> {
-  const { resources } = (await exporter.ask('/api/v1/resources')) as { resources: ResourceFigures[] };
+  const { resources = [] } = (await exporter.ask('/api/v1/resources')) as { resources?: ResourceFigures[] };
   const chosen = resources.filter(
     (one) => one.store === (store ?? one.store) && one.resource === (resource ?? one.resource),
   );

@@ -1,39 +1,34 @@
 import { FINE_LEASE_RATIO, HOLD_SECONDS } from '../../metrics/catalogue/spec.js';
+import type { Select } from '../../model/across-exporters.js';
 import { groupBy, sumBy } from '../../model/basics.js';
-import { LEASE_USE } from '../../model/counts.js';
 import { chooseHot } from '../../model/hot-choice.js';
-import { MEASURING } from './figures.js';
-import { describeHot, lockKey, MINUTE_S, readSharedLocks, withSums } from './hot-series.js';
-import type { Prometheus, Series } from './prometheus.js';
+import { HOT_RECORDED_RULE, REPORT_FAMILIES, sidecars } from '../../model/report-series.js';
+import { comparedMs } from './growth.js';
+import { readHotLocks } from './hot-series.js';
+import { type CountReader, ProcessCounts } from './process-counts.js';
+import { inTurn, merged, type Prometheus, twoAtOnce, valuesBy } from './prometheus.js';
+import { anyOf, BY_ROW, BY_SCOPE, exactly, inBatches, selecting } from './promql.js';
 import {
+  COMPARED_CALLS,
   type CountedSample,
   LATER_CALLS,
   type Labels,
-  observedOnce,
-  REPORT_FAMILIES,
   type ReportedHotLock,
   type ReportNumbers,
-  ROW,
   rowKey,
   SCOPE,
-  type Span,
 } from './series.js';
+import { type Fleet, SidecarCounts } from './sidecar-counts.js';
+import { DAY_S, type Period, SCRAPE_S, stepOf, windowsOf } from './windows.js';
 
 /** Wanted values of each label; none: all. */
 type Choice = { readonly [Label in (typeof SCOPE)[number]]: readonly string[] };
 
-type Spans = NonNullable<ReportNumbers['spans']>;
-
-const DAY_S = 86_400;
-const HOT_LOCKS = 10;
-/** Resolution of the search for the first data in a period. */
-const PERIOD_STEPS = 2000;
-/** Longest usual scrape interval. */
-const SCRAPE_S = 120;
 const LONGEST_BOUND_S = Math.max(...HOLD_SECONDS);
-/** Series that show for how long an exporter had a resource in use. */
-const IN_USE = ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'];
-const BY_ROW = ROW.join(', ');
+/** Scrapes of sidecars that one query may read, so that it ends before a time-out: six hours of 100 pods. */
+const MAX_SCRAPES = 144_000;
+const MIN_RAW_S = 1800;
+const STORE = [...SCOPE, 'store'];
 
 /** Reads the counts of the chosen installations over the last `days`. @throws CommandError */
 export async function readFromPrometheus(
@@ -41,147 +36,168 @@ export async function readFromPrometheus(
   days: number,
   choice: Choice,
 ): Promise<ReportNumbers> {
-  const queries = new ReportQueries(prometheus, choice);
+  const endS = await prometheus.nowS();
+  const queries = new ReportQueries(prometheus, choice, endS);
   const wanted = Math.ceil(days * DAY_S);
   const seconds = await queries.secondsWithData(wanted);
   // Data before the period matters only where a bucket is longer than the period.
   const withEarlier = wanted < LONGEST_BOUND_S ? await queries.secondsWithData(LONGEST_BOUND_S) : seconds;
-  const families: CountedSample[][] = [];
-  for (const name of Object.keys(REPORT_FAMILIES)) families.push(await queries.counts(name, seconds));
-  if (families.flat().length === 0) throw prometheus.error(await queries.whyEmpty(wanted));
-  const later = await queries.counts('acquire_total', Math.ceil(seconds / 2));
-  const counts = await queries.withCommonBounds(families.flat(), seconds);
-  const spans = await queries.spans(seconds);
+  const fleets = await queries.fleets(seconds);
+  const readers = await queries.readers({ endS, seconds }, fleets);
+  const samples = await inTurn(readers, (reader) => readSamples(reader, seconds));
+  if (samples.length === 0) throw prometheus.error(await queries.whyEmpty(wanted));
+  const spans = groupBy(await inTurn(readers, (reader) => reader.spans()), ({ labels }) => rowKey(labels));
   return {
     source: `Prometheus at ${prometheus.address}`,
     periodMs: seconds * 1000,
     earlierMs: Math.max(0, withEarlier - seconds) * 1000,
-    samples: [...counts, ...later.map((sample) => ({ ...sample, name: LATER_CALLS }))],
-    spans,
-    measuredMs: await queries.measuredMs(seconds),
-    hotLocks: await queries.hotLocks(seconds, spans),
+    samples: await withCommonBounds(samples, readers),
+    spans: new Map(
+      [...spans].map(([key, all]) => [
+        key,
+        new Map(all.map(({ labels, span }) => [labels.instance ?? '', span])),
+      ]),
+    ),
+    measuredMs: valuesBy(merged(await inTurn(readers, (reader) => reader.measuredMs()), 'max'), rowKey),
+    hotLocks: await queries.hotLocks({ endS, seconds }, fleets, samples),
     ...prometheus.remarks,
   };
 }
 
+async function readSamples(reader: CountReader, seconds: number): Promise<CountedSample[]> {
+  const read = async (name: string, family = name, range = seconds) =>
+    (await reader.counts(family, range)).map((series) => ({ name, ...series }));
+  const samples = await twoAtOnce(Object.keys(REPORT_FAMILIES), read);
+  const comparedS = comparedMs(seconds * 1000) / 1000;
+  if (comparedS === 0) return samples;
+  return [
+    ...samples,
+    ...(await read(LATER_CALLS, 'acquire_total', comparedS)),
+    ...(await read(COMPARED_CALLS, 'acquire_total', 2 * comparedS)),
+  ];
+}
+
+/** Drops the fine buckets of each resource that an older exporter had in the period, because they lack its holds. */
+async function withCommonBounds(
+  samples: readonly CountedSample[],
+  readers: readonly CountReader[],
+): Promise<CountedSample[]> {
+  const coarse = valuesBy(await inTurn(readers, (reader) => reader.coarseRows()), rowKey);
+  const isFine = ({ name, labels }: CountedSample) =>
+    name.endsWith('_ratio_bucket') && FINE_LEASE_RATIO.includes(Number(labels.le));
+  return samples.filter((sample) => !(isFine(sample) && coarse.has(rowKey(sample.labels))));
+}
+
 class ReportQueries {
   readonly #prometheus: Prometheus;
+  readonly #endS: number;
   readonly #matchers: readonly string[];
+  readonly #select: Select;
 
-  constructor(prometheus: Prometheus, choice: Choice) {
+  constructor(prometheus: Prometheus, choice: Choice, endS: number) {
     this.#prometheus = prometheus;
-    this.#matchers = SCOPE.flatMap((label) => {
-      const values = choice[label].map((one) => one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-      return values.length > 0 ? [`${label}=~${JSON.stringify(values.join('|'))}`] : [];
-    });
+    this.#endS = endS;
+    this.#matchers = SCOPE.flatMap((label) =>
+      choice[label].length > 0 ? [`${label}=~${anyOf(choice[label])}`] : [],
+    );
+    this.#select = selecting(this.#matchers);
   }
 
   /** Shortens a period to the time since the first scrape. Averages and growth would count the time before as idle. */
   async secondsWithData(seconds: number): Promise<number> {
-    const step = stepOf(seconds);
-    const scraped = `max(${this.#present(['exporter_build_info', 'acquire_total'], step)})`;
+    const ofExporters = await this.#firstAge('exporter_build_info', seconds);
+    if (ofExporters === seconds) return seconds;
+    // Applications may have counted earlier. Calls have many more series, so only that time is searched.
+    return (await this.#firstAge('acquire_total', seconds, ofExporters)) ?? ofExporters ?? seconds;
+  }
+
+  /** Age of a family's first sample, at most `seconds`. The last `skippedS` are not searched. */
+  async #firstAge(name: string, seconds: number, skippedS = 0): Promise<number | undefined> {
+    const range = seconds - skippedS;
+    const step = stepOf(range);
+    const scraped = `max(count_over_time(${this.#select(name)}[${step}s]))`;
     // All data may be newer than the last step.
     const [age] = await this.#prometheus.query(
-      `time() - min_over_time(timestamp(${scraped})[${seconds}s:${step}s]) or 0 * ${scraped}`,
+      `time() - min_over_time(timestamp(${scraped})[${range}s:${step}s]) or 0 * ${scraped}`,
+      this.#endS - skippedS,
     );
-    const found = Math.ceil(Number(age?.value)) + step;
-    if (!(found < seconds)) return seconds;
-    return found < seconds / 2 ? this.secondsWithData(found) : found;
+    if (age === undefined) return undefined;
+    const found = Math.min(seconds, skippedS + Math.ceil(age.value) + step);
+    return found < seconds / 2 ? ((await this.#firstAge(name, found, skippedS)) ?? found) : found;
   }
 
-  /** Keeps instances apart, because only some of them may be added. */
-  async counts(name: string, seconds: number): Promise<CountedSample[]> {
-    const by = [...new Set([...ROW, 'instance', 'source', ...(REPORT_FAMILIES[name] ?? [])])].join(', ');
-    const read = /_(?:info|seconds)$/.test(name) ? 'max_over_time' : 'increase';
-    const result = await this.#prometheus.query(
-      `sum by (${by}) (${read}(${this.#series(name)}[${seconds}s]))`,
+  async fleets(seconds: number): Promise<Fleet[]> {
+    const scrapes = await this.#query(
+      `sum by (${BY_SCOPE}, mode) (count_over_time(${this.#select('store_info')}[${seconds}s]))`,
     );
-    return result.map((series) => ({ name, ...series }));
+    return scrapes
+      .filter(({ labels }) => labels.mode === 'held')
+      .map(({ labels, value }) => ({
+        labels,
+        maxRawS: Math.max(MIN_RAW_S, (seconds * MAX_SCRAPES) / value),
+      }));
   }
 
-  /** Drops the fine buckets of each resource that an older exporter had in the period, because they lack its holds. */
-  async withCommonBounds(samples: readonly CountedSample[], seconds: number): Promise<CountedSample[]> {
-    const buckets = `${LEASE_USE.metric}_bucket`;
-    const scrapes = (le: unknown) => `count_over_time(${this.#series(buckets, `le="${le}"`)}[${seconds}s])`;
-    // With remote write, the last scrape may have arrived only in part.
-    const complete = `${scrapes(FINE_LEASE_RATIO[0])} + 1 >= ignoring (le) ${scrapes('+Inf')}`;
-    const query = `count by (${BY_ROW}) (${scrapes('+Inf')} unless ignoring (le) (${complete}))`;
-    const coarse = valuesBy(await this.#prometheus.query(query), rowKey);
-    return samples.filter(
-      ({ name, labels }) =>
-        !(
-          name.endsWith('_ratio_bucket') &&
-          FINE_LEASE_RATIO.includes(Number(labels.le)) &&
-          coarse.has(rowKey(labels))
-        ),
+  /** Readers that together count each process once. */
+  async readers(period: Period, fleets: readonly Fleet[]): Promise<CountReader[]> {
+    const eachApart = [new ProcessCounts(this.#prometheus, period, this.#select)];
+    if (fleets.length === 0) return eachApart;
+    const range = `${period.seconds}s`;
+    const ever = (name: string, matcher: string) =>
+      `last_over_time(${this.#select(name, matcher)}[${range}])`;
+    const instances = async (series: string) =>
+      (await this.#query(`group by (instance) (${series})`)).map(({ labels }) => labels.instance ?? '');
+    const exporters = ever('store_info', 'mode!="held"');
+    const counting = ever('resource_source_info', 'source!~"client|sweep"');
+    // A sum is wrong if one of its sidecars also had another role, or shares its labels with an application.
+    const mixed = await instances(`(${exporters} or ${counting}) and ${sidecars(this.#select, range)}`);
+    if (mixed.length > 0) return eachApart;
+    const unnamed = ['acquire_total', 'lost_total', 'release_not_owned_total'].map((name) =>
+      this.#select(name),
     );
-  }
-
-  async spans(seconds: number): Promise<Spans> {
-    const step = stepOf(seconds);
-    const present = this.#present(IN_USE, step);
-    const times = `timestamp(max by (${BY_ROW}, instance) (${present}))[${seconds}s:${step}s]`;
-    const keyOf = (labels: Labels) => `${rowKey(labels)}${labels.instance}`;
-    const firsts = await this.#prometheus.query(`time() - min_over_time(${times})`);
-    const lasts = valuesBy(await this.#prometheus.query(`time() - max_over_time(${times})`), keyOf);
-    const spanOf = ({ labels, value }: Series): [string, Span] => [
-      labels.instance ?? '',
-      { firstAgeS: value + step, lastAgeS: Math.min(value, lasts.get(keyOf(labels)) ?? 0) },
+    // The others are selected by name, because `unless` alone would still read the series of all sidecars.
+    const others = await inTurn(
+      [exporters, counting, `(${unnamed.join(' or ')}) unless ${sidecars(this.#select, '5m')}`],
+      instances,
+    );
+    return [
+      ...fleets.map((fleet) => new SidecarCounts(this.#prometheus, period, fleet)),
+      ...inBatches('instance', others).map((batch) => {
+        const select = selecting([...this.#matchers, batch]);
+        return new ProcessCounts(this.#prometheus, period, select, sidecars(select, range));
+      }),
     ];
-    const rows = groupBy(firsts, ({ labels }) => rowKey(labels));
-    return new Map([...rows].map(([key, instances]) => [key, new Map(instances.map(spanOf))]));
   }
 
-  /** Leaves out gaps, and times in which the counters stood still because the resource was only swept. */
-  async measuredMs(seconds: number): Promise<Map<string, number>> {
-    const step = stepOf(seconds);
-    const rows = (name: string, ...matchers: string[]) =>
-      `max by (${BY_ROW}) (count_over_time(${this.#series(name, ...matchers)}[${Math.max(step, SCRAPE_S)}s]))`;
-    const swept = `${rows('resource_source_info')} unless ${rows('resource_source_info', `source=~"${MEASURING.join('|')}"`)}`;
-    const measured = `(${rows('hold_seconds_sum')} unless (${swept}))[${seconds}s:${step}s]`;
-    const query = `count_over_time(${measured}) * ${step * 1000} or 0 * max by (${BY_ROW}) (count_over_time(${this.#series('hold_seconds_sum')}[${seconds}s]))`;
-    return valuesBy(await this.#prometheus.query(query), rowKey);
-  }
-
-  async hotLocks(seconds: number, spans: Spans): Promise<ReportedHotLock[]> {
-    const most = (family: string) =>
-      this.#prometheus.query(
-        `max by (${BY_ROW}, lock) (max_over_time(${this.#series(`hot_${family}`)}[${seconds}s]))`,
-      );
-    const attempts = await most('attempts');
-    const busy = await most('busy_ratio');
-    const { meanBusy, shared } = await this.#meanBusy(seconds, spans, {
-      reported: valuesBy(attempts, lockKey),
-      peaks: valuesBy(busy, lockKey),
+  /** Chooses in each store, so that a busy store leaves the report of another its locks. */
+  async hotLocks(
+    period: Period,
+    fleets: readonly Fleet[],
+    samples: readonly CountedSample[],
+  ): Promise<ReportedHotLock[]> {
+    const storeKey = (labels: Labels) => exactly(STORE, labels).join();
+    const byDesign = groupBy(await this.#heldByDesign(samples), storeKey);
+    const stores = groupBy(samples, ({ labels }) => storeKey(labels));
+    const locks = await inTurn(stores, async ([key, [{ labels }]]) => {
+      const scope = exactly(SCOPE, labels).join();
+      const fleet = fleets.find((one) => exactly(SCOPE, one.labels).join() === scope);
+      const evaluations = await this.#prometheus.sampleTimes(`${HOT_RECORDED_RULE}{${scope}}`, period);
+      return readHotLocks(this.#prometheus, {
+        matchers: exactly(STORE, labels),
+        period,
+        windows: windowsOf(period, evaluations, Math.min(DAY_S, fleet?.maxRawS ?? DAY_S)),
+        heldByDesign: [...new Set(byDesign.get(key)?.map(({ resource }) => resource ?? ''))],
+      });
     });
-    const own = {
-      attempts,
-      meanBusy,
-      busy,
-      holds: await most('holds'),
-      contended: await most('contended_ratio'),
-    };
-    const heldByDesign = await this.#heldByDesign(seconds);
-    const hottest: ReportedHotLock[] = [];
-    // The limit is for each store, so that a busy store leaves the report of another its locks.
-    for (const [store, all] of groupBy(describeHot(own, heldByDesign), storeKey)) {
-      const chosen = chooseHot(all, HOT_LOCKS);
-      const locks = chosen.map(({ lock }) => lock).filter((lock) => shared.has(lock));
-      hottest.push(...chosen.filter(({ lock }) => !shared.has(lock)));
-      if (locks.length === 0) continue;
-      const sums = await readSharedLocks(this.#prometheus, { locks, matchers: this.#matchers, seconds });
-      const whole = describeHot(withSums(own, sums, locks), heldByDesign, seconds);
-      hottest.push(...whole.filter((one) => storeKey(one) === store));
-    }
-    return this.#withPublishedKeys(chooseHot(hottest, Infinity), seconds);
+    return chooseHot(locks, Infinity);
   }
 
   /** Names the installations that there are, if the choice matches none. */
   async whyEmpty(seconds: number): Promise<string> {
     const none = 'has no metrics of Redis locks in this time';
     if (this.#matchers.length === 0) return none;
-    const all = await this.#prometheus.query(
-      `count by (${SCOPE.join(', ')}) (count_over_time(redis_lock_exporter_build_info[${seconds}s]))`,
+    const all = await this.#query(
+      `count by (${BY_SCOPE}) (count_over_time(redis_lock_exporter_build_info[${seconds}s]))`,
     );
     const flags = all.map(({ labels }) =>
       SCOPE.flatMap((label) => (labels[label] ? [`--${label} ${labels[label]}`] : [])).join(' '),
@@ -189,89 +205,21 @@ class ReportQueries {
     return `${none} with ${this.#matchers.join(', ')}${all.length > 0 ? `; it has exporters for ${flags.join('; ')}` : ''}`;
   }
 
-  /** Any exporter may have published a key, at any time in the period. */
-  async #withPublishedKeys(locks: readonly ReportedHotLock[], seconds: number): Promise<ReportedHotLock[]> {
-    const published = await this.#prometheus.query(
-      `count by (store, lock, key) (count_over_time(${this.#series('hot_key_info')}[${seconds}s]))`,
-    );
-    const idOf = ({ store, lock }: { store?: string; lock?: string }) => JSON.stringify([store, lock]);
-    const keys = new Map(published.map(({ labels }) => [idOf(labels), labels.key]));
-    return locks.map((lock) => ({ ...lock, publishedKey: keys.get(idOf(lock)) }));
-  }
-
   /** Rows that were no mutex for most of the period, or are a leader or a cron now. A kind takes a while to be learned. */
-  async #heldByDesign(seconds: number): Promise<Map<string, number>> {
-    const scrapes = (window: number, ...matchers: string[]) =>
-      `sum by (${BY_ROW}) (count_over_time(${this.#series('resource_info', ...matchers)}[${window}s]))`;
-    const mostly = `${scrapes(seconds, 'kind!~"mutex|try"')} > ${scrapes(seconds)} / 2`;
-    const now = scrapes(SCRAPE_S, 'kind=~"leader|cron"');
-    return valuesBy(await this.#prometheus.query(`${mostly} or ${now}`), rowKey);
-  }
-
-  /**
-   * Share of the period in which each lock was held. A scrape without the lock counts as idle, or a job that runs for
-   * one minute a day would be the busiest lock. The gauge is a minute late, so its value at the start is about the
-   * time before the period, and its latest value stands in for the last minute.
-   * @param reported the locks of lock clients, of which each exporter knows different holds
-   * @param peaks the highest busy share of each lock at any exporter
-   * @returns also the ids of the reported locks of which several exporters have a part
-   */
-  async #meanBusy(
-    seconds: number,
-    spans: Spans,
-    { reported, peaks }: Readonly<Record<'reported' | 'peaks', ReadonlyMap<string, number>>>,
-  ): Promise<{ meanBusy: Series[]; shared: Set<string | undefined> }> {
-    const at = `${BY_ROW}, instance`;
-    const busy = `sum by (${at}, lock) (sum_over_time(${this.#series('hot_busy_ratio')}[${seconds}s]))`;
-    // Must be the scrapes of the spans, because a span divided by its intervals is the time of one sample.
-    const scrapes = `(max by (${at}) (${this.#present(IN_USE, seconds)}) or sum by (${at}) (${this.#present(['resource_info'], seconds)}))`;
-    const means = await this.#prometheus.query(
-      `${busy} / on (${at}) group_left () clamp_min(${scrapes} - 1, 1)`,
+  async #heldByDesign(samples: readonly CountedSample[]): Promise<Labels[]> {
+    const scrapes = samples.filter(({ name }) => name === 'resource_info');
+    const vote = ({ labels, value }: CountedSample) =>
+      /^(mutex|try)$/.test(labels.kind ?? '') ? -value : value;
+    const mostly = [...groupBy(scrapes, ({ labels }) => rowKey(labels)).values()]
+      .filter((kinds) => sumBy(kinds, vote) > 0)
+      .map(([first]) => first);
+    const now = await this.#query(
+      `group by (${BY_ROW}) (count_over_time(${this.#select('resource_info', 'kind=~"leader|cron"')}[${SCRAPE_S}s]))`,
     );
-    const partKey = (labels: Labels) => `${lockKey(labels)} ${labels.instance}`;
-    const shown = async (offset: string) =>
-      valuesBy(
-        await this.#prometheus.query(`sum by (${at}, lock) (${this.#series('hot_busy_ratio')}${offset})`),
-        partKey,
-      );
-    // Where the data begins with the period, its first scrape is within two steps.
-    const [first, latest] = [
-      await shown(` offset ${Math.max(1, seconds - 2 * stepOf(seconds))}s`),
-      await shown(''),
-    ];
-    const locks = [...groupBy(means, ({ labels }) => lockKey(labels))];
-    const meanBusy = locks.map(([key, instances]) => {
-      const parts = instances.map(({ labels, value }) => {
-        const span = spans.get(rowKey(labels))?.get(labels.instance ?? '');
-        const shownS = value * (span ? span.firstAgeS - span.lastAgeS : seconds);
-        const lateS = MINUTE_S * ((latest.get(partKey(labels)) ?? 0) - (first.get(partKey(labels)) ?? 0));
-        return { span, count: Math.min(Math.max(0, shownS + lateS), (peaks.get(key) ?? 1) * seconds) };
-      });
-      const heldS = reported.has(key) ? sumBy(parts, ({ count }) => count) : observedOnce(parts);
-      return { labels: instances[0].labels, value: heldS / seconds };
-    });
-    const shared = locks.filter(([key, instances]) => reported.has(key) && instances.length > 1);
-    return { meanBusy, shared: new Set(shared.map(([, [{ labels }]]) => labels.lock)) };
+    return [...mostly, ...now].map(({ labels }) => labels);
   }
 
-  #series(name: string, ...matchers: string[]): string {
-    const all = [...this.#matchers, ...matchers];
-    return `redis_lock_${name}${all.length > 0 ? `{${all.join(', ')}}` : ''}`;
+  #query(query: string) {
+    return this.#prometheus.query(query, this.#endS);
   }
-
-  #present(names: readonly string[], step: number): string {
-    return names.map((name) => `count_over_time(${this.#series(name)}[${step}s])`).join(' or ');
-  }
-}
-
-function storeKey(lock: ReportedHotLock): string {
-  return JSON.stringify([...SCOPE.map((label) => lock[label]), lock.store]);
-}
-
-function stepOf(seconds: number): number {
-  return Math.ceil(seconds / PERIOD_STEPS);
-}
-
-function valuesBy(result: readonly Series[], keyOf: (labels: Labels) => string): Map<string, number> {
-  return new Map(result.map(({ labels, value }) => [keyOf(labels), value]));
 }

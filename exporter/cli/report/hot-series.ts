@@ -1,100 +1,109 @@
-import {
-  HOT_BUSY_RULE,
-  hotMean,
-  hotTotal,
-  meanRecordedBusy,
-  type Select,
-  settled,
-} from '../../model/across-exporters.js';
+// Prometheus may have millions of locks that were once hot. So it ranks them, and only the first few are read in full.
+
+import { hotMean, hotTotal, settled } from '../../model/across-exporters.js';
 import { groupBy } from '../../model/basics.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
-import type { Prometheus, Series } from './prometheus.js';
-import { type Labels, type ReportedHotLock, ROW, rowKey, scopeOf } from './series.js';
+import { HOT_RULES } from '../../model/report-series.js';
+import { HOT_LIMITS, limitHot } from './hot-limit.js';
+import { inTurn, merged, type Prometheus, type Series, twoAtOnce, valuesBy } from './prometheus.js';
+import { anyOf, BY_ROW, inBatches, selecting } from './promql.js';
+import { type Labels, type ReportedHotLock, rowKey, scopeOf } from './series.js';
+import type { Period, Window } from './windows.js';
 
-export const MINUTE_S = 60;
-/** Prometheus keeps each step of a subquery in memory, for each series. */
-const MAX_STEPS = 2000;
-const BY_LOCK = [...ROW, 'lock'].join(', ');
-
-/** The highest figures of some locks in a minute, and their mean busy share. Of a lock's several values the largest counts. */
-export type HotSeries = Readonly<
-  Record<'busy' | 'attempts' | 'holds' | 'contended' | 'meanBusy', readonly Series[]>
->;
-
-interface SharedLocks {
-  readonly locks: readonly string[];
-  /** Matchers of the chosen installations. */
+/** One store of one installation. */
+interface HotStore {
   readonly matchers: readonly string[];
-  readonly seconds: number;
+  readonly period: Period;
+  readonly windows: readonly Window[];
+  /** The resources whose keys are meant to stay. */
+  readonly heldByDesign: readonly string[];
 }
 
-/**
- * Adds up the exporters' parts of some locks, minute by minute. Of a long period only some minutes are read, and the
- * recording rule adds the busy share of the others.
- */
-export async function readSharedLocks(
-  prometheus: Prometheus,
-  { locks, matchers, seconds }: SharedLocks,
-): Promise<HotSeries> {
-  const chosen = `{${[...matchers, `lock=~${JSON.stringify(locks.join('|'))}`].join(', ')}}`;
-  const select: Select = (name) => `redis_lock_${name}${chosen}`;
-  const scope = { by: BY_LOCK, select, isMeasuredOnly: true } as const;
-  const step = MINUTE_S * Math.ceil(seconds / MAX_STEPS / MINUTE_S);
-  const most = async (figure: string) => [
-    ...(await prometheus.query(`max_over_time(${figure}[${seconds}s:${step}s])`)),
-    ...(await prometheus.query(settled(figure))),
+const MINUTE_S = 60;
+/** At second 0, a gauge shows the minute whose middle was this long ago. */
+const LAG_S = 90;
+const FEW_LOCKS = 15;
+const BY_LOCK = `${BY_ROW}, lock`;
+const GAUGES = {
+  busy: 'hot_busy_ratio',
+  attempts: 'hot_attempts',
+  holds: 'hot_holds',
+  contended: 'hot_contended_ratio',
+} as const;
+type Figure = keyof typeof GAUGES;
+
+/** Reads the hottest locks of a store, and all that were saturated. @throws CommandError */
+export async function readHotLocks(prometheus: Prometheus, store: HotStore): Promise<ReportedHotLock[]> {
+  const ids = (await candidates(prometheus, store)).flatMap(({ labels }) => labels.lock ?? []);
+  const locks = await inTurn(inBatches('lock', ids), (batch) =>
+    describe(prometheus, { ...store, matchers: [...store.matchers, batch] }),
+  );
+  return withPublishedKeys(prometheus, store, limitHot(locks));
+}
+
+async function candidates(prometheus: Prometheus, store: HotStore): Promise<Series[]> {
+  const { ranked, named } = HOT_LIMITS;
+  const mutexes = [...store.matchers, `resource!~${anyOf(store.heldByDesign)}`];
+  const byDesign = [...store.matchers, `resource=~${anyOf(store.heldByDesign)}`];
+  const full = await fullLocks(prometheus, store.windows, mutexes);
+  const ofFull = (window: Window) => new LockQueries(full.get(window) ?? mutexes, window);
+  const rankings: [limit: number, score: (window: Window) => string][] = [
+    [ranked, (window) => `${new LockQueries(mutexes, window).held()} unless ${ofFull(window).longHolds()}`],
+    [ranked / 2, (window) => new LockQueries(mutexes, window).used()],
+    [named, (window) => `${ofFull(window).held()} and ${ofFull(window).longHolds()}`],
   ];
-  const recorded = HOT_BUSY_RULE + chosen;
-  const skipped = step > MINUTE_S ? await prometheus.query(`max_over_time(${recorded}[${seconds}s])`) : [];
-  return {
-    busy: [...(await most(hotTotal('hot_busy_ratio', scope))), ...skipped],
-    attempts: await most(hotTotal('hot_attempts', scope)),
-    holds: await most(hotTotal('hot_holds', scope)),
-    contended: await most(hotMean('hot_contended_ratio', scope)),
-    meanBusy: await prometheus.query(meanRecordedBusy(recorded, `${seconds}s`)),
-  };
+  if (store.heldByDesign.length > 0)
+    rankings.push([named, (window) => new LockQueries(byDesign, window).held()]);
+  const ask = (windows: readonly Window[], query: (window: Window) => string) =>
+    inTurn(windows, (window) => prometheus.query(query(window), window.endS));
+  // Sums of scrapes and sums of a rule's evaluations cannot be compared.
+  const hottest = await inTurn(groupBy(store.windows, ({ isRecorded }) => isRecorded).values(), (alike) =>
+    twoAtOnce(rankings, async ([limit, score]) => {
+      const tops = await ask(alike, (window) => `topk(${limit}, ${score(window)})`);
+      return merged(tops, 'sum')
+        .sort((a, b) => b.value - a.value)
+        .slice(0, limit);
+    }),
+  );
+  return [...hottest, ...(await ask(store.windows, (window) => ofFull(window).maybeSaturated()))];
 }
 
-/** The series of these locks. One exporter's part is a lower bound of a sum, but its refused share only stands in for a missing one. */
-export function withSums(own: HotSeries, sums: HotSeries, locks: readonly string[]): HotSeries {
-  const ofLocks = (series: readonly Series[]) =>
-    series.filter(({ labels }) => locks.includes(labels.lock ?? ''));
-  const both = (figure: keyof HotSeries) => [...ofLocks(own[figure]), ...sums[figure]];
-  const weighted = largestOf(sums.contended);
-  return {
-    busy: both('busy'),
-    attempts: both('attempts'),
-    holds: both('holds'),
-    meanBusy: both('meanBusy'),
-    contended: [
-      ...sums.contended,
-      ...ofLocks(own.contended).filter(({ labels }) => !weighted.get(lockKey(labels))),
-    ],
-  };
+/** Matchers for the locks that filled a minute of a recorded window, if they are few. Later queries then skip the others. */
+async function fullLocks(
+  prometheus: Prometheus,
+  windows: readonly Window[],
+  matchers: readonly string[],
+): Promise<Map<Window, string[]>> {
+  const full = new Map<Window, string[]>();
+  for (const window of windows.filter(({ isRecorded }) => isRecorded)) {
+    const peaks = new LockQueries(matchers, window).peak('busy');
+    const found = await prometheus.query(
+      `topk(${FEW_LOCKS + 1}, ${peaks} >= ${SATURATED_BUSY})`,
+      window.endS,
+    );
+    const ids = found.map(({ labels }) => labels.lock ?? '');
+    if (ids.length <= FEW_LOCKS) full.set(window, [...matchers, `lock=~${anyOf(ids)}`]);
+  }
+  return full;
 }
 
-/**
- * @param heldByDesign the rows, by {@link rowKey}, whose keys are meant to stay
- * @param summedSeconds the period, if the series have the sums of {@link readSharedLocks}
- */
-export function describeHot(
-  series: HotSeries,
-  heldByDesign: ReadonlyMap<string, unknown>,
-  summedSeconds = Infinity,
-): ReportedHotLock[] {
-  const busyOf = largestOf(series.busy);
-  const meanOf = largestOf(series.meanBusy);
-  const attemptsOf = largestOf(series.attempts);
-  const holdsOf = largestOf(series.holds);
-  const contendedOf = largestOf(series.contended);
-  return [...groupBy(series.busy, ({ labels }) => lockKey(labels))].map(([key, [{ labels }]]) => {
-    const mean = meanOf.get(key);
-    // The mean is partly an estimate, so it may raise the peak only where some minutes were not summed.
-    const atLeast = summedSeconds > MAX_STEPS * MINUTE_S ? (mean ?? 0) : 0;
-    const busyRatio = Math.min(1, Math.max(busyOf.get(key) ?? 0, atLeast));
-    const isHeldByDesign = heldByDesign.has(rowKey(labels));
+async function describe(prometheus: Prometheus, store: HotStore): Promise<ReportedHotLock[]> {
+  const peaks = async (figure: Figure) => {
+    const read = (window: Window) =>
+      prometheus.query(new LockQueries(store.matchers, window).peak(figure), window.endS);
+    return merged(await inTurn(store.windows, read), 'max');
+  };
+  const attemptsOf = valuesBy(await peaks('attempts'), lockKey);
+  const holdsOf = valuesBy(await peaks('holds'), lockKey);
+  const contendedOf = valuesBy(await peaks('contended'), lockKey);
+  const meanOf = valuesBy(await meanBusy(prometheus, store), lockKey);
+  return (await peaks('busy')).map(({ labels, value }) => {
+    const key = lockKey(labels);
+    const mean = meanOf.get(key) ?? 0;
+    const busyRatio = Math.min(1, value);
+    const isHeldByDesign = store.heldByDesign.includes(labels.resource ?? '');
     // One run of a nightly job fills a minute too.
-    const isRareLongHold = Number(holdsOf.get(key)) <= 1 && Number(mean) < SATURATED_BUSY;
+    const isRareLongHold = Number(holdsOf.get(key)) <= 1 && mean < SATURATED_BUSY;
     return {
       store: labels.store ?? '',
       lock: labels.lock ?? '',
@@ -102,7 +111,7 @@ export function describeHot(
       attempts: attemptsOf.get(key) ?? null,
       holds: holdsOf.get(key) ?? null,
       busyRatio,
-      meanBusyRatio: mean && Math.min(busyRatio, mean),
+      meanBusyRatio: Math.min(busyRatio, mean),
       contendedRatio: contendedOf.get(key) ?? null,
       isHeldByDesign,
       isSaturated:
@@ -112,12 +121,132 @@ export function describeHot(
   });
 }
 
-export function lockKey(labels: Labels): string {
-  return `${rowKey(labels)}${labels.lock}`;
+/**
+ * Share of the period in which each lock was held. A minute without the lock counts as idle, or a job that runs for one
+ * minute a day would be the busiest lock. The gauges are late, so their first values are about the time before the
+ * period, and the latest stands in for the time that they do not show yet.
+ */
+async function meanBusy(prometheus: Prometheus, { matchers, period, windows }: HotStore): Promise<Series[]> {
+  const fromS = Math.min(period.endS, period.endS - period.seconds + LAG_S);
+  const shown = await inTurn(windows, async (window) => {
+    const seconds = Math.min(window.seconds, window.endS - fromS);
+    if (seconds <= 0) return [];
+    return prometheus.query(new LockQueries(matchers, { ...window, seconds }).heldMinutes(), window.endS);
+  });
+  const lateMinutes = 1 + (period.endS % MINUTE_S) / MINUTE_S;
+  const latest = new LockQueries(matchers, { ...period, isRecorded: false }).latestBusy();
+  const late = await prometheus.query(`${lateMinutes} * ${latest}`, period.endS);
+  const minutes = Math.floor(period.endS / MINUTE_S) - Math.floor(fromS / MINUTE_S) + lateMinutes;
+  return merged([...shown, ...late], 'sum').map(({ labels, value }) => ({ labels, value: value / minutes }));
 }
 
-function largestOf(series: readonly Series[]): Map<string, number> {
-  return new Map(
-    series.toSorted((a, b) => a.value - b.value).map(({ labels, value }) => [lockKey(labels), value]),
-  );
+/** Any exporter may have published a key, at any time in the period. */
+async function withPublishedKeys(
+  prometheus: Prometheus,
+  { matchers, windows }: HotStore,
+  locks: readonly ReportedHotLock[],
+): Promise<ReportedHotLock[]> {
+  const keys = new Map<string | undefined, string | undefined>();
+  for (const { seconds, endS } of windows.toReversed()) {
+    const unnamed = locks.map(({ lock }) => lock).filter((lock) => !keys.has(lock));
+    for (const batch of inBatches('lock', unnamed)) {
+      const query = `group by (lock, key) (count_over_time(${selecting(matchers)('hot_key_info', batch)}[${seconds}s]))`;
+      for (const { labels } of await prometheus.query(query, endS)) keys.set(labels.lock, labels.key);
+    }
+  }
+  return locks.map((lock) => ({ ...lock, publishedKey: keys.get(lock.lock) }));
+}
+
+/** Queries with one value for each selected lock in one window. */
+class LockQueries {
+  readonly #matchers: readonly string[];
+  readonly #window: Window;
+
+  constructor(matchers: readonly string[], window: Window) {
+    this.#matchers = matchers;
+    this.#window = window;
+  }
+
+  /** Proportional to the time held. */
+  held(): string {
+    return `sum by (${BY_LOCK}) (sum_over_time(${this.#samples('busy')}))`;
+  }
+
+  used(): string {
+    return this.#most('holds', 'sum');
+  }
+
+  longHolds(): string {
+    return `(${this.#most('busy')} >= ${SATURATED_BUSY} and ${this.#most('holds')} <= 1)`;
+  }
+
+  /** Has every saturated lock, but neither leaders with standbys nor keys that one hold filled for a while. */
+  maybeSaturated(): string {
+    const total = `sum by (${BY_LOCK}) (${this.#raw('busy')})`;
+    const peak = this.#window.isRecorded
+      ? this.#most('busy')
+      : largest(...this.#peaks(total), this.#most('busy'));
+    const holds = this.#most('holds', 'sum');
+    const isBrief = `${this.held()} < scalar(max(${this.held()})) / 2`;
+    return `${peak} >= ${SATURATED_BUSY} and ${this.#most('contended')} > 0 unless ${holds} == 0 unless (${holds} <= 1 and ${isBrief})`;
+  }
+
+  /** The highest minute. One exporter's part is a lower bound of a sum, but its refused share only stands in for a missing one. */
+  peak(figure: Figure): string {
+    const own = this.#most(figure);
+    if (this.#window.isRecorded) return own;
+    const totals = this.#peaks(this.#total(figure));
+    return figure === 'contended' ? `${largest(...totals)} > 0 or ${own}` : largest(...totals, own);
+  }
+
+  /** The rule is preferred in a raw window too, because it estimates the last minute of each pod. */
+  heldMinutes(): string {
+    const recorded = `max by (${BY_LOCK}) (${this.#recorded('busy')})`;
+    const busy = this.#window.isRecorded ? recorded : `${recorded} or ${this.#total('busy')}`;
+    return `sum_over_time(${this.#eachMinute(`clamp_max(${busy}, 1)`)})`;
+  }
+
+  latestBusy(): string {
+    return `clamp_max(${settled(this.#total('busy'))} or ${this.#total('busy')}, 1)`;
+  }
+
+  #peaks(total: string): string[] {
+    return [`max_over_time(${this.#eachMinute(total)})`, settled(total)];
+  }
+
+  #total(figure: Figure): string {
+    const scope = { by: BY_LOCK, select: selecting(this.#matchers), isMeasuredOnly: true } as const;
+    return figure === 'contended' ? hotMean(GAUGES[figure], scope) : hotTotal(GAUGES[figure], scope);
+  }
+
+  #most(figure: Figure, join: 'max' | 'sum' = 'max'): string {
+    return `${join} by (${BY_LOCK}) (max_over_time(${this.#samples(figure)}))`;
+  }
+
+  /** Without the very start of the window, which Prometheus 2 would also count for the window before. */
+  #eachMinute(figure: string): string {
+    return `(${figure})[${this.#window.seconds * 1000 - 1}ms:${MINUTE_S}s]`;
+  }
+
+  #samples(figure: Figure): string {
+    return `${this.#window.isRecorded ? this.#recorded(figure) : this.#raw(figure)}[${this.#window.seconds}s]`;
+  }
+
+  #raw(figure: Figure): string {
+    return selecting(this.#matchers)(GAUGES[figure]);
+  }
+
+  #recorded(figure: Figure): string {
+    return `${HOT_RULES[figure]}{${this.#matchers.join(',')}}`;
+  }
+}
+
+/** The label only keeps the values of one lock apart. */
+function largest(...values: readonly string[]): string {
+  const apart = values.map((value, at) => `label_replace(${value}, "part", "${at}", "", "")`);
+  return `max by (${BY_LOCK}) (${apart.join(' or ')})`;
+}
+
+function lockKey(labels: Labels): string {
+  return `${rowKey(labels)}${labels.lock}`;
 }

@@ -1,10 +1,11 @@
-import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
+import { chooseHot } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import { revealedKeyText } from '../../text/names.js';
 import { namesText, paragraph } from '../../text/paragraphs.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, shorten, tableLines } from '../../text/table.js';
 import { type Place, RESOURCE } from './columns.js';
+import { hasLongHolds, isRanked, showsSaturated } from './hot-limit.js';
 import type { ReportedHotLock } from './series.js';
 
 /** How to print the parts of a report. */
@@ -40,15 +41,18 @@ const CALLS: readonly Column<ReportedHotLock>[] = [
 /** The few locks that limit the traffic. Locks that one holder keeps are only named, and cold ones are left out. */
 export function hotOverview(all: readonly ReportedHotLock[], form: TextForm): string[] {
   const ranked = chooseHot(all, Infinity);
-  const contested = ranked.filter((hot) => !hot.isHeldByDesign && !hasLongHolds(hot));
+  const contested = ranked.filter(isRanked);
   const busyOf = (hot?: ReportedHotLock) => hot?.meanBusyRatio ?? hot?.busyRatio ?? 0;
   const shown = contested
     .filter((hot) => busyOf(hot) >= COLD_PART * busyOf(contested[0]) || hot.busyRatio >= BUSY_MINUTE)
     .filter((hot, at) => at < MAX_ROWS || hot.isSaturated);
   const shortName = (hot: ReportedHotLock) =>
     `${shorten(LOCK.text(hot), MAX_NAME_WIDTH)} (${percentText(busyOf(hot))})`;
-  const named = (words: string, locks: readonly ReportedHotLock[]) =>
-    locks.length > 0 ? [`${words}: ${namesText(locks.map(shortName), MAX_NAMED)}`] : [];
+  const named = (words: string, locks: readonly ReportedHotLock[]) => {
+    const saturated = locks.filter(showsSaturated);
+    const names = [...new Set([...saturated, ...locks])].map(shortName);
+    return names.length > 0 ? [`${words}: ${namesText(names, Math.max(MAX_NAMED, saturated.length))}`] : [];
+  };
   return hotLines(shown, [], form, [
     ...named(
       'Held by design, so not ranked',
@@ -105,14 +109,9 @@ function hotLines(
     : [];
 }
 
-/** One hold fills a minute. A leader whose resource has no such kind looks like this, and more keys would not help it. */
-function hasLongHolds({ isHeldByDesign, holds, busyRatio }: ReportedHotLock): boolean {
-  return !isHeldByDesign && (holds ?? Infinity) <= 1 && busyRatio >= SATURATED_BUSY;
-}
-
 function noteText(hot: ReportedHotLock): string {
   if (hot.isHeldByDesign) return 'held by design';
-  if (hot.isSaturated && hot.holds !== 0) return 'saturated';
+  if (showsSaturated(hot)) return 'saturated';
   return hasLongHolds(hot) ? 'long holds' : '';
 }
 

@@ -167,14 +167,16 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   // A lost hold is in the histogram if its holder was seen alive.
   const long = Math.round(counted.above(FAR_BELOW, USE));
   const cut = Math.max(long, holds.expired ?? 0);
-  const isRare = (holds.holds ?? 0) >= TROUBLE_LIMITS.usualHolds * cut;
-  if (cut === 0 || long > (holds.lostWhileAlive ?? 0) || !isRare || counted.sum('renewals_total') > 0)
+  const cameBack = holds.lateReleases || counted.largest('lost');
+  const needed = cameBack ? TROUBLE_LIMITS.usualHolds * cut : TROUBLE_LIMITS.usualHolds + long;
+  const hasUsual = (holds.holds ?? 0) >= needed;
+  if (cut === 0 || long > (holds.lostWhileAlive ?? 0) || !hasUsual || counted.sum('renewals_total') > 0)
     return undefined;
   if (counted.has('resource_info', { kind: 'cron' })) return undefined;
-  const ifAlive = holds.lateReleases || counted.largest('lost') ? 'may have hung' : 'hung or never unlocked';
-  const what = long === cut ? ifAlive : 'died or hung';
+  const ifAlive = cameBack ? 'may have hung' : 'hung or never unlocked';
+  const what = long === cut ? ifAlive : 'died, hung or never unlocked';
   const words = (who: string) =>
-    `no suggestion: ${who} ${what}, while all others used at most a quarter of the lease`;
+    `${cameBack ? 'no suggestion' : 'no unlock arrived in time'}: ${who} ${what}, while all others used at most a quarter of the lease`;
   return action(words(countText(cut, 'holder')), words('one or more holders'));
 }
 

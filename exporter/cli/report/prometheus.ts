@@ -2,6 +2,7 @@ import querystring from 'node:querystring';
 import { parseTokens } from '../../../contract/token-file.js';
 import { orProblem } from '../../config/given.js';
 import { InvalidValue } from '../../config/values.js';
+import { groupBy } from '../../model/basics.js';
 import type { ReadFile } from '../../model/read-file.js';
 import { plainText } from '../../text/plain.js';
 import type { HttpAnswer } from '../ask.js';
@@ -9,6 +10,7 @@ import { CommandError, type CommandTools, requestError } from '../command.js';
 import { anyText, type CommandLine, valueFlag } from '../command-line.js';
 import type { Labels } from './series.js';
 import { remarksText } from './text.js';
+import type { Period } from './windows.js';
 
 /** One series of an instant query. */
 export interface Series {
@@ -23,7 +25,13 @@ interface Body {
   readonly message?: unknown;
   readonly warnings?: unknown;
   readonly infos?: unknown;
-  readonly data?: { readonly result?: readonly { metric?: Labels; value?: readonly [number, string] }[] };
+  readonly data?: { readonly result?: readonly Result[] };
+}
+
+interface Result {
+  readonly metric?: Labels;
+  readonly value?: readonly [number, string];
+  readonly values?: readonly (readonly [number, string])[];
 }
 
 const QUERY_PATH = '/api/v1/query';
@@ -80,24 +88,42 @@ export class Prometheus {
     return new CommandError(`${this.address} ${plainText(text)}\n${remarksText(this.remarks)}`.trimEnd());
   }
 
+  /** The server's time in whole Unix seconds, so that all queries can be about the same period. @throws CommandError */
+  async nowS(): Promise<number> {
+    const [now] = await this.#results({ query: 'vector(time())' });
+    return Math.ceil(Number(now?.value?.[1]) || Date.now() / 1000);
+  }
+
   /** @throws CommandError */
-  async query(query: string): Promise<Series[]> {
-    const answer = await this.#ask(query);
+  async query(query: string, atS: number): Promise<Series[]> {
+    return (await this.#results({ query, time: String(atS) }))
+      .map((one) => ({ labels: one?.metric ?? {}, value: Number(one?.value?.[1]) }))
+      .filter(({ value }) => Number.isFinite(value));
+  }
+
+  /** The Unix times of the selected samples, ascending. @throws CommandError */
+  async sampleTimes(selector: string, { endS, seconds }: Period): Promise<number[]> {
+    return (await this.#results({ query: `${selector}[${seconds}s]`, time: String(endS) }))
+      .flatMap((one) => one?.values ?? [])
+      .map((sample) => Number(sample?.[0]))
+      .sort((a, b) => a - b);
+  }
+
+  async #results(parameters: Labels): Promise<readonly Result[]> {
+    const answer = await this.#ask(parameters);
     const body = parseBody(answer.text);
     for (const kind of ['warnings', 'infos'] as const)
       for (const remark of [body?.[kind] ?? []].flat()) this.#remarks[kind].add(this.#quote(remark));
     const result = body?.data?.result;
     if (answer.status >= 300 || body?.status === 'error' || !Array.isArray(result))
       throw this.error(this.#refusal(answer, body));
-    return result
-      .map((one) => ({ labels: one?.metric ?? {}, value: Number(one?.value?.[1]) }))
-      .filter(({ value }) => Number.isFinite(value));
+    return result;
   }
 
-  async #ask(query: string): Promise<HttpAnswer> {
+  async #ask(parameters: Labels): Promise<HttpAnswer> {
     let url = new URL(this.#url);
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-      url.searchParams.set('query', query);
+      for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
       const answer = await this.#fetchAnswer(url.href, this.#headers).catch((error: unknown) => {
         throw this.error(this.#quote(requestError('cannot be asked', error).message));
       });
@@ -143,6 +169,46 @@ export class Prometheus {
     text = text.trim();
     return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text;
   }
+}
+
+/** Reads one item after another, so that a report does not flood the server. */
+export async function inTurn<Item, Row>(
+  items: Iterable<Item>,
+  read: (item: Item) => Promise<Row[]>,
+): Promise<Row[]> {
+  const parts: Row[][] = [];
+  for (const item of items) parts.push(await read(item));
+  return parts.flat();
+}
+
+/** As {@link inTurn}, with two items in flight. */
+export async function twoAtOnce<Item, Row>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Row[]>,
+): Promise<Row[]> {
+  const parts: Row[][] = [];
+  // An error closes a generator, which ends the other loop too.
+  const pending = (function* () {
+    yield* items.entries();
+  })();
+  const work = async () => {
+    for (const [at, item] of pending) parts[at] = await read(item);
+  };
+  await Promise.all([work(), work()]);
+  return parts.flat();
+}
+
+/** Joins the series that have the same labels. */
+export function merged(series: readonly Series[], join: 'sum' | 'max'): Series[] {
+  const groups = groupBy(series, ({ labels }) => JSON.stringify(Object.entries(labels).sort()));
+  return [...groups.values()].map((group) => ({
+    labels: group[0].labels,
+    value: group.map(({ value }) => value).reduce((a, b) => (join === 'sum' ? a + b : Math.max(a, b))),
+  }));
+}
+
+export function valuesBy(series: readonly Series[], keyOf: (labels: Labels) => string): Map<string, number> {
+  return new Map(series.map(({ labels, value }) => [keyOf(labels), value]));
 }
 
 function parseUrl(text: string): URL {

@@ -2,6 +2,7 @@ import { groupBy } from '../../model/basics.js';
 import { leaseTime } from '../../model/durations.js';
 import { countText } from '../../text/plain.js';
 import { MEASURING, numbersOf, REPORT_SOURCES, type ReportSource, type ResourceNumbers } from './figures.js';
+import { growthOf } from './growth.js';
 import { type AdviceSummary, type LeaseAdvice, leaseAdvice } from './lease-advice.js';
 import { longestText } from './quantiles.js';
 import {
@@ -19,6 +20,8 @@ import {
 export interface ResourceReport extends ResourceNumbers, LeaseAdvice, Scope {
   readonly store: string;
   readonly resource: string;
+  /** Calls in the last days, compared with as many days before: 0.1 is a tenth more. */
+  readonly growth: number | null;
   readonly review: readonly ReviewAnswer[];
   /** Only for the text. */
   readonly summary: AdviceSummary;
@@ -29,9 +32,6 @@ export interface ReviewAnswer {
   readonly question: string;
   readonly answer: string;
 }
-
-/** Growth needs data from nearly the whole period, or the time before the first data would count as idle. */
-const NEARLY_WHOLE = 0.9;
 
 /** One report for each resource that was used, those with most calls and holds first. */
 export function resourceReports(input: ReportNumbers): ResourceReport[] {
@@ -58,21 +58,22 @@ function resourceReport(
   const dataMs = periodMs + (input.earlierMs ?? 0);
   const listed = REPORT_SOURCES.filter((source) => counted.has('resource_source_info', { source }));
   const numbers = numbersOf(counted, sourcesOf(samples, listed), { periodMs, dataMs });
+  const measuredMs = Math.min(periodMs, input.measuredMs?.get(key) ?? periodMs);
   const advice = leaseAdvice(counted, numbers, {
     dataMs,
-    measuredMs: Math.min(periodMs, input.measuredMs?.get(key) ?? periodMs),
+    measuredMs,
     isComplete:
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
   });
   // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
-  const { growth, expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
+  const { expired, lateReleases, lostWhileAlive, sources, periodMs: _, ...rest } = numbers;
   const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, refusedRatio, gaveUpRatio, ...first } =
     rest;
   return {
     store: labels.store ?? '',
     resource: labels.resource ?? '',
     ...first,
-    growth: periodMs >= NEARLY_WHOLE * input.periodMs ? growth : null,
+    growth: growthOf(counted, { periodMs: input.periodMs, ageMs: periodMs, seenMs: measuredMs || periodMs }),
     ...advice,
     ...scopeOf(labels),
     sources,

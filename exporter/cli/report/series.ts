@@ -79,34 +79,9 @@ export interface ReportNumbers {
   readonly fixedNames?: FixedNames | undefined;
 }
 
-/** Name of the samples with the calls in the later half of the period. */
+/** Names of the samples with the calls in the later of the two times that growth compares, and in both. */
 export const LATER_CALLS = 'later_calls';
-
-/** Metric families that a report reads, with the labels it needs besides those of the row. */
-export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
-  resource_source_info: ['source'],
-  resource_info: ['kind'],
-  acquire_total: ['mode'],
-  acquire_failures_total: ['mode', 'reason'],
-  release_total: [],
-  release_not_owned_total: [],
-  acquire_wait_seconds_bucket: ['le'],
-  hold_seconds_bucket: ['le'],
-  hold_seconds_sum: [],
-  hold_lease_ratio_bucket: ['le'],
-  hold_lease_ratio_sum: ['renewed'],
-  lease_peak_use_ratio_bucket: ['le'],
-  renewals_total: [],
-  lost_total: ['detected_by'],
-  overruns_total: [],
-  overlaps_total: [],
-  abandoned_total: [],
-  split_brains_total: [],
-  fence_rejections_total: [],
-  duplicate_executions_total: ['absorbed'],
-  observed_unreported_expired_total: [],
-  oldest_hold_seconds: [],
-};
+export const COMPARED_CALLS = 'compared_calls';
 
 /**
  * The counts of one resource from one process. A `client` event reaches one exporter, and each process of an
@@ -126,6 +101,7 @@ const TRACED_LOSSES = ['renew', 'check', 'release'];
 const APPLICATION_COUNTS = [
   'acquire_total',
   LATER_CALLS,
+  COMPARED_CALLS,
   'acquire_failures_total',
   'release_total',
   'release_not_owned_total',
@@ -190,7 +166,7 @@ function countOnce(reporters: readonly Reporter[], countOf: (reporter: Reporter)
 }
 
 /** Adds exporters that ran one after another, and averages the rates of those that ran side by side. */
-export function observedOnce(observers: readonly { count: number; span: Span | undefined }[]): number {
+function observedOnce(observers: readonly { count: number; span: Span | undefined }[]): number {
   const largest = Math.max(0, ...observers.map(({ count }) => count));
   const timed = observers.flatMap(({ count, span }) => (span ? [{ count, ...span }] : []));
   if (timed.length < 2) return largest;

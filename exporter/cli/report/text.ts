@@ -48,7 +48,7 @@ export function reportText(
     `${head}\n${remarksText(numbers)}`.trimEnd(),
     ...(numbers.isPartial ? paragraph(PARTIAL_HINT, width) : []),
     ...(resource === undefined
-      ? [...hotOverview(locks, form), ...overviewLines(reports, form)]
+      ? [...hotOverview(locks, form), ...overviewLines(reports, form), ...sharedNameLines(numbers, width)]
       : [
           ...hotDetails(locks, form),
           ...detailLines(reports, form),
@@ -116,6 +116,18 @@ function reviewLines({ review }: ResourceReport, width: number | undefined): str
     ...known.flatMap(({ question, answer }) => [`  ${question}`, ...paragraph(answer, width, '    ')]),
     ...(unknown.length > 0 ? paragraph(`Not known: ${questions}`, width, '  ') : []),
   ];
+}
+
+/** The fixed names in the overview, if any share a resource. Many are only counted. */
+function sharedNameLines(numbers: ReportNumbers, width?: number): string[] {
+  const locks = numbers.fixedNames?.locks ?? [];
+  const groups = groupBy(locks, ({ store, resource }) => `${store} ${resource}`);
+  const shared = [...groups.values()].filter(({ length }) => length > 1).flat();
+  if (shared.length === 0) return [];
+  if (locks.length <= MAX_NAMED) return fixedNameLines([], numbers, width);
+  const names = [...new Set(shared.map(({ resource }) => plainText(resource)))].join(', ');
+  const text = `${shared.length} keys without an id share the figures and alerts of: ${names}. --resource NAME lists them, and the --resource-rule that separates each.`;
+  return section('Locks with fixed names', paragraph(text, width));
 }
 
 function fixedNameLines(

@@ -61,7 +61,7 @@ export class DeposedMaster {
       view: this.holds.view,
       formerMasters: undefined,
       onDeposed: undefined,
-      sparing: undefined,
+      readPolicy: undefined,
       // The stream of other stores would end as soon as they go to the new master.
       streamOf: (one) => this.#options.streamOf(one, null),
       hasKey: () => true,

@@ -2,7 +2,7 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { TracedEvent } from '../../model/traced-events.js';
 import { hasCompanionExpiry, isExclusive, type KnownKey } from '../../sources/keys/known-key.js';
-import type { ShownKey, Sparing } from '../watch/postponed.js';
+import type { ReadPolicy, ShownKey } from '../watch/postponed.js';
 import type { HoldsContext } from './context.js';
 
 /** A change waits for this share of its resource's shortest lease, so that the watch has a hold long before it expires. */
@@ -34,7 +34,7 @@ interface ShownHoldsOptions {
  * within the watch's wait is counted here, in all that otherwise only the watch feeds: the `observed_` counters, the
  * habits and the signs of life. A longer one is left to the watch.
  */
-export class ShownHolds implements Sparing {
+export class ShownHolds implements ReadPolicy {
   readonly #context: HoldsContext;
   readonly #options: ShownHoldsOptions;
   /** By resource: the source that shows its holds, as of the last review. */
@@ -124,7 +124,7 @@ export class ShownHolds implements Sparing {
     if (record === undefined) this.#examples.delete(resource);
     if (record === undefined || (record.shortestLeaseMs ?? 0) < WAIT.leastLeaseMs) return undefined;
     if (this.#options.isTracedAlways() && reach.showsHolds(resource)) return 'trace';
-    return record.hasClient && record.isMarked && !record.hearing.isUnheard ? 'client' : undefined;
+    return record.hasClient && record.isMarked && !record.delivery.isUnheard ? 'client' : undefined;
   }
 
   #lockIfShown(name: string): string | undefined {
@@ -150,6 +150,9 @@ export class ShownHolds implements Sparing {
     let hold: Step[] = [];
     for (const step of steps) {
       if (step.kind === 'acquire') [grant, hold] = [step, []];
+      // The holder may have rewritten its value.
+      if (grant && step.kind === 'renew' && grant.source === 'trace')
+        Object.assign(grant, { owner: step.owner, leaseMs: grant.leaseMs ?? step.leaseMs });
       if (grant === undefined || step.owner !== grant.owner) continue;
       hold.push(step);
       if (step.kind !== 'release') continue;

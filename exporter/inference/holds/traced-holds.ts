@@ -77,12 +77,12 @@ export class TracedHolds {
   #endOfClient(event: TracedEvent & UnreleasedEvent): void {
     const { state } = this.#context;
     const { marked } = this.#context.events;
-    const { hearing, hasClient } = state.coverage.of(event.resource);
+    const { delivery, hasClient } = state.coverage.of(event.resource);
     const reported = marked.reportedOf(event);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
     // Only one grant of a resource is checked at a time, so a rare client that is not heard may have gone unnoticed.
-    if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !hearing.isUnheard)
-      state.reports.await(hearing, event.owner, state.clock.monoMs());
+    if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !delivery.isUnheard)
+      state.reports.await(delivery, event.owner, state.clock.monoMs());
     // The client always sends its token.
     const isRemoved = event.endedBy === 'removed' && reported === 'nothing' && !hasClient;
     const counts = 'proof' in event ? event.proof === 'token' : isRemoved || this.#isWatched(event);

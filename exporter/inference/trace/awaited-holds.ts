@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { type ExpiredEvent, isSameExpiry, type ObservedEvent } from '../../model/events.js';
 import { FIRST_WAIT_MS, type WindowNeed } from './budget.js';
-import type { KnownHold, Lapse, TracedHold, TraceEvent, UnfollowedReason, WindowClaim } from './events.js';
+import type { Conclusion, KnownHold, Lapse, TracedHold, UnfollowedReason, WindowClaim } from './events.js';
 import type { KeyHolders } from './seeding.js';
 
 const MAX_HOLDS = 10_000;
@@ -26,7 +26,7 @@ interface Awaited {
   /** Undefined until a stream has shown it. */
   lapse: Lapse | undefined;
   /** The events of a hold that is not confirmed yet. */
-  readonly withheld: TraceEvent[];
+  readonly withheld: Conclusion[];
   /** The events that the store has had, because each new stream repeats them. `last` is the end of the wait. */
   readonly sent: Set<'lapsed' | 'lost' | 'last'>;
   /** Why no stream covered a part of the wait, in which the holder may have come back unseen. */
@@ -44,7 +44,7 @@ interface Awaited {
   /** A deposed master still has it, and may get its release. The store waits for no event, and gets only a token. */
   isStranded?: boolean;
   /** The event with which the last stream gave it up. */
-  cutShort: TraceEvent | undefined;
+  cutShort: Conclusion | undefined;
   /** A holder that a reading found in its place. */
   next: TracedHold | undefined;
   /** The hold needs a window until then, unless it is only suspected, has no claim or is done. */
@@ -65,7 +65,7 @@ export interface AwaitedHoldsOptions {
   readonly windowMs: number;
   /** For this time, which is at least `windowMs`, its token still proves a loss. */
   readonly waitForTokenMs: number;
-  readonly emit: (event: TraceEvent) => void;
+  readonly emit: (event: Conclusion) => void;
   readonly onUnfollowed: (reason: UnfollowedReason, resource: string) => void;
   readonly onEvicted: () => void;
 }
@@ -218,7 +218,7 @@ export class AwaitedHolds {
   }
 
   /** Takes an event of the tracer. Returns false if it concerns no hold of the table. */
-  take(event: TraceEvent, stream: StreamFacts): boolean {
+  take(event: Conclusion, stream: StreamFacts): boolean {
     if (!('hold' in event) || event.kind === 'granted') return false;
     const { key, owner } = event.hold;
     const lapse = 'lapse' in event ? event.lapse : undefined;
@@ -243,7 +243,7 @@ export class AwaitedHolds {
    * @param certainty `suspected` keeps its events back, in case the watch reports it late
    */
   lapsed(
-    event: TraceEvent & { readonly kind: 'lapsed' },
+    event: Conclusion & { readonly kind: 'lapsed' },
     certainty: 'suspected' | 'confirmed',
     claim: WindowClaim,
     stream: StreamFacts,
@@ -358,7 +358,7 @@ export class AwaitedHolds {
     for (const event of awaited.withheld.splice(0)) this.#pass(awaited, event);
   }
 
-  #advance(awaited: Awaited, event: TraceEvent, { sinceUs }: StreamFacts): void {
+  #advance(awaited: Awaited, event: Conclusion, { sinceUs }: StreamFacts): void {
     awaited.isEvicted ||= awaited.lapse?.by === 'evicted';
     // A watch that lags cannot confirm anything, but the stream alone is enough for a grant that it has seen for sure.
     if (event.kind === 'lapsed' && (awaited.isEvicted || isGrantSure(event.hold, sinceUs)))
@@ -370,7 +370,7 @@ export class AwaitedHolds {
     else if (isDone(awaited) || awaited.withheld.length < MAX_WITHHELD_EACH) awaited.withheld.push(event);
   }
 
-  #pass(awaited: Awaited, shown: TraceEvent): void {
+  #pass(awaited: Awaited, shown: Conclusion): void {
     const event = awaited.isEvicted ? asEviction(shown) : shown;
     const { clock, emit, onUnfollowed } = this.#options;
     const { sent, gap, hold, isStranded, wasTraceOff } = awaited;
@@ -464,7 +464,7 @@ function hasExpired(awaited: Awaited): boolean {
   return isReported(awaited) && (awaited.isEvicted || (awaited.lapse?.by ?? 'expired') === 'expired');
 }
 
-function asEviction(event: TraceEvent): TraceEvent {
+function asEviction(event: Conclusion): Conclusion {
   return 'lapse' in event && event.lapse ? { ...event, lapse: { ...event.lapse, by: 'evicted' } } : event;
 }
 

@@ -122,7 +122,7 @@ export type BlindSpot = 'unknown_command' | 'partial_script' | 'shared_address';
  * or after an unusual delete that was taken for its release.
  * Locks of our own client give no events unless the tracer is asked for them.
  */
-export type TraceEvent = { readonly atUs: number } & (
+export type Conclusion = { readonly atUs: number } & (
   | { readonly kind: 'granted'; readonly hold: TracedHold; readonly call: Call | undefined }
   | { readonly kind: 'renewed'; readonly hold: TracedHold; readonly leftMs: number | undefined }
   // `isKnownByConnection`: a late holder of this resource would be recognised without a random token.
@@ -248,7 +248,7 @@ export interface TraceSelection {
 export interface TracerOptions {
   /** Undefined: locks are found by how they are used, and named as `discover` would name them. */
   readonly selection: TraceSelection | undefined;
-  readonly emit: (event: TraceEvent) => void;
+  readonly emit: (event: Conclusion) => void;
   /** How long a lapsed hold waits for its holder. */
   readonly waitForHolderMs: number;
   /** How long after its expiry a hold is still recognised by its token, although it was `silent`. Default: no longer. */

@@ -7,8 +7,8 @@ import { AwaitedHolds } from './awaited-holds.js';
 import type { WindowNeed } from './budget.js';
 import { type Backlog, NO_BACKLOG } from './chunk-queue.js';
 import type {
+  Conclusion,
   TracedKey,
-  TraceEvent,
   TracePort,
   Tracer,
   TraceSelection,
@@ -189,7 +189,7 @@ export class NodeTracing {
         this.#awaited.interrupt('moved', event.hold.key);
       },
     });
-    const emit = (event: TraceEvent) => this.#doubted.take(event);
+    const emit = (event: Conclusion) => this.#doubted.take(event);
     const onRefused = (lock: TracedKey, atUs: number) => {
       if (this.#stream?.mode === 'always') options.emit(refusalOf(lock, atUs, this.#serverId));
     };
@@ -370,7 +370,7 @@ export class NodeTracing {
     return this.#limits.wantsAlways && this.#options.givesUp?.('stream') ? OVERLOADED : undefined;
   }
 
-  #route(event: TraceEvent, endsBy: UnfollowedReason | undefined): void {
+  #route(event: Conclusion, endsBy: UnfollowedReason | undefined): void {
     const { port } = this.#options;
     const stream = { sinceUs: this.#stream?.monitor.sinceUs ?? Infinity, endsBy };
     if (this.#awaited.take(event, stream)) return;
@@ -386,7 +386,7 @@ export class NodeTracing {
   }
 
   /** The watch has counted a hold that ended before the stream, so the stream adds to it only what a window would. */
-  #emit(event: TraceEvent): void {
+  #emit(event: Conclusion): void {
     const sinceUs = this.tracedSinceUs;
     const isWhole = sinceUs !== undefined && (event.kind !== 'lapsed' || event.atUs >= sinceUs);
     const streamMode = isWhole ? 'always' : 'after-expiry';

@@ -1,7 +1,7 @@
 import { US_PER_MS } from '../../model/basics.js';
 import type { Observation, ObservedEnd, ObservedGrant } from '../../model/events.js';
 import type { StreamMode, TracedEvent } from '../../model/traced-events.js';
-import type { Call, Comeback, Lapse, Marked, Mistake, TracedHold, TracedKey, TraceEvent } from './events.js';
+import type { Call, Comeback, Conclusion, Lapse, Marked, Mistake, TracedHold, TracedKey } from './events.js';
 
 /** With these, no token identifies a late holder. */
 const TOKENLESS: ReadonlySet<Mistake> = new Set(['plain_del', 'get_then_del', 'constant_token']);
@@ -19,7 +19,7 @@ type FromStream<T> = T & Pick<StreamOrigin, 'streamMode'>;
  * observation, because a spread would copy all of its fields. The trace bench shows the difference.
  */
 export function emitTraced(
-  event: TraceEvent,
+  event: Conclusion,
   origin: StreamOrigin,
   emit: (event: TracedEvent) => void,
 ): void {

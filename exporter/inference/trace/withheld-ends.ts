@@ -1,8 +1,8 @@
-import type { KnownHold, TracedHold, TraceEvent } from './events.js';
+import type { Conclusion, KnownHold, TracedHold } from './events.js';
 import type { KeyHolders } from './seeding.js';
 
 export interface WithheldEndsOptions {
-  readonly pass: (event: TraceEvent) => void;
+  readonly pass: (event: Conclusion) => void;
   /** Asks for a reading within the stream. */
   readonly read: (key: string) => void;
   readonly reinstate: (hold: KnownHold) => void;
@@ -12,7 +12,7 @@ export interface WithheldEndsOptions {
   readonly onMoved: (event: HoldEvent) => void;
 }
 
-type HoldEvent = TraceEvent & { readonly hold: TracedHold };
+type HoldEvent = Conclusion & { readonly hold: TracedHold };
 
 /**
  * Withholds these conclusions from absent commands until the key was read:
@@ -31,7 +31,7 @@ export class WithheldEnds {
   }
 
   /** Takes each event of the tracer. */
-  take(event: TraceEvent): void {
+  take(event: Conclusion): void {
     if (!('hold' in event && this.#withhold(event))) this.#options.pass(event);
   }
 
@@ -82,6 +82,6 @@ export class WithheldEnds {
   }
 }
 
-function hasVanished(event: TraceEvent): boolean {
+function hasVanished(event: Conclusion): boolean {
   return event.kind === 'lapsed' && event.lapse.by === 'vanished';
 }

@@ -20,7 +20,7 @@ import {
 import { addChange, type Change, joinChanges } from './change.js';
 import { judgeFlush } from './flush.js';
 import { PingPace } from './ping-pace.js';
-import { PostponedChanges, type Rest, type Sparing } from './postponed.js';
+import { PostponedChanges, type ReadPolicy, type Rest } from './postponed.js';
 import { ServerClock } from './server-clock.js';
 import { ShortHolds } from './short-holds.js';
 
@@ -42,7 +42,7 @@ interface ChangeReaderOptions {
   /** Reads the replication offset. Returns undefined for a server without replicas. */
   readonly readOffset?: () => Promise<number | undefined> | undefined;
   /** Default: every change is read at once. */
-  readonly sparing?: Sparing | undefined;
+  readonly readPolicy?: ReadPolicy | undefined;
   /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
   readonly disturbances?: Disturbances | undefined;
   readonly clock: Clock;
@@ -132,9 +132,10 @@ export class ChangeReader {
     this.part.beginRound();
     this.#sinceMs = options.clock.monoMs();
     this.#expiries = new ExpiryQueue(this.#sinceMs);
-    const { sparing, view } = options;
+    const { readPolicy, view } = options;
     const [part, serverClock, hasReplicas] = [this.part, this.#serverClock, () => this.#hasReplicas];
-    this.#postponed = sparing && new PostponedChanges({ sparing, view, part, serverClock, hasReplicas });
+    this.#postponed =
+      readPolicy && new PostponedChanges({ readPolicy, view, part, serverClock, hasReplicas });
     this.#pings = new PingPace({
       ...options,
       expiresBy: (monoMs) => this.#expiries.hasAnyBy(monoMs),
@@ -350,7 +351,7 @@ export class ChangeReader {
 
   /** Also reads the locks that are due: only now is it known that nothing changed them before. */
   async #ping(): Promise<void> {
-    const { clock, ping, view, sparing, onBroken } = this.#options;
+    const { clock, ping, view, readPolicy, onBroken } = this.#options;
     const sentMs = clock.monoMs();
     const isAlive = await ping();
     if (this.#isClosed) return;
@@ -361,7 +362,8 @@ export class ChangeReader {
       else this.#enqueue(name);
     }
     for (const { name, time } of this.shortHolds.take(sentMs))
-      if (sparing?.countsShortHold(name, view.resourceOf(name)) ?? true) view.missed(this.part, name, time);
+      if (readPolicy?.countsShortHold(name, view.resourceOf(name)) ?? true)
+        view.missed(this.part, name, time);
   }
 
   /** A change without any message. */
@@ -446,7 +448,7 @@ export class ChangeReader {
   }
 
   #apply(name: string, latest: Change, reading: KeyReading, reply: Reply): void {
-    const { view, clock, sparing, isNotified, wasAbandoned } = this.#options;
+    const { view, clock, readPolicy, isNotified, wasAbandoned } = this.#options;
     if (wasAbandoned?.(name)) return;
     if (this.#resumedMs.size > 0 && this.#resumedMs.get(view.resourceOf(name)) === Number.POSITIVE_INFINITY)
       return;
@@ -476,7 +478,7 @@ export class ChangeReader {
     if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
     const isTakenAgain = known && change.hasEnd && reading.state === 'there' && hasEnded(known, reading);
     // A key that is never free would otherwise be read at each of its changes.
-    const isLeft = isTakenAgain && (sparing?.waitMs(known.resource) ?? 0) > 0;
+    const isLeft = isTakenAgain && (readPolicy?.waitMs(known.resource) ?? 0) > 0;
     if (isLeft) view.follow(this.part, name, { state: 'gone' }, time);
     if (isLeft && this.#postpone(name, known.resource, { ...change, writes: 1 })) return;
     const key = view.follow(this.part, name, reading, time);

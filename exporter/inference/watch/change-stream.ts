@@ -2,7 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { rethrowBug } from '../../model/internal-errors.js';
 import type { ChangeConnection } from '../../redis/change-listener.js';
 import type { HostPort } from '../../redis/connection-options.js';
-import { type DataSet, isSameData, wasFlushed } from '../../redis/data-set.js';
+import { type DataSet, isSameData, readOffset, wasFlushed, withFinalOffset } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isTransient, redisReasonOf, StepFailure } from '../../redis/errors.js';
 import { SAME_TICK_MS } from '../../redis/info-reader.js';
@@ -140,6 +140,15 @@ export class ChangeStream {
       }, PING_BATCH_MS);
     });
     return this.#nextPing;
+  }
+
+  /** A master without an offset may be demoted. It is asked at once, because the stream may end before its next check. */
+  async readOffset(node: SampledNode): Promise<number | undefined> {
+    const offset = await readOffset(node.redis);
+    if (offset !== undefined || this.data?.isReplica || this.data?.finalOffset !== undefined) return offset;
+    const now = await node.readDataSet().catch(ignoreFailure);
+    if (now && this.data) this.#check.data = withFinalOffset(this.data, now);
+    return undefined;
   }
 
   /** Every follower calls this at its tick, and the call of the oldest does the work. */
@@ -360,6 +369,7 @@ class ServerCheck {
     const before = this.data ?? now;
     this.#isRefused = now.name === null;
     if (this.#isRefused) return undefined;
+    this.data = withFinalOffset(before, now);
     if (now.isReplica && !before.isReplica) return 'demoted';
     if (!isSameData(before, now)) return 'replaced';
     this.data = now;

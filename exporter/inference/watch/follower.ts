@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
 import type { GivenUp } from '../../model/source-states.js';
-import { type DataSet, readOffset } from '../../redis/data-set.js';
+import type { DataSet } from '../../redis/data-set.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { channelsOf, evictionChannelOf, type OnRefused, type WatchMethod } from '../../redis/subscription.js';
 import type { Disturbances } from '../../sources/keys/disturbances.js';
@@ -9,7 +9,7 @@ import type { KeyspaceView } from '../../sources/keys/keyspace.js';
 import { ChangeRate, WatchAccount } from './budget.js';
 import { ChangeReader, type Message } from './change-reader.js';
 import type { Evictions } from './evictions.js';
-import type { Sparing } from './postponed.js';
+import type { ReadPolicy } from './postponed.js';
 
 /** Options of one store, for all its nodes. */
 export interface FollowerOptions {
@@ -29,9 +29,9 @@ export interface FollowerOptions {
   /** Whether a page may depend on the exact time of a grant. Default: always. */
   readonly needsCloseTiming?: () => boolean;
   /** Default: every change is read at once. */
-  readonly sparing?: Sparing | undefined;
+  readonly readPolicy?: ReadPolicy | undefined;
   /** Default: no work is given up. */
-  readonly relief?: WatchRelief | undefined;
+  readonly shedding?: WatchShedding | undefined;
   /** Called when a resource costs too much, and is only swept for a while. */
   readonly onSetAside: (resource: string) => void;
   /** Called when Redis refuses a subscription. */
@@ -45,7 +45,7 @@ export interface FollowerOptions {
 }
 
 /** The work of the watch that is given up while the exporter is short of CPU. */
-export interface WatchRelief {
+export interface WatchShedding {
   changed(resource: string): void;
   readonly givesUp: (work: GivenUp) => boolean;
   /** Resources whose healthy holds are not counted, and those among them that are not followed at all. */
@@ -62,6 +62,7 @@ interface FollowerLink {
     readonly data: DataSet | undefined;
     readonly evictions: Evictions;
     ping(): Promise<boolean>;
+    readOffset(node: SampledNode): Promise<number | undefined>;
   };
   readonly disturbances: Disturbances;
   /** Whether this server has the key, or had it until a failover. */
@@ -113,7 +114,8 @@ export class Follower {
       ...options,
       node,
       disturbances,
-      readOffset: () => (stream.data?.replication?.offset === undefined ? undefined : readOffset(node.redis)),
+      readOffset: () =>
+        stream.data?.replication?.offset === undefined ? undefined : stream.readOffset(node),
       ping: () => stream.ping(),
       isNotified: method === 'notifications',
       isMixed: () => stream.isMixed,
@@ -131,7 +133,7 @@ export class Follower {
   }
 
   get isShortOfCpu(): boolean {
-    return this.#options.relief?.givesUp('search') ?? false;
+    return this.#options.shedding?.givesUp('search') ?? false;
   }
 
   /** Call it when Redis reports these prefixes. */
@@ -165,8 +167,8 @@ export class Follower {
   }
 
   /** Stops following the resources that are given up now, and follows those again that are not. */
-  applyRelief(): void {
-    const [before, now] = [this.#unfollowed, this.#options.relief?.unfollowed];
+  applyShedding(): void {
+    const [before, now] = [this.#unfollowed, this.#options.shedding?.unfollowed];
     if (now === undefined || now === before) return;
     this.#unfollowed = now;
     for (const resource of now) if (!before.has(resource)) this.reader.pause(resource);
@@ -241,7 +243,7 @@ export class Follower {
     if (isGiven && (message !== 'ttl' || !reader.isUnread(name))) this.#rates.locks.add(1);
     if (!isGiven) account.found.add(resource);
     account.changed(resource);
-    this.#options.relief?.changed(resource);
+    this.#options.shedding?.changed(resource);
     if (this.follows(resource)) reader.changed(name, message, resource);
   }
 }

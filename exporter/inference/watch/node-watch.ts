@@ -87,7 +87,7 @@ export class NodeWatch {
     if (this.#following === undefined) return this.#whyNot;
     const { reader, account } = this.#following.follower;
     if (reader.isDeaf) return 'refused';
-    if (this.#options.relief?.uncounted.size) return 'overloaded';
+    if (this.#options.shedding?.uncounted.size) return 'overloaded';
     if (reader.isLagging) return 'lagging';
     return account.isPartial ? 'partly' : 'ok';
   }
@@ -174,7 +174,7 @@ export class NodeWatch {
     if (this.#following) {
       const { stream, follower } = this.#following;
       const nowMs = clock.monoMs();
-      follower.applyRelief();
+      follower.applyShedding();
       void stream.tick(follower, nowMs).catch(onInternalError);
       if (follower.isOverLimit(nowMs)) this.#stop('too_many_changes');
     }

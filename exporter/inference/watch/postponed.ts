@@ -1,12 +1,12 @@
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ChangeTime } from '../../sources/keys/expired-or-released.js';
-import type { KeyspaceView } from '../../sources/keys/keyspace.js';
+import { type KeyspaceView, UNREAD_OFFSET } from '../../sources/keys/keyspace.js';
 import type { KeyspacePart, KnownKey, LockReading } from '../../sources/keys/known-key.js';
 import { addChange, type Change, type Postponement } from './change.js';
 import type { ServerClock } from './server-clock.js';
 
 /** Says which changes the watch need not read at once, and what other sources have shown of them. */
-export interface Sparing {
+export interface ReadPolicy {
   /** How long a change of this resource may wait for its reading; 0 if it may not. */
   waitMs(resource: string): number;
   /** Whether a hold that is over when its key is read counts as released. */
@@ -32,7 +32,7 @@ export interface Rest {
 }
 
 interface PostponedOptions {
-  readonly sparing: Sparing;
+  readonly readPolicy: ReadPolicy;
   readonly view: KeyspaceView;
   readonly part: KeyspacePart;
   readonly serverClock: ServerClock;
@@ -85,7 +85,7 @@ export class PostponedChanges {
       waiting.last = message;
       return true;
     }
-    const waitMs = this.#options.sparing.waitMs(resource);
+    const waitMs = this.#options.readPolicy.waitMs(resource);
     if (waitMs === 0 || this.#claimSpotCheck(resource, message.firstMs)) return false;
     this.#waiting.set(name, { resource, dueMs: message.firstMs + waitMs, all: message, last: message });
     return true;
@@ -102,7 +102,7 @@ export class PostponedChanges {
     if (waiting === undefined) return undefined;
     this.#waiting.delete(name);
     const { all, last } = waiting;
-    const { writes: shownWrites = 0, open } = this.#options.sparing.take(name) ?? {};
+    const { writes: shownWrites = 0, open } = this.#options.readPolicy.take(name) ?? {};
     const key = open && this.#follow(name, open);
     // Tracking reports writes in quick succession as one, so fewer messages than writes explain nothing either.
     const writes = all.writes - shownWrites - Number(key !== undefined);
@@ -142,7 +142,7 @@ export class PostponedChanges {
     const { view, part, serverClock, hasReplicas } = this.#options;
     if (view.get(name)) return undefined;
     const monoMs = serverClock.monoMsAt(serverUs);
-    const { leastOffset, mostOffset = Number.MAX_SAFE_INTEGER } = this.#offsetsAround(monoMs, monoMs);
+    const { leastOffset, mostOffset = UNREAD_OFFSET } = this.#offsetsAround(monoMs, monoMs);
     const time: ChangeTime = {
       monoMs,
       serverUs,

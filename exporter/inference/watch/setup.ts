@@ -16,8 +16,8 @@ type SharedOption =
   | 'port'
   | 'clock'
   | 'needsCloseTiming'
-  | 'sparing'
-  | 'relief'
+  | 'readPolicy'
+  | 'shedding'
   | 'onInternalError';
 
 interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {

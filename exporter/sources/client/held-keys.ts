@@ -3,7 +3,7 @@ import type { Hold } from './hold.js';
 import type { HoldTable } from './hold-table.js';
 
 /** A lock that a client reports as held. */
-export interface HeldLock {
+export interface ReportedLock {
   /** Lock id. */
   readonly lock: string;
   /** Name of the key, one character for each byte. */
@@ -14,11 +14,11 @@ export interface HeldLock {
 }
 
 /** The locks whose keys are sampled by name. */
-export interface HeldLocks {
+export interface ReportedLocks {
   /** Their lock ids. */
   list(): readonly string[];
   /** Undefined once the lock is released, and when the reported key does not match the lock id. */
-  find(lock: string): HeldLock | undefined;
+  find(lock: string): ReportedLock | undefined;
   /** Holds evicted since the start, whose keys are no longer sampled. */
   readonly evicted: number;
 }
@@ -78,7 +78,7 @@ export type KeyStanding = 'held' | 'orphan' | 'foreign';
 const MAX_GONE_SAMPLES = 12;
 
 /** The keys that clients have reported with their holds. */
-export class HeldKeys implements HeldLocks {
+export class HeldKeys implements ReportedLocks {
   readonly #table: HoldTable;
   readonly #store: string;
 
@@ -95,7 +95,7 @@ export class HeldKeys implements HeldLocks {
     return this.#table.locksWith(isToRead);
   }
 
-  find(lock: string): HeldLock | undefined {
+  find(lock: string): ReportedLock | undefined {
     for (const hold of this.#table.holdsOf(lock)) {
       const name = isToRead(hold) ? this.#checkedKey(hold) : undefined;
       if (name !== undefined)

@@ -1,4 +1,4 @@
-import { type DataSet, isSameData, type Origin, wasFlushed } from '../../redis/data-set.js';
+import { type DataSet, isSameData, type Origin, runOf, wasFlushed } from '../../redis/data-set.js';
 import type { KnownKey } from './known-key.js';
 
 /** A break in the change notifications from one Redis server, as when the connection is lost. Times are monotonic. */
@@ -110,6 +110,7 @@ export function wasReplicated({
   interruption: { data },
   inheritedOffset = Number.NaN,
 }: InterruptedHold): 'yes' | 'no' | 'unknown' {
+  if ((data?.finalOffset ?? Infinity) <= inheritedOffset) return 'yes';
   if (hold?.state === 'granted' && (heldSince.leastOffset ?? heldSince.offset ?? 0) > inheritedOffset)
     return 'no';
   return (hold?.offset ?? data?.replication?.offset ?? Infinity) <= inheritedOffset ? 'yes' : 'unknown';
@@ -130,8 +131,4 @@ function hasKeptAll(before: DataSet, now: DataSet): boolean {
   const mayHaveEvicted =
     now.evicted === undefined ? now.evictionPolicy !== undefined : now.evicted !== before.evicted;
   return now.countsFlushes && !wasFlushed(before, now) && !mayHaveEvicted;
-}
-
-function runOf({ name }: DataSet): string | undefined {
-  return name?.split(' ')[0];
 }

@@ -47,6 +47,8 @@ const WATCH_LAG_MS = 5000;
  * notifications resume. Further locks are left to the periodic SCAN.
  */
 const MAX_INTERRUPTED = 10_000;
+/** Upper bound for the replication offset of a grant until an offset is read after that grant. */
+export const UNREAD_OFFSET = Number.MAX_SAFE_INTEGER;
 
 /**
  * Placeholder for locks that belong to no Redis node at the moment. They are hidden until the periodic SCAN or a change
@@ -434,6 +436,7 @@ export class KeyspaceView {
   #updateFollowed(key: KnownKey, reading: LockReading, time: ChangeTime): void {
     const expiresMs = expiryMonoMs(key) ?? time.monoMs;
     const beforeUs = expiryUs(key);
+    if (key.hold?.offset === UNREAD_OFFSET) key.hold.offset = time.offset ?? UNREAD_OFFSET;
     if (updateKey(key, { isFollowed: true, ...reading }) === 'renewals')
       this.#follower.renewed(key, time, expiresMs);
     else if (isRenewal(expiryUs(key), beforeUs)) this.#follower.shortened(key);

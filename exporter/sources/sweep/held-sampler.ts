@@ -8,7 +8,7 @@ import type { DutyBudget } from '../../redis/duty-budget.js';
 import { readFailure, StepFailure } from '../../redis/errors.js';
 import { Info } from '../../redis/info.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
-import type { HeldKeyReading, HeldLock, HeldLocks } from '../client/held-keys.js';
+import type { HeldKeyReading, ReportedLock, ReportedLocks } from '../client/held-keys.js';
 import type { ReadingTime } from '../keys/known-key.js';
 import type { NodeFailure } from './sample.js';
 
@@ -33,7 +33,7 @@ export interface HeldSampleResult {
 
 export interface HeldSamplerOptions {
   readonly deployment: Pick<Deployment, 'nodes'>;
-  readonly heldKeys: HeldLocks;
+  readonly heldKeys: ReportedLocks;
   readonly clock: Clock;
   readonly port: HeldSamplePort;
   readonly duty: DutyBudget;
@@ -43,7 +43,7 @@ export interface HeldSamplerOptions {
 
 type ServerFacts = Pick<HeldKeyReading, 'hasOtherDatabases'>;
 
-type OnReading = (held: HeldLock, reading: KeyReading, time: ReadingTime) => void;
+type OnReading = (held: ReportedLock, reading: KeyReading, time: ReadingTime) => void;
 
 /** Keys checked and assigned to nodes in one turn of the event loop, so that the turn stays short. */
 const KEYS_PER_TURN = 1000;
@@ -112,12 +112,12 @@ class HeldSample {
     this.#onReading = onReading;
   }
 
-  needsDatabases(locks: readonly HeldLock[]): boolean {
+  needsDatabases(locks: readonly ReportedLock[]): boolean {
     return this.#options.findsGhosts !== false && locks.some(({ isDatabaseUnknown }) => isDatabaseUnknown);
   }
 
   add(
-    locks: readonly HeldLock[],
+    locks: readonly ReportedLock[],
     { serverUs, serverId, costUs, readings }: QueryReply,
     server: ServerFacts,
   ): void {
@@ -143,9 +143,9 @@ class HeldSample {
 async function groupByNode(
   set: NodeSet,
   locks: readonly string[],
-  heldKeys: HeldLocks,
-): Promise<Map<SampledNode, HeldLock[]>> {
-  const byNode = new Map<SampledNode, HeldLock[]>();
+  heldKeys: ReportedLocks,
+): Promise<Map<SampledNode, ReportedLock[]>> {
+  const byNode = new Map<SampledNode, ReportedLock[]>();
   for (const [index, lock] of locks.entries()) {
     if (index % KEYS_PER_TURN === KEYS_PER_TURN - 1) await nextTurn();
     const held = heldKeys.find(lock);
@@ -168,7 +168,7 @@ async function readDatabases(node: SampledNode): Promise<ServerFacts> {
 /** Returns why the node failed, if it did. */
 async function readNode(
   node: SampledNode,
-  locks: readonly HeldLock[],
+  locks: readonly ReportedLock[],
   sample: HeldSample,
 ): Promise<NodeFailure | undefined> {
   await node.redis.untilReady(READY_MS);

@@ -125,7 +125,7 @@ export function createAnswers(
       const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
       const resources = state.history.followed(monoMs);
       const kindOf = (name: string) => policyOf(name).kind;
-      const relief = state.inference?.relief;
+      const shedding = state.inference?.shedding;
       const seesForcedUnlocks = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
       const verdict = judgeStore({
         status,
@@ -144,7 +144,7 @@ export function createAnswers(
         kindOf,
         discovery: state.inference?.discovery.view(),
         hadInternalError: monoMs - state.internalErrorMs < RECENT_MS,
-        overload: relief && monoMs - relief.lastMs < RECENT_MS ? relief.givenUp : undefined,
+        overload: shedding && monoMs - shedding.lastMs < RECENT_MS ? shedding.givenUp : undefined,
         nowMs,
         resource,
       });

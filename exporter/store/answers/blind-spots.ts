@@ -6,8 +6,7 @@ import type { Warning } from './verdict.js';
 
 const FORCED_UNLOCKS = {
   statement: 'forced unlocks are not seen, because a deletion by somebody else looks like a release',
-  advice:
-    'The lock client reports them. The trace shows them only while it runs all the time, and if holders release with a random token.',
+  advice: 'The lock client or a constant trace of random tokens shows them.',
 };
 const YOUNG_HANG = {
   statement: 'a lock has been held for over a minute, and a hang cannot be told from long work yet',

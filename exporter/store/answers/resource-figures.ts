@@ -1,4 +1,5 @@
 import { isGuess } from '../../libraries/advice.js';
+import { sharedNames } from '../../libraries/fixed-names.js';
 import { sumBy } from '../../model/basics.js';
 import type { CountedFigures, FixedName, ResourceFigures } from '../../model/figures.js';
 import { keepKey } from '../../model/revealed.js';
@@ -46,9 +47,11 @@ function describeResource({ state, reportedLosses }: Store, figures: CountedFigu
 
 /** Leaves out the keys that a reload has moved to another resource. */
 function fixedNamesOf(state: StoreState, resource: string): FixedName[] {
-  return state.uses
-    .fixedNames(resource)
-    .filter(({ key }) => state.sampling?.resourceOf(key) === resource)
+  const { uses, reportedNames, sampling, clientNames, settings } = state;
+  const reported = reportedNames.of(resource).filter(({ key }) => clientNames.resourceOf(key) === resource);
+  const seen = uses.fixedNames(resource).filter(({ key }) => sampling?.resourceOf(key) === resource);
+  const byKey = new Map([...reported, ...seen].map((one) => [one.key, one]));
+  return sharedNames(resource, [...byKey.values()], settings)
     .map(({ key, ...facts }) => ({
       lock: state.lockOf(key),
       ...(state.settings.revealKeys && keepKey(key)),

@@ -33,7 +33,7 @@ export interface Verdict {
   }[];
 }
 
-/** A reason why the locks of a Redis database, or of one resource in it, are not known to be safe. */
+/** Why the answer for a Redis database, or for one resource in it, is not `safe`. */
 export interface Reason {
   readonly answer: Exclude<Answer, 'safe' | 'unjudged'>;
   /** The label `reason` of `redis_lock_verdict`. */
@@ -58,11 +58,7 @@ export interface VerdictInput {
   readonly status: StoreStatus;
   readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
-  readonly records: ReadonlyMap<
-    string,
-    Pick<ResourceRecord, 'earlierCounts' | 'unselected'> &
-      Partial<Pick<ResourceRecord, 'reportsElsewhere' | 'ends'>>
-  >;
+  readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
   /** Sorted with the latest first. */
   readonly findings: readonly ShownFinding[];
   /** By resource, the events that page now. Default none. */
@@ -76,7 +72,9 @@ export interface VerdictInput {
   readonly hasGuessedExpiries?: (resource: string) => boolean;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
   /** Undefined without `--discover`. */
-  readonly discovery?: Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems'> | undefined;
+  readonly discovery?:
+    | Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems' | 'guesses'>
+    | undefined;
   /** A bug has recently interrupted a source. Default false. */
   readonly hadInternalError?: boolean;
   /** The work that is given up now for lack of CPU. Empty if all is back; undefined unless any was given up recently. */
@@ -91,10 +89,11 @@ const INTERNAL_ERROR = unknown(
   'the exporter had an internal error, so it may have missed a loss',
   'Report the error with the stack from the exporter’s log.',
 );
+const SELECT_THEM = 'Select them with --key-pattern, or leave them out with --ignore.';
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
 
-/** Decides whether the locks of one store were safe in the last 15 minutes, by the tables of `model/verdict.ts`. */
+/** Judges the last 15 minutes of one store, by the tables of `model/verdict.ts`. */
 export function judgeStore(all: VerdictInput): Verdict {
   const input = narrowed(all);
   const { status, resources, troubles, recent, kindOf, nowMs } = input;
@@ -105,16 +104,18 @@ export function judgeStore(all: VerdictInput): Verdict {
   const counted = [...new Set([WHOLE_STORE, ...input.records.keys(), ...paging])].flatMap((resource) =>
     countedReasons(resource, input, found),
   );
-  const blind = unread
-    ? [unread]
+  const blind: Reason[] = unread
+    ? [{ store, ...unread }]
     : [
-        ...resources.flatMap((one) => sourceReason(one, input) ?? []),
+        ...resources.flatMap((one) =>
+          sourceReasons(one, input).map((text) => ({ store, resource: one.resource, ...text })),
+        ),
         ...otherDatabaseReasons(input),
         // A resource may be known only from the loss that an application has posted, or noted in Redis.
         ...(paging.length > 0 ||
         (found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined)
           ? []
-          : emptyReasons(input)),
+          : emptyReasons(input).map((text) => ({ store, ...text }))),
       ];
   const troubled = troubles.map(
     ({ kind, statement, advice, resource }): Reason => ({
@@ -304,7 +305,7 @@ function countedReasons(
 
 type ReasonText = Pick<Reason, 'answer' | 'code' | 'statement' | 'advice'>;
 
-function unknown(code: ReasonCode, statement: string, advice: string): ReasonText {
+function unknown(code: ReasonCode, statement: string, advice: string = REASONS[code].advice): ReasonText {
   return { answer: 'unknown', code, statement, advice };
 }
 
@@ -313,35 +314,15 @@ function overloadText(givenUp: readonly GivenUp[]): ReasonText {
     givenUp.length === 0
       ? 'the exporter was short of CPU for a while, so it may have missed a loss'
       : `the exporter is short of CPU, and has given up ${givenUp.map((work) => GIVEN_UP[work]).join('; ')}`;
-  return unknown('overloaded', statement, REASONS.overloaded.advice);
+  return unknown('overloaded', statement);
 }
 
-function unreadReason({ store, sampler: { mode, status, reason, last } }: StoreStatus): Reason | undefined {
+function unreadReason({ sampler: { mode, status, reason, last } }: StoreStatus): ReasonText | undefined {
   if (status === 'ok' && !last?.failedNodes.length) return undefined;
-  if (status === 'ok')
-    return {
-      store,
-      ...unknown(
-        'not_read',
-        'a node of the cluster cannot be read',
-        'Check the node that the exporter’s log names.',
-      ),
-    };
-  if (mode === 'off')
-    return {
-      store,
-      ...unknown('sampling_off', 'Redis is not read', 'Start the exporter without --sample-mode off.'),
-    };
-  if (status === 'starting')
-    return {
-      store,
-      ...unknown('starting', 'Redis has not been read yet', 'Wait a few seconds for the first sample.'),
-    };
-  const advice =
-    reason === 'no_auth' || reason === 'no_permission'
-      ? 'Check the exporter’s Redis user, password and permissions. Its log has the details.'
-      : 'Check that Redis is up and that --redis-url is right. The exporter’s log has the details.';
-  return { store, ...unknown('not_read', `Redis cannot be read (${reason ?? status})`, advice) };
+  if (status === 'ok') return unknown('not_read', 'a node of the cluster cannot be read');
+  if (mode === 'off') return unknown('sampling_off', 'Redis is not read');
+  if (status === 'starting') return unknown('starting', 'Redis has not been read yet');
+  return unknown('not_read', `Redis cannot be read (${reason ?? status})`);
 }
 
 function otherDatabaseReasons({ status: { store }, resource, discovery }: VerdictInput): Reason[] {
@@ -357,78 +338,32 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
   }));
 }
 
-/** Whether lock clients that report elsewhere have all the locks, and Redis has shown nothing but their grants so far. */
-function hasOnlyGrants({ resources, records, recent }: VerdictInput): boolean {
-  return resources.every(({ resource }) => {
-    const { reportsElsewhere, ends } = records.get(resource) ?? {};
-    const renewals = sumOf(recent.steps.get(resource) ?? [], 'renewals');
-    return reportsElsewhere && ends?.released === 0 && ends.expired + renewals === 0;
-  });
+function emptyReasons({ resources, resource, discovery }: VerdictInput): ReasonText[] {
+  if (discovery?.hasScanned === false) return [unknown('starting', 'the search for locks has just begun')];
+  if (resources.length > 0) return [];
+  if (resource !== undefined) {
+    const advice = 'Check the name of the resource, and that this is the exporter that reads its Redis.';
+    return [unknown('no_lock', 'no lock of this resource has been seen since the exporter started', advice)];
+  }
+  if (discovery?.guesses.length)
+    return [unknown('no_lock', 'keys were found that may be locks, but none is monitored', SELECT_THEM)];
+  const advice = discovery && 'Use your application. The exporter keeps looking, and shows its locks here.';
+  return [unknown('no_lock', 'no lock has been seen', advice)];
 }
 
-function emptyReasons(input: VerdictInput): Reason[] {
-  const {
-    status: { store },
-    resources,
-    resource,
-    discovery,
-  } = input;
-  if (discovery?.hasScanned === false)
-    return [{ store, ...unknown('starting', 'the search for locks has just begun', 'Wait a few seconds.') }];
-  if (resources.length > 0)
-    return hasOnlyGrants(input)
-      ? [{ store, ...unknown('starting', 'no hold has finished yet', 'Wait for the first release.') }]
-      : [];
-  const text =
-    resource === undefined
-      ? unknown(
-          'no_lock',
-          'no lock has been seen',
-          discovery
-            ? 'Use your application. The exporter keeps looking, and shows its locks here.'
-            : 'Start the exporter with --discover, so that it finds your locks.',
-        )
-      : unknown(
-          'no_lock',
-          'no lock of this resource has been seen since the exporter started',
-          'Check the name of the resource, and that this is the exporter that reads its Redis.',
-        );
-  return [{ store, ...text }];
-}
-
-/**
- * Returns an `unknown` reason if the exporter cannot currently see whether a resource's locks are released or expire.
- */
-function sourceReason(
-  figures: VerdictInput['resources'][number],
+/** Why the exporter cannot see now whether a resource's locks are released or expire. */
+function sourceReasons(
+  { resource, sources }: VerdictInput['resources'][number],
   { status, records }: VerdictInput,
-): Reason | undefined {
-  const { store, resource } = figures;
+): ReasonText[] {
   const unselected = records.get(resource)?.unselected;
-  if (unselected)
-    return {
-      store,
-      resource,
-      ...unknown(
-        'not_selected',
-        'locks were found that are not monitored',
-        `The search cannot select them, because ${unselected.why}. Select them with --key-pattern, or leave them out with --ignore.`,
-      ),
-    };
-  // Ignore `client` while no lock client is connected, because it stays in a resource's `sources` after the last client
-  // has gone.
-  const sources = figures.sources.filter((source) => source !== 'client' || status.producers > 0);
-  if (!followsHolds(sources))
-    return {
-      store,
-      resource,
-      ...unknown(
-        'only_scanned',
-        'locks are only sampled, so most expiries would be missed',
-        'Use --sample-mode watch. If it is on, the metric redis_lock_watching and the log say why changes of these keys are not followed.',
-      ),
-    };
-  return undefined;
+  if (unselected) {
+    const advice = `The search cannot select them, because ${unselected.why}. ${SELECT_THEM}`;
+    return [unknown('not_selected', 'locks were found that are not monitored', advice)];
+  }
+  // `client` stays in the sources after the last lock client has gone.
+  if (followsHolds(sources.filter((source) => source !== 'client' || status.producers > 0))) return [];
+  return [unknown('only_scanned', 'locks are only sampled, so most expiries would be missed')];
 }
 
 function warningsOf({ store, sampler }: StoreStatus): Warning[] {

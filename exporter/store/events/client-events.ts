@@ -5,6 +5,7 @@ import { amendEntries, entryOfEvent, entryOfFinding } from '../../findings/timel
 import type { ClientEvent } from '../../model/events.js';
 import type { ReportPort } from '../../sources/client/ingest.js';
 import type { BatchFacts, HoldsPart } from '../../sources/client/read-batch.js';
+import { KeyRequests } from '../hot/key-requests.js';
 import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 import { mayLeaveGrant } from './client-reports.js';
@@ -14,6 +15,9 @@ export class ClientEvents implements ReportPort {
   readonly #state: StoreState;
   /** Knows the losses that Redis has shown before their reports came. */
   readonly #unreleased: Pick<UnreleasedHolds, 'countedOf'>;
+  readonly #keyRequests = new KeyRequests((lock) => this.#state.hotKeys.lacksKeyOf(lock));
+  /** For the answer to the batch that was applied last. */
+  #asksForKeys = false;
 
   constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'countedOf'>) {
     this.#state = state;
@@ -30,10 +34,11 @@ export class ClientEvents implements ReportPort {
     const events = state.clientNames.ofEvents(reported, batch);
     const found = new Map<number, readonly (Finding | Loss)[]>();
     this.#forEach(events, (event) => {
-      this.#noteHeard(event, wallMs);
+      this.#noteHeard(event, wallMs, batch.receivedMonoMs);
       this.#count(event, wallMs);
     });
     this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
+    this.#noteKeys(events, batch, wallMs);
     if (state.inference)
       this.#forEach(events, (event) => state.inference?.reported(event, batch.sentAtMs - event.atMs));
     this.#forEach(events, (event, index) => {
@@ -66,7 +71,7 @@ export class ClientEvents implements ReportPort {
     const { ledger, hotKeys } = this.#state;
     const wishes = ledger.wishes(batch);
     // A pair has no key.
-    return hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
+    return this.#asksForKeys || hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
   }
 
   /** Counts, lists and logs findings of the ledger. A loss was already counted and noted with its event. */
@@ -84,6 +89,20 @@ export class ClientEvents implements ReportPort {
     }
   }
 
+  /** Passes on the keys that came with a batch, and decides whether to ask for more. */
+  #noteKeys(events: readonly ClientEvent[], batch: BatchFacts, wallMs: number): void {
+    const { settings, clientNames, hotKeys, reportedNames } = this.#state;
+    const keys = clientNames.keysOf(batch);
+    for (const [lock, { keyBase64 }] of keys) hotKeys.applyKey(lock, keyBase64);
+    this.#asksForKeys = settings.revealKeys && this.#keyRequests.shouldAsk(events, batch.receivedMonoMs);
+    if (keys.size === 0) return;
+    for (const event of events) {
+      if (event.kind !== 'release') continue;
+      const key = keys.get(event.lock)?.fixedKey;
+      if (key !== undefined) reportedNames.released(key, event, wallMs);
+    }
+  }
+
   /** Whether Redis or a note has already shown the loss that the ledger only suspects. */
   #isExplained(finding: Finding | Loss): boolean {
     if (finding.kind !== 'ghost_holder' && finding.kind !== 'abandoned') return false;
@@ -93,12 +112,13 @@ export class ClientEvents implements ReportPort {
   }
 
   /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
-  #noteHeard(event: ClientEvent, wallMs: number): void {
+  #noteHeard(event: ClientEvent, wallMs: number, monoMs: number): void {
     const { coverage, reports, uses } = this.#state;
     const record = coverage.of(event.resource);
     record.hasClient = true;
-    record.hearing.standDown(wallMs);
-    if (mayLeaveGrant(event) && !record.hearing.isUnheard) record.hearing.heard(wallMs);
+    if (event.kind === 'acquire' && event.outcome === 'acquired') record.grantedMs = monoMs;
+    record.delivery.standDown(wallMs);
+    if (mayLeaveGrant(event) && !record.delivery.isUnheard) record.delivery.heard(wallMs);
     reports.apply(event, wallMs);
     if (event.kind === 'release' && event.outcome === 'released' && !event.lost) {
       record.ended('released');
@@ -109,7 +129,7 @@ export class ClientEvents implements ReportPort {
   /** Counts an event in the metrics, except for what Redis has shown first. */
   #count(event: ClientEvent, wallMs: number): void {
     const { metrics, coverage, leaseUse } = this.#state;
-    const wasUnheard = coverage.of(event.resource).hearing.stoodInAt(event.atMs);
+    const wasUnheard = coverage.of(event.resource).delivery.stoodInAt(event.atMs);
     if (wasUnheard && isShownByRedis(event)) return;
     if (event.kind === 'release') {
       const isCounted = event.lost && this.#unreleased.countedOf(event.lock, event.owner)?.lateRelease;

@@ -1,11 +1,20 @@
 import { lockId } from '../../../contract/lock-id.js';
-import { createResourceClassifier, DEFAULT_RESOURCE, OTHER_RESOURCE } from '../../../contract/resource.js';
+import { includesRandomId } from '../../../contract/random-ids.js';
+import {
+  createResourceClassifier,
+  DEFAULT_KEY_PREFIX,
+  DEFAULT_RESOURCE,
+  OTHER_RESOURCE,
+} from '../../../contract/resource.js';
 import type { BatchKey, Hold } from '../../../contract/wire/batch.js';
 import type { Note } from '../../../contract/wire/note.js';
 import { discovers, type Settings, selectionOf } from '../../config/settings.js';
 import { teamOf } from '../../config/teams.js';
+import { isFixedName } from '../../libraries/fixed-names.js';
+import { withoutRandomIds } from '../../libraries/key-shape.js';
 import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
 import { matcherOf } from '../../libraries/patterns.js';
+import { cached } from '../../model/cached.js';
 import type { Observation } from '../../model/events.js';
 import type { BatchFacts } from '../../sources/client/read-batch.js';
 
@@ -15,8 +24,15 @@ const MAX_CACHED = 10_000;
 type Named = Pick<Hold, 'lock' | 'resource'>;
 
 /** The exporter's names for a key, and the lock id by which its client reports it. */
-interface KeyNames extends Named {
+interface KeyNames extends Named, ReportedKey {
   readonly reportedLock: string;
+}
+
+/** A key that came with a batch. */
+export interface ReportedKey {
+  readonly keyBase64: string;
+  /** The key with one character for each byte, if it has no id and nobody chose its resource. */
+  readonly fixedKey: string | undefined;
 }
 
 /** The clients that post to this exporter. Their losses keep the names of their posts. */
@@ -38,6 +54,12 @@ export class ClientNames {
   readonly #isIgnored: (key: string) => boolean;
   readonly #listed: ReadonlyMap<string, string>;
   readonly #cache = new Map<string, KeyNames>();
+  /** Older clients send no key for a word without digits after `lock:`, although some random ids have no digit. */
+  readonly #ofPlainWord = cached(MAX_CACHED, (word) =>
+    /\d/.test(word) || !includesRandomId(word) || this.#isSet(word)
+      ? word
+      : this.#selection.classify(Buffer.from(`${DEFAULT_KEY_PREFIX}${word}:0`)),
+  );
   #sidecarNames: ClientNames | undefined;
 
   constructor(settings: Settings, found?: FoundSelection) {
@@ -55,9 +77,11 @@ export class ClientNames {
   ): T[] {
     const byLock = new Map<string, KeyNames & { readonly replaces: string | undefined }>();
     for (const { keyBase64, guessedResource } of keys) {
-      const names = this.#ofKey(keyBase64, store);
-      const replaces = this.#mayReplace(guessedResource, names) ? guessedResource : undefined;
-      if (replaces || !byLock.has(names.reportedLock)) byLock.set(names.reportedLock, { ...names, replaces });
+      const names = this.#ofKey({ keyBase64, guessedResource }, store);
+      const resource = guessedResource && this.#replacementOf(guessedResource, names);
+      if (resource) byLock.set(names.reportedLock, { ...names, resource, replaces: guessedResource });
+      else if (!byLock.has(names.reportedLock))
+        byLock.set(names.reportedLock, { ...names, replaces: undefined });
     }
     return reports.map((report) => {
       const names = keys.length > 0 ? byLock.get(report.lock) : undefined;
@@ -67,11 +91,23 @@ export class ClientNames {
     });
   }
 
+  /** The keys that came with a batch, by this exporter's lock ids. */
+  keysOf({ store, keys = [] }: Pick<BatchFacts, 'store' | 'keys'>): Map<string, ReportedKey> {
+    return new Map(keys.map((key) => this.#ofKey(key, store)).map((names) => [names.lock, names]));
+  }
+
+  /** The exporter's own name for a key. @param key one character for each byte */
+  resourceOf(key: string): string {
+    return this.#selection.classify(Buffer.from(key, 'latin1'));
+  }
+
   ofHolds(holds: readonly Hold[], { store = this.#settings.store }: BatchFacts): Hold[] {
     const keys = holds.flatMap(({ keyBase64, resource, isResourceGuessed }): BatchKey[] => {
       if (keyBase64 === undefined) return [];
       if (isResourceGuessed) return [{ keyBase64, guessedResource: resource }];
-      return store === this.#settings.store ? [] : [{ keyBase64 }];
+      return store === this.#settings.store && this.#ofPlainWord(resource) === resource
+        ? []
+        : [{ keyBase64 }];
     });
     return this.ofEvents(holds, { store, keys });
   }
@@ -92,7 +128,8 @@ export class ClientNames {
   /** The resource under which a loss pages that watch or trace has seen. Redis does not show a resource that was chosen. */
   ofSeenLoss(hold: Pick<Observation, 'resource' | 'key' | 'owner' | 'reports'>, posts: Posts): string {
     if (hold.reports !== 'yes') return hold.resource;
-    const names = this.#sidecar.#ofKey(Buffer.from(hold.key, 'latin1').toString('base64'));
+    const keyBase64 = Buffer.from(hold.key, 'latin1').toString('base64');
+    const names = this.#sidecar.#ofKey({ keyBase64, guessedResource: hold.resource });
     return postedResourceOf(hold, posts) ?? (this.#mayReplace(hold.resource, names) ? names : hold).resource;
   }
 
@@ -101,24 +138,46 @@ export class ClientNames {
     return this.#sidecarNames;
   }
 
-  /** A name that has a policy or a team in the settings stays. */
-  #mayReplace(guessed: string | undefined, { resource }: KeyNames): boolean {
-    const { policies, teams } = this.#settings;
-    if (guessed === undefined || resource === DEFAULT_RESOURCE || resource === OTHER_RESOURCE) return false;
-    const isSet = (name: string) => policies.has(name) || teamOf(name, { teams }) !== undefined;
-    return guessed === DEFAULT_RESOURCE || !isSet(guessed) || (!policies.has(guessed) && isSet(resource));
+  /** The name for a resource that a client has guessed. Where the exporter has none, the guess only loses its id. */
+  #replacementOf(guessed: string, names: KeyNames): string {
+    if (this.#mayReplace(guessed, names)) return names.resource;
+    const short = /^\d+$/.test(guessed) ? DEFAULT_RESOURCE : withoutRandomIds(guessed);
+    const isNeeded = () =>
+      this.#settings.policies.has(guessed) || (this.#isSet(guessed) && !this.#isSet(short));
+    return short === guessed || isNeeded() ? guessed : short;
   }
 
-  #ofKey(keyBase64: string, store = this.#settings.store): KeyNames {
-    const id = `${store} ${keyBase64}`;
+  #isSet(resource: string): boolean {
+    const { policies, teams } = this.#settings;
+    return policies.has(resource) || teamOf(resource, { teams }) !== undefined;
+  }
+
+  /** A name that has a policy or a team in the settings stays. */
+  #mayReplace(guessed: string | undefined, { resource }: KeyNames): boolean {
+    const { policies } = this.#settings;
+    if (guessed === undefined || resource === DEFAULT_RESOURCE || resource === OTHER_RESOURCE) return false;
+    return (
+      guessed === DEFAULT_RESOURCE ||
+      !this.#isSet(guessed) ||
+      (!policies.has(guessed) && this.#isSet(resource))
+    );
+  }
+
+  /** Names the resource only for a guess, because the number of names is limited. */
+  #ofKey({ keyBase64, guessedResource }: BatchKey, store = this.#settings.store): KeyNames {
+    const isGuessed = guessedResource !== undefined;
+    const id = `${store} ${isGuessed} ${keyBase64}`;
     const known = this.#cache.get(id);
     if (known) return known;
     const key = Buffer.from(keyBase64, 'base64');
     const lock = lockId(this.#settings.store, key);
+    const name = key.toString('latin1');
     const names = {
       lock,
+      keyBase64,
+      fixedKey: isGuessed && isFixedName(name) ? name : undefined,
       reportedLock: store === this.#settings.store ? lock : lockId(store, key),
-      resource: this.#isIgnored(key.toString('latin1')) ? DEFAULT_RESOURCE : this.#selection.classify(key),
+      resource: !isGuessed || this.#isIgnored(name) ? DEFAULT_RESOURCE : this.#selection.classify(key),
     };
     if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
     this.#cache.set(id, names);
@@ -127,8 +186,11 @@ export class ClientNames {
 
   /** Without its key, `lock:nightly-report` is recognised by its lock id, if the settings name `nightly-report`. */
   #withListedName<T extends Named>(report: T): T {
-    const resource = report.resource === DEFAULT_RESOURCE ? this.#listed.get(report.lock) : undefined;
-    return resource === undefined ? report : { ...report, resource };
+    const resource =
+      report.resource === DEFAULT_RESOURCE
+        ? this.#listed.get(report.lock)
+        : this.#ofPlainWord(report.resource);
+    return resource === undefined || resource === report.resource ? report : { ...report, resource };
   }
 }
 

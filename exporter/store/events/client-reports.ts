@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
-import type { Hearing } from '../records/hearing.js';
+import type { ReportDelivery } from '../records/delivery.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;
@@ -28,7 +28,7 @@ export class ClientReports {
   readonly #ends = new BoundedMap<string, 'given_up' | 'end'>(MAX_ENDS);
   /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
   readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
-  readonly #awaited = new BoundedMap<string, Hearing>(MAX_ENDS);
+  readonly #awaited = new BoundedMap<string, ReportDelivery>(MAX_ENDS);
   /** Losses that a post or a note has shown. One that is only `listed` was not counted, so its post still counts. */
   readonly #losses = new BoundedMap<string, 'posted' | 'counted' | 'listed'>(MAX_ENDS);
   /** The losses of these owners are expected. */
@@ -70,18 +70,18 @@ export class ClientReports {
     this.heard(event.owner, wallMs);
   }
 
-  /** Notifies `hearing` when the end of this hold is reported. It replaces the grant that was awaited before. */
-  await(hearing: Hearing, owner: string, nowMs: number): void {
-    if (hearing.awaited) this.#awaited.delete(hearing.awaited.owner);
-    hearing.awaited = { owner, sinceMs: nowMs };
-    this.#awaited.set(owner, hearing);
+  /** Notifies `delivery` when the end of this hold is reported. It replaces the grant that was awaited before. */
+  await(delivery: ReportDelivery, owner: string, nowMs: number): void {
+    if (delivery.awaited) this.#awaited.delete(delivery.awaited.owner);
+    delivery.awaited = { owner, sinceMs: nowMs };
+    this.#awaited.set(owner, delivery);
   }
 
   heard(owner: string, wallMs: number): void {
-    const hearing = this.#awaited.get(owner);
-    if (hearing === undefined) return;
+    const delivery = this.#awaited.get(owner);
+    if (delivery === undefined) return;
     this.#awaited.delete(owner);
-    hearing.heard(wallMs);
+    delivery.heard(wallMs);
   }
 
   /** Whether a grant at this wall time may be that of a call which failed, so that no work ran under it. */

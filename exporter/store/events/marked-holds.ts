@@ -23,7 +23,7 @@ type SeenHold = Pick<Observation, 'resource' | 'owner' | 'key'>;
  * - Only its grant: the ledger reports a holder that falls silent. Evidence that the holder worked on still counts.
  * - Nothing: it counts like that of any library. A note, or a report that comes later, joins its finding.
  *
- * Calls, hold times and renewals are left to the client, because a sidecar may count them. See `Hearing.standsIn`.
+ * Calls, hold times and renewals are left to the client, because a sidecar may count them. See `ReportDelivery.standsIn`.
  */
 export class MarkedHolds {
   readonly #state: StoreState;
@@ -84,12 +84,12 @@ export class MarkedHolds {
     const { clock, coverage, reports, inference, sampling } = this.#state;
     const others = inference?.reach.status().otherExporters;
     const isAlone = others === 'none';
-    for (const { hearing, hasClient, isMarked, key } of coverage.all.values()) {
-      if (others === undefined && isMarked && hearing.isUnheard && key) sampling?.names.searchExporters(key);
-      const owner = hearing.awaited?.owner;
+    for (const { delivery, hasClient, isMarked, key } of coverage.all.values()) {
+      if (others === undefined && isMarked && delivery.isUnheard && key) sampling?.names.searchExporters(key);
+      const owner = delivery.awaited?.owner;
       if (owner === undefined) continue;
       if (reports.of(owner) !== 'nothing') reports.heard(owner, clock.wallMs());
-      else hearing.tick(nowMs, clock.wallMs(), { mayStandIn: isAlone && !hasClient });
+      else delivery.tick(nowMs, clock.wallMs(), { mayStandIn: isAlone && !hasClient });
     }
     this.#lastEvictionMs();
     this.applyDue(nowMs);
@@ -106,16 +106,16 @@ export class MarkedHolds {
 
   #granted(grant: ObservedGrant): void {
     const { clock, coverage, reports, findings } = this.#state;
-    const { hearing, hasClient } = coverage.of(grant.resource);
+    const { delivery, hasClient } = coverage.of(grant.resource);
     // A sweep also finds the keys of clients that ended before this exporter began.
     // Nobody reports the grants of a Redlock that got no majority.
     const shouldBeReported =
       !hasClient || (grant.source === 'watch' && !libraryById(grant.library)?.isOnManyMasters);
-    if (grant.owner !== undefined && shouldBeReported && hearing.needsGrant(clock.monoMs()))
-      reports.await(hearing, grant.owner, clock.monoMs());
+    if (grant.owner !== undefined && shouldBeReported && delivery.needsGrant(clock.monoMs()))
+      reports.await(delivery, grant.owner, clock.monoMs());
     if (
       grant.owner !== undefined &&
-      grant.owner === hearing.awaited?.owner &&
+      grant.owner === delivery.awaited?.owner &&
       reports.of(grant.owner) !== 'nothing'
     )
       reports.heard(grant.owner, clock.wallMs());
@@ -128,9 +128,9 @@ export class MarkedHolds {
    */
   afterReport({ resource, key }: SeenHold, apply: () => void, { awaitsNote = false } = {}): void {
     const { coverage, clock, sampling } = this.#state;
-    const { hearing, hasClient } = coverage.of(resource);
+    const { delivery, hasClient } = coverage.of(resource);
     this.#lastEndMs = clock.monoMs();
-    if (hearing.isUnheard && !hasClient && !(awaitsNote && sampling?.notes?.state === 'ok')) {
+    if (delivery.isUnheard && !hasClient && !(awaitsNote && sampling?.notes?.state === 'ok')) {
       apply();
       return;
     }
@@ -168,10 +168,10 @@ export class MarkedHolds {
   /** Whether a client that is heard may have released this hold: before the exporter began, or too many holds ago. */
   #mayBeForgotten(event: ObservedEvent): boolean {
     const { coverage, clock } = this.#state;
-    const { hasClient, hearing } = coverage.of(event.resource);
+    const { hasClient, delivery } = coverage.of(event.resource);
     if (event.kind === 'unwatched') return hasClient;
     if (event.kind === 'expired' && event.isLeaseCertain) return false;
-    if (!hasClient || hearing.isUnheard) return false;
+    if (!hasClient || delivery.isUnheard) return false;
     const heldMs = 'sinceUs' in event ? (event.serverUs - event.sinceUs) / US_PER_MS : 0;
     return (
       event.leaseMs === undefined || clock.monoMs() - this.#lastEvictionMs() < heldMs + APPLIED_WITHIN_MS

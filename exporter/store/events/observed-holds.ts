@@ -82,8 +82,8 @@ export class ObservedHolds {
   #countUnpublished(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage } = state;
-    const { hearing, showsUnpublished } = coverage.of(event.resource);
-    if (hearing.isUnheard) this.#note(event);
+    const { delivery, showsUnpublished } = coverage.of(event.resource);
+    if (delivery.isUnheard) this.#note(event);
     if (!coverage.isUnpublished(event)) return;
     metrics.unpublished.record(event);
     hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());

@@ -2,8 +2,9 @@ import { isShared } from '../../../contract/forms.js';
 import type { AcquireEvent, LockEvent, ReleaseEvent, RenewEvent } from '../../../contract/wire/event.js';
 import type { ObservedEvent } from '../../model/events.js';
 import type { HotLock } from '../../model/figures.js';
-import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
+import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import type { HeldKeyReading } from '../../sources/client/held-keys.js';
+import { type Candidate, SeriesChoice } from './series-choice.js';
 import { type KeyCount, SpaceSaving } from './space-saving.js';
 
 /** The busiest locks of one time window. */
@@ -28,7 +29,7 @@ export interface HotKeysOptions {
 }
 
 /** A lock that is held now. */
-export interface HeldLock {
+export interface CurrentHold {
   readonly lock: string;
   readonly key: string;
   readonly resource: string;
@@ -43,7 +44,7 @@ export interface HotContext {
    * The locks that have been held the longest and are still held. Without this list, a lock that is neither acquired
    * nor renewed during a time window would be missing from that window's report.
    */
-  readonly longestHeld: () => readonly HeldLock[];
+  readonly longestHeld: () => readonly CurrentHold[];
   readonly isHeldByDesign: (resource: string, lock: string) => boolean;
   /** Whether MONITOR shows the failed attempts to acquire this resource's locks. */
   readonly knowsAttempts: (resource: string) => boolean;
@@ -73,12 +74,16 @@ export class HotKeys {
   /** When the exporter last finished reading the keys that lock clients report as held. */
   #lastSampleMs = Number.NEGATIVE_INFINITY;
   #report: HotReport;
-  #longestHeld: readonly HeldLock[] = [];
+  #longestHeld: readonly CurrentHold[] = [];
+  readonly #series: SeriesChoice;
+  /** The locks of the last full window, with their keys in base64 where clients reported them. */
+  #lastKeys = new Map<string, string | undefined>();
 
   /** @param startMonoMs the beginning of the first window, which may lie in the past */
   constructor(startMonoMs: number, options: HotKeysOptions = DEFAULT_HOT_KEYS, context = NO_CONTEXT) {
     this.#options = options;
     this.#context = context;
+    this.#series = new SeriesChoice(2 * options.capacity);
     this.#window = new HotWindow(startMonoMs, options.capacity);
     this.#report = {
       windowMs: options.windowMs,
@@ -92,6 +97,11 @@ export class HotKeys {
   applyEvent(event: LockEvent, nowMonoMs: number): void {
     if (nowMonoMs >= this.endsMonoMs) this.tick(nowMonoMs);
     this.#window.applyEvent(event, nowMonoMs);
+  }
+
+  /** Notes the key of a lock that the current window counts. */
+  applyKey(lock: string, keyBase64: string): void {
+    this.#window.applyKey(lock, keyBase64);
   }
 
   applyWatched(event: ObservedEvent, lock: string, nowMonoMs: number): void {
@@ -133,7 +143,7 @@ export class HotKeys {
     if (nowMonoMs < endMs) return false;
     this.#longestHeld = this.#context.longestHeld();
     for (const held of this.#longestHeld) this.#window.applyHeld(held, nowMonoMs);
-    this.#report = this.#describe(endMs);
+    this.#report = this.#close(endMs);
     // Keep the windows aligned, even if several have passed since the last call.
     this.#window = this.#window.next(endMs + Math.floor((nowMonoMs - endMs) / windowMs) * windowMs);
     return true;
@@ -157,17 +167,45 @@ export class HotKeys {
     return this.#longestHeld.find((held) => held.lock === lock)?.key;
   }
 
-  /** The locks that get their own series. */
-  hottest(mayHaveSeries: (lock: HotLock) => boolean = () => true): readonly HotLock[] {
-    return chooseHot(this.#report.locks.filter(mayHaveSeries), this.#options.shown);
+  /** The key that a client has reported for a lock of this window or the last, in base64. It is not checked. */
+  reportedKeyOf(lock: string): string | undefined {
+    return this.#window.countsOf(lock)?.keyBase64 ?? this.#lastKeys.get(lock);
   }
 
-  #describe(endMs: number): HotReport {
+  /** Whether a lock was used repeatedly, or in the last window too, and no client has reported its key. */
+  lacksKeyOf(lock: string): boolean {
+    if (this.reportedKeyOf(lock) !== undefined) return false;
+    return this.#lastKeys.has(lock) || (this.#window.countsOf(lock)?.attempts ?? 0) > 1;
+  }
+
+  /** The locks that get their own series. */
+  hottest(mayHaveSeries: (lock: HotLock) => boolean = () => true): readonly HotLock[] {
+    return this.#series.choose(this.#options.shown, mayHaveSeries);
+  }
+
+  #close(endMs: number): HotReport {
     const { windowMs } = this.#options;
-    const locks = this.#window.list(endMs).map((one) => describeLock(one, windowMs, this.#context));
+    const candidates = this.#window
+      .list(endMs)
+      .map((one) => candidateOf(one, describeLock(one, windowMs, this.#context), endMs));
+    const locks = candidates.map(({ hot }) => hot);
+    this.#series.windowEnded(candidates);
+    this.#lastKeys = new Map(locks.map(({ lock }) => [lock, this.reportedKeyOf(lock)]));
     const { attempts, errorBound } = this.#window;
     return { windowMs, endedMonoMs: endMs, attempts, errorBound, locks };
   }
+}
+
+function candidateOf({ facts, heldMs }: CountedLock, hot: HotLock, endMs: number): Candidate {
+  const { grants, holds, carriedMs, running, contended, hadWaiters } = facts;
+  const runningMs = running && running.untilMs >= endMs ? endMs - running.sinceMs : 0;
+  return {
+    hot,
+    holds: Math.max(holds, grants + Number(carriedMs > 0)),
+    heldMs,
+    lastingMs: Math.max(carriedMs, runningMs),
+    hadWaiters: hadWaiters || contended > 0,
+  };
 }
 
 function describeLock(
@@ -234,6 +272,10 @@ class LockCounts {
   attempts = 0;
   contended = 0;
   hadWaiters = false;
+  grants = 0;
+  /** Age of the hold that ran when the window began. */
+  carriedMs = 0;
+  keyBase64: string | undefined = undefined;
   holds = 0;
   workMs = 0;
   /** Total duration of the holds that have ended. */
@@ -292,7 +334,13 @@ class HotWindow {
     if (kind === 'acquire' || kind === 'renew') {
       const counts = this.#heaviest.add(lock, kind === 'acquire' ? 1 : NO_ATTEMPT).facts;
       counts.resource = resource;
+      if (kind === 'acquire') counts.grants += 1;
       if (kind === 'acquire' && event.source === 'trace') counts.attempts += 1;
+      const { running } = counts;
+      if (kind === 'renew' && running?.owner === owner && running.untilMs >= nowMs) {
+        running.untilMs = nowMs + leaseMs;
+        return;
+      }
       this.#stop(counts, nowMs);
       counts.running = { owner, isShared: false, sinceMs: nowMs, untilMs: nowMs + leaseMs };
       return;
@@ -320,7 +368,7 @@ class HotWindow {
   }
 
   /** Counts a lock that is still held as busy since its hold began, if the window's events account for less time. */
-  applyHeld({ lock, resource, owner, heldMs, leftMs }: HeldLock, nowMs: number): void {
+  applyHeld({ lock, resource, owner, heldMs, leftMs }: CurrentHold, nowMs: number): void {
     const known = this.#find(lock);
     if (known?.isReported) return;
     const counts = known ?? this.#heaviest.add(lock, NO_ATTEMPT).facts;
@@ -329,6 +377,15 @@ class HotWindow {
     if (countedMs >= nowMs - Math.max(sinceMs, this.startMs)) return;
     const running = { owner, isShared: false, sinceMs, untilMs: nowMs + leftMs };
     Object.assign(counts, { resource, heldMs: 0, running });
+  }
+
+  applyKey(lock: string, keyBase64: string): void {
+    const counts = this.#find(lock);
+    if (counts) counts.keyBase64 = keyBase64;
+  }
+
+  countsOf(lock: string): Readonly<LockCounts> | undefined {
+    return this.#find(lock);
   }
 
   waitedFor(lock: string): void {
@@ -361,8 +418,9 @@ class HotWindow {
     const next = new HotWindow(startMs, this.#capacity);
     for (const { key, facts } of this.#heaviest.top(Infinity)) {
       const { resource, running, isReported } = facts;
-      if (running && running.untilMs > startMs)
-        Object.assign(next.#heaviest.add(key, NO_ATTEMPT).facts, { resource, running, isReported });
+      if (!running || running.untilMs <= startMs) continue;
+      const carriedMs = startMs - running.sinceMs;
+      Object.assign(next.#heaviest.add(key, NO_ATTEMPT).facts, { resource, running, isReported, carriedMs });
     }
     return next;
   }
@@ -382,6 +440,8 @@ class HotWindow {
     if (outcome === 'contended' || outcome === 'timeout') counts.contended += attempts;
     if (outcome !== 'acquired') return;
     counts.contended += attempts - 1;
+    counts.grants += 1;
+    counts.keyBase64 = event.keyBase64 ?? counts.keyBase64;
     // Only the first of several shared holds is measured, so that no time counts twice.
     if (isShared(event.form) && counts.running?.isShared && counts.running.untilMs > nowMs) return;
     // The batches of different clients arrive out of order. An earlier hold counts with its release.

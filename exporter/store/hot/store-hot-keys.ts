@@ -1,4 +1,5 @@
 import type { StoreMetrics } from '../../metrics/recorder.js';
+import { BoundedMap } from '../../model/bounded-map.js';
 import type { HotLock } from '../../model/figures.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
 import { isHeldByDesign, longestHeld } from '../troubles/running-holds.js';
@@ -6,9 +7,13 @@ import { type SampledState, sampledStore } from '../troubles/sampled-store.js';
 import { DEFAULT_HOT_KEYS, type HotContext, HotKeys, type HotReport } from './hot-locks.js';
 import { PublishedKeys } from './published-keys.js';
 
+/** Keys of locks that had series. A report asks for them long after their last use. */
+const MAX_REMEMBERED_KEYS = 1000;
+
 interface HotState extends SampledState {
   readonly metrics: StoreMetrics;
   keyOf(lock: string): string | undefined;
+  readonly lockOf: (key: string) => string;
 }
 
 /** The hot locks of one store, and their metrics. */
@@ -18,6 +23,7 @@ export class StoreHotKeys extends HotKeys {
   /** The locks of clients that report to another exporter, as Redis shows them. They have no series here. */
   readonly unpublished: HotKeys;
   #published = this.report();
+  readonly #remembered = new BoundedMap<string, string>(MAX_REMEMBERED_KEYS);
 
   constructor(state: HotState) {
     const { settings, clock, coverage } = state;
@@ -32,7 +38,7 @@ export class StoreHotKeys extends HotKeys {
     const isUnpublished = ({ resource, facts }: KnownKey) =>
       facts.reports === 'yes' &&
       coverage.of(resource).showsUnpublished &&
-      !coverage.of(resource).hearing.standsIn;
+      !coverage.of(resource).delivery.standsIn;
     this.unpublished = new HotKeys(startMs, DEFAULT_HOT_KEYS, contextOf(state, isUnpublished));
     this.#state = state;
     this.keys = new PublishedKeys({
@@ -51,6 +57,10 @@ export class StoreHotKeys extends HotKeys {
     if (report !== this.#published) {
       const hottest = this.hottest(fitsKind);
       metrics.publishHotLocks(hottest);
+      for (const { lock } of hottest) {
+        const key = this.#checkedKeyOf(lock);
+        if (key !== undefined) this.#remembered.setNewest(lock, key);
+      }
       this.keys.minuteEnded(hottest, { isCrowded: report.locks.length > DEFAULT_HOT_KEYS.shown });
     }
     metrics.publishHotKeys(this.keys.read());
@@ -64,7 +74,14 @@ export class StoreHotKeys extends HotKeys {
   }
 
   override keyOf(lock: string): string | undefined {
-    return super.keyOf(lock) ?? this.unpublished.keyOf(lock);
+    return super.keyOf(lock) ?? this.unpublished.keyOf(lock) ?? this.#checkedKeyOf(lock);
+  }
+
+  /** A reported key counts only if it matches the lock id. */
+  #checkedKeyOf(lock: string): string | undefined {
+    const reported = this.reportedKeyOf(lock);
+    const key = reported && Buffer.from(reported, 'base64').toString('latin1');
+    return key && this.#state.lockOf(key) === lock ? key : this.#remembered.get(lock);
   }
 
   /** A lock that is in both lists keeps its larger part. */

@@ -1,5 +1,6 @@
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
+import { sum } from '../../model/basics.js';
 import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../../model/counts.js';
 import type { Source } from '../../model/events.js';
 import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../../model/figures.js';
@@ -7,7 +8,7 @@ import { VERDICT_COUNTERS, type VerdictCounter } from '../../model/verdict.js';
 import type { Coverage } from './coverage.js';
 
 /**
- * The counters that still affect the verdict (are the locks safe?) after a restart. Unmonitored time is left out,
+ * The counters that still affect the verdict after a restart. Unmonitored time is left out,
  * because the period that the restarted exporter judges begins after any such gap.
  */
 const SAVED_COUNTERS = VERDICT_COUNTERS.filter(({ count }) => count !== 'unwatchedS');
@@ -120,7 +121,15 @@ export class CountHistory {
     const { store } = this.#context;
     const { periodMs, steps: allSteps } = this.recent(nowMs, listed);
     return listed.map(([resource, record]) => {
-      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, hearing, isMarked } = record;
+      const {
+        sources = [],
+        reportsElsewhere,
+        watchedSinceMs = nowMs,
+        delivery,
+        isMarked,
+        grantedMs,
+      } = record;
+      const isUncounted = record.isUncounted && !record.hasClient;
       const steps = allSteps.get(resource) ?? [];
       return {
         store,
@@ -130,10 +139,17 @@ export class CountHistory {
         periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
-        ...(isMarked && hearing.isUnheard && { isUnheard: true }),
-        ...(reportsElsewhere && !hearing.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
-        ...(record.isUncounted &&
-          !record.hasClient && { isUncounted: true, holds: sumOf(steps, 'holds') || null, renewals: null }),
+        ...(isMarked && delivery.isUnheard && { isUnheard: true }),
+        ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
+        ...(isUncounted && {
+          isUncounted,
+          holds: sumOf(steps, 'holds') || null,
+          renewals: null,
+          releasedInTime: null,
+        }),
+        ...(followsHolds(sources) &&
+          !isUncounted &&
+          grantedMs > -Infinity && { sinceGrantMs: nowMs - grantedMs }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(
           ({ holds = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [
@@ -147,7 +163,7 @@ export class CountHistory {
   }
 }
 
-export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds' | 'released'): number {
+export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds'): number {
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
@@ -184,7 +200,6 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
   return Object.assign(increaseOfCounts(start, end), {
     holds: grown(end.holds ?? 0, start.holds),
     leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
-    released: grown(end.released ?? 0, start.released),
     unpublished: end.unpublished && increase(start.unpublished ?? {}, end.unpublished),
     byMode: Object.fromEntries(
       modes.map(([mode, counts]) => [mode, increaseOfCounts(start.byMode?.[mode] ?? {}, counts)]),
@@ -205,13 +220,19 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   // failed. Showing the old count with 0 failures would suggest that none has failed since.
   const calls = seesCalls || sumOf(steps, 'failedCalls') > 0 ? count('calls', seesCalls) : null;
   const unmatched = sumOf(steps, 'unmatched');
+  const largest = (...names: CountName[]) => Math.max(...names.map((name) => sumOf(steps, name)));
+  const beyondLease = sum(leaseUseOf(steps).slice(PEAK_USE_RATIO.findIndex((bound) => bound >= 1) + 1));
+  const inTime = sumOf(steps, 'holds') - Math.max(beyondLease, largest('notOwned', 'overruns'));
+  const none = followsHolds(sources) ? 0 : null;
   return {
     calls,
     failedCalls: count('failedCalls', calls !== null),
     refusedCalls: calls === null ? null : sumOf(steps, 'refusedCalls'),
     gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
     holds: count('holds', followsHolds(sources)),
-    releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || (followsHolds(sources) ? 0 : null),
+    releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || none,
+    releasedInTime: Math.max(inTime, has('client') ? 0 : sumOf(steps, 'released')) || none,
+    allExpired: Math.max(beyondLease, largest('expired', 'allExpired')) || none,
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),
     ...(unmatched > 0 && { unmatched, notOwned: unmatched + sumOf(steps, 'notOwned') }),
@@ -224,7 +245,7 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
 }
 
 function leaseUseP99(buckets: readonly number[]): CountedFigures['leaseUseP99'] {
-  let left = LEASE_USE.quantile * buckets.reduce((sum, holds) => sum + holds, 0);
+  let left = LEASE_USE.quantile * sum(buckets);
   if (left === 0) return null;
   for (const [at, holds] of buckets.entries()) {
     left -= holds;

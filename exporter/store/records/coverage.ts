@@ -47,7 +47,7 @@ interface Gap {
 
 /**
  * Keeps a record of how each resource is monitored, also for groups of locks that were discovered but are not
- * monitored. Every lock event updates the records. They are read to decide whether the locks are safe, and whether a
+ * monitored. Every lock event updates the records. They are read to decide the verdict, and whether a
  * lost lock would page.
  */
 export class Coverage implements Reports {
@@ -87,7 +87,7 @@ export class Coverage implements Reports {
 
   hasResource(resource: string): boolean {
     const record = this.#records.get(resource);
-    return record !== undefined && (record.hasClient || (record.isMarked && !record.hearing.standsIn));
+    return record !== undefined && (record.hasClient || (record.isMarked && !record.delivery.standsIn));
   }
 
   /**
@@ -96,7 +96,7 @@ export class Coverage implements Reports {
    */
   isMeasuredHere({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
     const record = this.#records.get(resource);
-    return !record?.isUncounted && (reports !== 'yes' || record?.hearing.standsIn === true);
+    return !record?.isUncounted && (reports !== 'yes' || record?.delivery.standsIn === true);
   }
 
   /** Whether a hold that is not measured here counts for the web UI and the commands, because no client reports here. */

@@ -45,7 +45,7 @@ export class PagingReport {
     // A resource of our lock client is left out until it is known whether its reports arrive.
     const known = coverage
       .shown()
-      .filter(([, { reportsElsewhere, hearing }]) => !reportsElsewhere || hearing.isUnheard);
+      .filter(([, { reportsElsewhere, delivery }]) => !reportsElsewhere || delivery.isUnheard);
     const sources = sumBy(known, ([, record]) => 1 + (record.sources?.length ?? 0));
     if (nowMs < this.#published.dueMs && sources === this.#published.sources) return;
     this.#published = { sources, dueMs: nowMs + PUBLISH_MS };

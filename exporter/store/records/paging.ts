@@ -121,9 +121,9 @@ function judgeInference(record: ResourceRecord, facts: PagingFacts): Evidence {
   const { sources = [] } = record;
   const token = facts.lateHolders?.byCommand;
   if (facts.policy.kind === 'cron') return judgeCron(token);
-  if (token?.pages === 'yes') return token;
+  if (token?.pages === 'yes') return { ...token, isInferred: true };
   const liveness = judgeOverruns(record, facts);
-  if (liveness.pages === 'yes') return liveness;
+  if (liveness.pages === 'yes') return { ...liveness, isInferred: true };
   if (token?.reason === 'unfollowed' && facts.isGuessedToExpire) return no('settings', NEVER_RELEASED);
   if (token) return token;
   if (facts.isMarker) return no('settings', 'it marks a queued job, which no process holds');

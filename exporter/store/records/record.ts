@@ -3,7 +3,7 @@ import type { Observation, Source } from '../../model/events.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
 import { ResourceHabits } from '../uses/resource-habits.js';
-import { Hearing } from './hearing.js';
+import { ReportDelivery } from './delivery.js';
 
 /** When releases plus expiries reach this sum, both counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 1000;
@@ -58,6 +58,7 @@ export class ResourceRecord {
   key: string | undefined;
   /** When one of the resource's locks was last seen. */
   usedMs = NEVER;
+  grantedMs = NEVER;
   /** Lock library and lease, each from the most recent lock for which it could be determined. */
   library: string | undefined;
   leaseMs: number | undefined;
@@ -88,7 +89,7 @@ export class ResourceRecord {
   countedMs = NEVER;
 
   readonly ends: Ends = { released: 0, expired: 0 };
-  readonly hearing = new Hearing();
+  readonly delivery = new ReportDelivery();
   readonly habits = new ResourceHabits();
   /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
   guessedExpiryMs = NEVER;
@@ -113,16 +114,19 @@ export class ResourceRecord {
 
   /** Its lock clients certainly do not report here, so the web UI and the commands show what Redis shows of its holds. */
   get showsUnpublished(): boolean {
-    return this.hearing.isUnheard && !this.hasClient;
+    return this.delivery.isUnheard && !this.hasClient;
   }
 
   observed(
-    seen: Pick<Observation, 'key' | 'reports'> & Partial<Observation> & { kind?: string },
+    seen: Pick<Observation, 'key' | 'reports'> & Partial<Observation> & { kind?: string; outcome?: string },
     nowMs: number,
   ): void {
     const { key, leaseMs, serverUs = 0, notBeforeUs = NEVER } = seen;
     this.key = key;
     this.usedMs = nowMs;
+    // A hold that was too short to be read shows only as a release without an owner.
+    const isGrant = seen.outcome === 'acquired' || (seen.outcome === 'released' && !seen.owner && !leaseMs);
+    if (isGrant && seen.source !== 'sweep') this.grantedMs = nowMs;
     this.library = seen.library ?? this.library;
     this.leaseMs = leaseMs ?? this.leaseMs;
     this.#unmarked =

@@ -42,7 +42,7 @@ export function lockWarnings(sampled: SampledStore): Warning[] {
 function unheard({ store, records, mayHaveSidecars }: SampledStore): Warning[] {
   if (mayHaveSidecars) return [];
   return [...records]
-    .filter(([, { hearing, isMarked }]) => isMarked && hearing.isUnheard)
+    .filter(([, { delivery, isMarked }]) => isMarked && delivery.isUnheard)
     .map(([resource]) => ({ store, resource, ...UNHEARD }));
 }
 

@@ -2,7 +2,7 @@ import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { LongestHold, ResourceFigures } from '../../model/figures.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
-import type { HeldLock } from '../hot/hot-locks.js';
+import type { CurrentHold } from '../hot/hot-locks.js';
 import { countWaiters } from './lock-parties.js';
 import { type LockJudge, runningMs } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
@@ -19,7 +19,7 @@ export function isHeldByDesign({ kind }: ResourcePolicy): boolean {
 export function longestHeld(
   sampled: SampledStore | undefined,
   isChosen: (key: KnownKey) => boolean,
-): HeldLock[] {
+): CurrentHold[] {
   if (sampled === undefined) return [];
   const { store, sources, policyOf, monoMs } = sampled;
   return [...sources.view.values()]
@@ -45,7 +45,7 @@ export function waitedLocks({ store, sources, monoMs }: SampledStore): string[] 
     .map(({ name }) => lockId(store, Buffer.from(name, 'latin1')));
 }
 
-/** Replaces each resource's longest finished hold with a hold that is still running, if that has lasted longer. */
+/** Adds each resource's oldest running hold, which also replaces a shorter `longestHold`. */
 export function withRunningHolds(
   resources: readonly ResourceFigures[],
   judge: LockJudge | undefined,
@@ -54,8 +54,12 @@ export function withRunningHolds(
   const longest = new Map<string, LongestHold | null>(
     resources.map((one) => [one.resource, one.longestHold]),
   );
+  const oldest = new Map<string, number>();
   for (const key of judge.sources.view.values()) {
     const { resource, heldSince, hold, longestLeftMs } = key;
+    const oldestMs = oldest.get(resource) ?? 0;
+    if (judge.monoMs - heldSince.monoMs > oldestMs)
+      oldest.set(resource, Math.max(oldestMs, runningMs(key, judge)));
     const knownMs = longest.get(resource)?.holdMs ?? 0;
     // Skip keys that stay after the work has ended.
     if (judge.monoMs - heldSince.monoMs <= knownMs || judge.uses.ofKey(key).use === 'expiring') continue;
@@ -63,5 +67,9 @@ export function withRunningHolds(
     const leaseMs = (hold && longestLeftMs) || null;
     if (holdMs > knownMs) longest.set(resource, { holdMs, leaseMs, hasExpired: false, isRunning: true });
   }
-  return resources.map((one) => ({ ...one, longestHold: longest.get(one.resource) ?? null }));
+  return resources.map((one) => ({
+    ...one,
+    longestHold: longest.get(one.resource) ?? null,
+    ...(one.sources.length > 0 && { oldestHoldMs: oldest.get(one.resource) ?? 0 }),
+  }));
 }

@@ -90,7 +90,7 @@ function mayBlock(key: KnownKey, { use, habit }: KeyUse, judge: LockJudge): bool
   const { refused, knowsCalls, monoMs, records } = judge;
   const { name, hold, isRenewed, facts, heldSince } = key;
   const hasLongToLive = (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS && !lacksExpiry(key);
-  const isReported = facts.reports === 'yes' && !records.get(key.resource)?.hearing.standsIn;
+  const isReported = facts.reports === 'yes' && !records.get(key.resource)?.delivery.standsIn;
   if (use === 'expiring' || isRenewed || isReported || !hasLongToLive) return false;
   const { released, granted, expired } = habit.counts;
   const refusedAfterMs = (refused.of(name)?.lastMs ?? -Infinity) - heldSince.monoMs;

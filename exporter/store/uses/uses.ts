@@ -81,10 +81,9 @@ export class Uses {
     return group && this.#shownBy(resource, group);
   }
 
-  /** The keys without an id that were used since the start, if this resource collects unrelated keys. */
+  /** The keys without an id that were used since the start, as Redis has shown them. */
   fixedNames(resource: string) {
-    const groups = isCatchAll(resource) ? this.#context.coverage.of(resource).habits.groups : [];
-    return groups.flatMap((group) => {
+    return this.#context.coverage.of(resource).habits.groups.flatMap((group) => {
       const { key, usedMs, habit } = group;
       if (key === undefined || !isFixedName(key)) return [];
       const use = this.#shownBy(resource, group) ?? null;

@@ -6,7 +6,7 @@ import { type Alert, alertsOf, isCause } from './alerts.js';
 import { holdOfFinding } from './findings.js';
 import { type Hold, holdsOf, isLoss, type Loss } from './truth.js';
 
-/** Time after a loss in which the verdict may still be "Safe". */
+/** Time after a loss in which the verdict may still be "No loss seen". */
 const VERDICT_GRACE_MS = 30_000;
 /** Time after the start in which the exporter discovers the locks. */
 const DISCOVERY_MS = 60_000;

@@ -106,7 +106,11 @@ class Judge {
     const answers = this.#seriesOf('redis_lock_loss_would_page');
     if (!answers.some(({ labels, values }) => isResourceOf(app, labels.resource) && values[at] === 1)) return;
     add(this.#tally, 'false Yes');
-    this.#fail(app, 'false Yes', storyOf(app, hold, [[at * SCRAPE_MS, '"Would a loss page?" says "Yes"']]));
+    this.#fail(
+      app,
+      'false Yes',
+      storyOf(app, hold, [[at * SCRAPE_MS, '"Would a loss page?" says "Usually" or "Yes"']]),
+    );
   }
 
   #judgeHang(app: Application, hold: Hold): void {
@@ -141,7 +145,7 @@ class Judge {
         (isLost(hold) && safeAfterLoss(hold, verdicts)) || (isHang(hold) && safeDuringHang(hold, verdicts));
       if (wrong) add(this.#tally, wrong.isExcused ? 'excused Safe' : 'false Safe');
       if (wrong && !wrong.isExcused)
-        this.#fail(app, 'false Safe', storyOf(app, hold, [[wrong.atMs, 'the verdict is "Safe"']]));
+        this.#fail(app, 'false Safe', storyOf(app, hold, [[wrong.atMs, 'the verdict is "No loss seen"']]));
     }
     const healthy = healthyVerdicts(app, this.#recording);
     add(this.#tally, 'healthy verdicts', healthy.length);

@@ -49,7 +49,10 @@ export function scoreText(tally: Tally): string {
       'behind a proxy',
       `${of('alerts behind a proxy')} more false alerts, for killed holders whose token the trace cannot follow`,
     ],
-    ['false Yes', `${of('false Yes')} losses did not page after a "Yes" to "Would a loss page?"`],
+    [
+      'false Yes',
+      `${of('false Yes')} losses did not page after a "Usually" or "Yes" to "Would a loss page?"`,
+    ],
     [
       'not Safe',
       healthy > 0

@@ -13,7 +13,7 @@ const SCAN_MS = 30 * SECOND;
 /** From an application's first grant until its locks must be known. */
 const LEARNING_MS = 2 * MINUTE;
 
-/** A "Safe" is not false if a warning beside it has one of these words, and says that this is not seen. */
+/** A "No loss seen" is not false if a warning beside it has one of these words, and says that this is not seen. */
 const BLIND_SPOTS = {
   deleted: /forced unlock|delet/,
   evicted: /evict/,
@@ -22,7 +22,7 @@ const BLIND_SPOTS = {
 };
 const NOT_SEEN = /\bnot seen\b|\bcannot (see|be seen|tell|be told)\b/;
 
-/** The first "Safe" that a hold contradicts. It is `isExcused` if every such answer named what it cannot see there. */
+/** The first "No loss seen" that a hold contradicts. It is `isExcused` if every such answer named what it cannot see there. */
 export interface WrongSafe {
   readonly atMs: number;
   readonly isExcused: boolean;

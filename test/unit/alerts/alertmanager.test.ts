@@ -66,6 +66,14 @@ describe('routes', () => {
     }
   });
 
+  it('a ticket waits for the next evaluation of what mutes it', () => {
+    const waits = routes
+      .filter(({ receiver }) => /ticket|note/.test(receiver))
+      .map(({ group_wait = '30s' }) => toSeconds(group_wait));
+    expect(waits).toHaveLength(3);
+    expect(Math.min(...waits)).toBeGreaterThan(THRESHOLDS.durations.slowEvaluation);
+  });
+
   it('an event that ends and happens again is told again, whatever else goes on: each alert is a group of its own', () => {
     const events = routes.filter(({ receiver }) => receiver.endsWith('-events'));
     expect(events.map(({ receiver }) => receiver)).toEqual([

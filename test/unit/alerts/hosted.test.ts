@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { alertSpecs } from '../../../alerts/source/alert-rules.js';
-import { DEFAULT_OPTIONS, type Rule, type RuleGroup } from '../../../alerts/source/rule.js';
+import { DEFAULT_OPTIONS, type Rule, type RuleGroup, recordsIn } from '../../../alerts/source/rule.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { promtool } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
@@ -16,6 +16,9 @@ const FORMS = [[], ['--all'], ['--no-keep-firing-for'], ['--all', '--no-keep-fir
 
 const printed = async (flags: string[]) => (await runCli(['rules', ...flags])).out;
 const groupsOf = async (flags: string[]): Promise<RuleGroup<Rule>[]> => parse(await printed(flags)).groups;
+
+const isPage = (rule: Rule) => 'alert' in rule && rule.labels.page === 'true';
+const recordsOf = (rules: readonly Rule[]) => rules.flatMap((rule) => ('record' in rule ? rule.record : []));
 
 interface Story {
   readonly name: string;
@@ -40,8 +43,17 @@ async function prove(flags: string[], interval: string, stories: Story[]): Promi
     })),
   }));
   const file = join(dir.path, 'test.yml');
+  const order = (await groupsOf(flags)).map(({ name }) => name);
   writeFileSync(join(dir.path, 'rules.yml'), await printed([...flags, '--interval', interval]));
-  writeFileSync(file, JSON.stringify({ rule_files: ['rules.yml'], evaluation_interval: interval, tests }));
+  writeFileSync(
+    file,
+    JSON.stringify({
+      rule_files: ['rules.yml'],
+      evaluation_interval: interval,
+      group_eval_order: order,
+      tests,
+    }),
+  );
   const { ok, output } = await promtool(['test', 'rules', file]);
   expect(ok ? '' : output).toBe('');
 }
@@ -66,12 +78,37 @@ describe.each(FORMS.map((flags) => ({ flags })))('rules $flags', ({ flags }) => 
     expect(early).toEqual([]);
   });
 
-  it('has the recording rules that an alert reads in its own group', async () => {
-    for (const { rules } of (await groupsOf(flags)).filter(({ rules }) =>
-      rules.some((rule) => 'alert' in rule),
-    )) {
-      const read = rules.flatMap(({ expr }) => expr.match(/\w+:redis_lock_\w+:\w+/g) ?? []);
-      expect(new Set(read)).toEqual(new Set(rules.flatMap((rule) => ('record' in rule ? rule.record : []))));
+  it('has every recording rule that a page reads in the group of that page', async () => {
+    for (const { rules } of (await groupsOf(flags)).filter(({ rules }) => rules.some(isPage))) {
+      const read = recordsIn(
+        JSON.stringify(rules, (key, value) => (key === 'expr' ? value.split('\n') : value)),
+      );
+      expect(new Set(read)).toEqual(new Set(recordsOf(rules)));
+    }
+  });
+
+  it('records each name once, with a comment, and every name that it reads', async () => {
+    const text = await printed(flags);
+    const records = recordsOf((await groupsOf(flags)).flatMap(({ rules }) => rules));
+    expect([...new Set(recordsIn(text))].sort()).toEqual([...records].sort());
+    expect(text.match(/^ +# \S.*\.\n +- record: /gm)).toHaveLength(records.length);
+  });
+
+  it('evaluates only the pages about events every 5 s', async () => {
+    for (const { interval, rules } of await groupsOf(flags))
+      for (const rule of rules.filter((rule) => 'alert' in rule))
+        expect(interval, rule.alert).toBe(isPage(rule) && rule.labels.signal === 'event' ? '5s' : '30s');
+  });
+
+  it('has no expression or annotation that is too long to read', async () => {
+    for (const rule of (await groupsOf(flags)).flatMap(({ rules }) => rules)) {
+      expect(rule.expr.replace(/^ *#.*$/gm, '').replace(/\s+/g, ' ').length, rule.expr).toBeLessThanOrEqual(
+        1300,
+      );
+      for (const text of Object.values('alert' in rule ? rule.annotations : {})) {
+        expect(text.length, text).toBeLessThanOrEqual(1000);
+        expect(text).not.toMatch(/\bquery \(.*\bquery \(/s);
+      }
     }
   });
 
@@ -206,6 +243,19 @@ describe('promtool proves that the team', () => {
         name: 'two teams',
         series: { [LOST]: '0x7 1x40', [owner('team="a"')]: '1x48', [owner('team="b"', 'b')]: '1x48' },
         expects: [['group(ALERTS{alertname="RedisLockLost", team=~"a|b"})', 8, ['{}']]],
+      },
+    ]));
+
+  it('breaks no alert while an old series of it lingers, as after a restart of Prometheus', () =>
+    prove([], '60s', [
+      {
+        name: 'renamed meanwhile',
+        series: {
+          [LOST]: '0x7 1x40',
+          [owner('team="new"')]: '1x48',
+          [`resource:redis_lock_team:for_events{${STORE}, resource="stock", team="old"}`]: '1',
+        },
+        expects: [['group(ALERTS{alertname="RedisLockLost", team=~"old|new"})', 3, ['{}']]],
       },
     ]));
 

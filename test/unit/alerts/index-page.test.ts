@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { alertSpecs, isStarter } from '../../../alerts/source/alert-rules.js';
 import { type AlertSpec, DEFAULT_OPTIONS, type Need } from '../../../alerts/source/rule.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
-import { readAlertsFile } from './shipped.js';
+import { alertsOf, readAlertsFile } from './shipped.js';
 
 const HEADINGS: Readonly<Record<Need, string>> = {
   exporter: 'Any exporter',
@@ -58,7 +59,9 @@ it('the index marks the alerts that are no starter alerts', () => {
 it('no alert that is listed for any library reads a metric that only our client has', () => {
   const ofClient = CATALOGUE.filter(({ sources }) => sources.join() === 'client');
   const misplaced = specs.filter(
-    ({ needs, expr }) => needs !== 'client' && ofClient.some(({ name }) => expr.includes(name)),
+    ({ needs, expr, reads = [] }) =>
+      needs !== 'client' &&
+      ofClient.some(({ name }) => [{ expr }, ...reads].some((rule) => rule.expr.includes(name))),
   );
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });
@@ -75,3 +78,8 @@ it.each(specs.filter(({ scope }) => scope === 'resource'))(
     expect(first).toMatch(/^redis-lock-exporter (findings|locks) --resource stock/);
   },
 );
+
+it('the example of a threshold is the shipped alert', () => {
+  const [example] = parse(/```yaml\n(.*?)```/s.exec(index)?.[1] ?? '');
+  expect(alertsOf('starter-rules.yml').find(({ alert }) => alert === example.alert)).toMatchObject(example);
+});

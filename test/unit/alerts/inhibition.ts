@@ -1,15 +1,8 @@
 import { toSeconds } from '../../../alerts/source/routing.js';
 import type { AlertRule } from '../../../alerts/source/rule.js';
-import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
-import { parsePromql } from '../../support/promql.js';
+import { longestWindow } from './windows.js';
 
 const WAS_DOWN = 'RedisLockRedisWasDown';
-/** Gauges with the policy of a resource. Their windows only bridge gaps, and do not keep an alert firing. */
-const POLICIES = [
-  'redis_lock_resource_info',
-  'redis_lock_resource_listed',
-  'redis_lock_resource_overruns_only',
-];
 
 /** One inhibition rule of Alertmanager. */
 export interface Inhibition {
@@ -78,15 +71,6 @@ function margin({ labels }: AlertRule): number {
 
 /** Seconds that an alert fires after its cause is over: its longest window, and then `keep_firing_for`. */
 function lasts({ alert, expr, keep_firing_for = '0s' }: AlertRule): number {
-  const counters = parsePromql(expr)
-    .selectors()
-    .filter(({ name }) => !POLICIES.includes(name));
   // Redis is back with the first good sample, however long the bridge across failed scrapes is.
-  const windows =
-    alert === WAS_DOWN
-      ? []
-      : counters.map(({ name, range }) =>
-          name.endsWith(':recent') ? THRESHOLDS.durations.eventWindow : toSeconds(range ?? '0s'),
-        );
-  return Math.max(0, ...windows) + toSeconds(keep_firing_for);
+  return (alert === WAS_DOWN ? 0 : longestWindow(expr)) + toSeconds(keep_firing_for);
 }

@@ -5,7 +5,7 @@ import { LINTS } from './lints/all.js';
 import { type Pack, withRecorded } from './lints/lint.js';
 import { WITH_FIRST_LOSS } from './lints/seeded-words.js';
 import { findKillers, survivors } from './mutant-search.js';
-import { partMutants, thresholdMutants } from './mutations.js';
+import { MEMORY, partMutants, thresholdMutants } from './mutations.js';
 import { shippedAlerts } from './shipped.js';
 import { shippedPack } from './shipped-pack.js';
 
@@ -24,9 +24,14 @@ describe('a change of the rules that no test would notice', () => {
 
   it('is found whatever the record of killers says', async () => {
     const alert = 'RedisLockOrphanKeys';
-    const rules = shippedAlerts().filter((rule) => rule.alert === alert);
+    const own = shippedAlerts().filter((rule) => rule.alert === alert);
+    const rules = [...MEMORY, ...own];
     const intact = { name: 'intact', alert, rules, page: 'either', look: 'all' } as const;
-    const hasty = { ...intact, name: 'hasty', rules: rules.map((rule) => ({ ...rule, for: '0s' })) };
+    const hasty = {
+      ...intact,
+      name: 'hasty',
+      rules: [...MEMORY, ...own.map((rule) => ({ ...rule, for: '0s' }))],
+    };
     const firing = `${alert}.yml: fires, and not before its time`;
     const stale = { intact: firing, hasty: `${alert}.yml: a test that was removed` };
     expect(await findKillers([intact, hasty], stale)).toEqual(new Map([['hasty', firing]]));

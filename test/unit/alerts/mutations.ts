@@ -79,7 +79,7 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   const touched = mixed.filter((rule, n) => JSON.stringify(rule) !== JSON.stringify(shipped[n]));
   // A policy's window shows where there is a policy; anything else in the rule that pages.
   const page = name.startsWith('policyWindow') ? 'either' : 'true';
-  const memory = alertMemory(thresholds);
+  const memory = alertMemory(thresholds, DEFAULT_OPTIONS);
   const recorded = MEMORY.filter((rule, n) => rule.expr !== memory[n]?.expr);
   const alerts = new Set([
     ...touched.map(({ alert }) => alert),
@@ -91,7 +91,7 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   });
 }
 
-const MEMORY = alertMemory(THRESHOLDS);
+export const MEMORY = alertMemory(THRESHOLDS, DEFAULT_OPTIONS);
 
 /** The alerts that read a recording rule, those that name it themselves first. */
 function readersOf(rule: RecordingRule, shipped: readonly AlertRule[]): string[] {
@@ -149,7 +149,7 @@ function alertPartMutants(shipped: readonly AlertRule[]): Mutant[] {
 
 /** What a policy decides shows where there is one and where there is none. */
 function pageFor({ labels }: AlertRule, part: string): Mutant['page'] {
-  if (labels.severity !== 'critical' || /page=|expiry=|source=/.test(part)) return 'either';
+  if (labels.severity !== 'critical' || /no_page|page=|expiry=|source=/.test(part)) return 'either';
   return labels.page === 'false' ? 'false' : 'true';
 }
 
@@ -178,7 +178,7 @@ function expressionsWithoutPart(expr: string): [string, string, Mutant['look']][
     .filter(({ op }) => op === 'and' || op === 'unless')
     .map(({ op, right }): [string, string, Mutant['look']] => [
       `no ${op} ${right.slice(0, 60)}`,
-      expr.replace(new RegExp(`\\n\\s*${op}\\s+(on \\([^)]*\\)\\s+)?${escapeRegex(right)}`), ''),
+      expr.replace(new RegExp(`\\n\\s*${op}\\s+((on|ignoring) \\([^)]*\\)\\s+)?${escapeRegex(right)}`), ''),
       'all',
     ]);
   const matchers = tree

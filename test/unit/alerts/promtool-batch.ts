@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Rule, readBy } from '../../../alerts/source/rule.js';
+import { type Rule, readBy, recordsIn } from '../../../alerts/source/rule.js';
 import { promtool } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { readAlertsFile } from './shipped.js';
@@ -54,7 +54,10 @@ function writeCase(root: string, index: string, { rules, test }: PromtoolCase): 
   // Every JSON text is YAML.
   writeFileSync(
     join(root, index, 'alert-rules.yml'),
-    JSON.stringify({ groups: [{ name: 'redis-lock-alerts', rules: withoutUnread(rules, test) }] }),
+    JSON.stringify(
+      { groups: [{ name: 'redis-lock-alerts', rules: withoutUnread(rules, test) }] },
+      (key, value) => (key === 'comment' ? undefined : value),
+    ),
   );
   if (test.includes(DAILY)) writeFileSync(join(root, index, DAILY), readAlertsFile(DAILY));
   writeFileSync(join(tests, 'test.yml'), test);
@@ -66,10 +69,17 @@ function withoutUnread(rules: readonly Rule[], test: string): Rule[] {
   const readers = [test, ...rules.filter((rule) => 'alert' in rule).map((rule) => JSON.stringify(rule))];
   const read = readBy(
     readers,
-    rules.filter((rule) => 'record' in rule),
+    // A rule with teams names the series of every alert in its group, and works without them.
+    rules
+      .filter((rule) => 'record' in rule)
+      .map((rule) =>
+        isTeams(rule.record) ? { ...rule, expr: recordsIn(rule.expr).filter(isTeams).join(' ') } : rule,
+      ),
   );
-  return rules.filter((rule) => 'alert' in rule || read.includes(rule));
+  return rules.filter((rule) => 'alert' in rule || read.some(({ record }) => record === rule.record));
 }
+
+const isTeams = (record: string) => record.includes(':redis_lock_team:');
 
 /** @returns each path that failed, with all that promtool said */
 async function runShare(paths: readonly string[]): Promise<[path: string, output: string][]> {

@@ -43,8 +43,7 @@ it.each([
 });
 
 it('the starter rules have each recording rule of the dashboards once', () => {
+  const ofAlerts = new Set(recordingsOf('alert-rules.yml').map(({ record }) => record));
   const separate = ['recording-rules.yml', 'recording-rules-daily.yml'].flatMap(recordingsOf);
-  expect(recordingsOf('starter-rules.yml').filter(({ record }) => !record.endsWith(':recent'))).toEqual(
-    separate,
-  );
+  expect(recordingsOf('starter-rules.yml').filter(({ record }) => !ofAlerts.has(record))).toEqual(separate);
 });

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse, parseAllDocuments, stringify } from 'yaml';
+import { parseAllDocuments, stringify } from 'yaml';
 import { spawnChild } from '../../support/processes.js';
 import { requireBinary } from '../../support/require-binary.js';
 import { makeTempDir } from '../../support/temp-dir.js';
@@ -49,9 +49,4 @@ export async function render(values: object): Promise<KubernetesObject[]> {
     if (document.errors[0]) throw document.errors[0];
     return (document.toJS() as KubernetesObject | null) ?? [];
   });
-}
-
-/** Parses a rule file with each expression on one line, as the ConfigMap has it. */
-export function parseJoined(text: string) {
-  return parse(text, (key, value) => (key === 'expr' ? String(value).replace(/\n */g, ' ') : value));
 }

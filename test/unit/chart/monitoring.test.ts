@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { ruleFiles } from '../../../alerts/source/files.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { readYaml } from '../compose/yaml-files.js';
-import { type KubernetesObject, parseJoined, render } from './helm.js';
+import { type KubernetesObject, render } from './helm.js';
 import { containersOf, patched, podOf, readSettings } from './pods.js';
 import { schemaFaults } from './schema-faults.js';
 import { type ScrapeJob, scrapedTargets } from './scraped-jobs.js';
@@ -108,9 +108,11 @@ describe('the job that the alerts look for', () => {
     const rules = objects.filter(({ kind }) => kind === 'PrometheusRule').map(({ spec }) => spec);
     expect(rules.sort(byGroup)).toEqual(parsed);
     const files = objects.find(({ data }) => data?.['alert-rules.yml'])?.data ?? {};
-    expect(Object.values(files).map(parseJoined).sort(byGroup)).toEqual(
-      expected.map(([, text]) => parseJoined(text)).sort(byGroup),
-    );
+    expect(
+      Object.values(files)
+        .map((text) => parse(text))
+        .sort(byGroup),
+    ).toEqual(expected.map(([, text]) => parse(text)).sort(byGroup));
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { runCli } from '../exporter/cli/run-cli.js';
-import { parseJoined, render } from './helm.js';
+import { render } from './helm.js';
 
 const BOTH = { prometheusRule: { enabled: true }, rulesConfigMap: { enabled: true } };
 
@@ -22,7 +22,7 @@ async function expectSameRules(values: object, flags: readonly string[]): Promis
   const rules = objects.filter(({ kind }) => kind === 'PrometheusRule');
   expect(groupsOf(rules.map(({ spec }) => spec))).toEqual(printed);
   const files = objects.find(({ data }) => data?.['alert-rules.yml'])?.data ?? {};
-  expect(groupsOf(Object.values(files).map(parseJoined))).toEqual(groupsOf([parseJoined(out)]));
+  expect(groupsOf(Object.values(files).map((text) => parse(text)))).toEqual(groupsOf([parse(out)]));
 }
 
 const labelFlags = (labels: object) => Object.entries(labels).map((label) => `--label=${label.join('=')}`);

@@ -219,3 +219,65 @@ it('says in words which lease should change', async () => {
   };
   await expectOf(series, shows(shown));
 });
+
+describe('after an upgrade', () => {
+  const UPGRADED = { unrecorded: 'default' };
+  const BEFORE = { to: 8 };
+  const rule = (name: string, labels: string, value: number): Series => ({
+    [`${name}{job="redis-lock",store="default",${labels}}`]: during(value, 0, BEFORE.to),
+  });
+  const variable = (name: string, labels: readonly string[]) => ({
+    expr: substitute(
+      listQueries().find(({ where }) => where.endsWith(`/ ${name}`))?.expr ?? '',
+      { range: '12m', rateInterval: '2m', intervalMs: 60_000 },
+      UPGRADED,
+    ),
+    exp_samples: labels.map((text) => ({ labels: text, value: 1 })),
+  });
+
+  it('the figures come from the older rules and from the scraped series', async () => {
+    const [sale, key] = ['resource="sale"', 'resource="sale",lock="sale-1"'];
+    const series = merged([
+      resource('sale'),
+      hot('sale-1', 0.9, { ...BEFORE, key: 'lock:sale:1' }),
+      ...Object.entries({
+        hold_seconds_count: 10,
+        acquire_wait_seconds_count: 10,
+        acquire_wait_seconds_sum: 5,
+        acquire_total: 10,
+      }).map(([name, step]) => one(name, { resource: 'sale' }, `0+${step}x${STEPS}`)),
+      one('acquire_failures_total', { resource: 'sale', reason: 'contended' }, `0+2x${STEPS}`),
+      rule('resource:redis_lock_verdict:max', sale, 100),
+      rule('resource:redis_lock_busy:share_rate5m', sale, 0.9),
+      rule('resource:redis_lock_lease_peak_use_ratio:p99_rate5m', sale, 0.7),
+      rule('resource_lock:redis_lock_hot_busy_ratio:sum', key, 0.9),
+      rule('resource_lock:redis_lock_hot_attempts:sum', key, 100),
+      // This resource has another name now.
+      resource('renamed', BEFORE),
+      rule('resource_lock:redis_lock_hot_busy_ratio:sum', 'resource="renamed",lock="renamed-1"', 0.3),
+    ]);
+    const shown = {
+      [TO_SPLIT]: { sale: 0.9 },
+      [`${KEYS} / Advice`]: { sale: 'Saturated: split this key' },
+      [TO_LENGTHEN]: { sale: 0.7 },
+      [`${LEASES} / Advice`]: { sale: 'Lengthen the lease: it is too short for its holds' },
+      [`${LEASES} / Holds`]: { sale: 200 },
+      'Mean wait for a lock': { sale: 0.5 },
+      'Calls that got no lock because it was held': { sale: 0.2 },
+    };
+    const queries = [
+      variable('unrecorded', ['{store="default"}']),
+      variable('fullest', ['{lock="sale-1"}', '{lock="renamed-1"}']),
+      ...shows(shown, UPGRADED),
+    ];
+    const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
+    await expectOfRules(input, queries, [], AT);
+  });
+
+  it('no store is read that way once the rules cover the time shown', async () => {
+    const counters = ['sum', 'count'].map((part) =>
+      one(`hold_seconds_${part}`, { resource: 'sale' }, '_x4 0x2 1+1x8 9x8'),
+    );
+    await expectOf(merged([resource('sale'), ...counters]), [variable('unrecorded', [])]);
+  });
+});

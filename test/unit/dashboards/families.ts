@@ -1,4 +1,4 @@
-import { dailyRules, recordingRules } from '../../../alerts/source/recording-rules.js';
+import { dailyRules, recordingGroups } from '../../../alerts/source/recording-rules.js';
 import { DEFAULT_OPTIONS } from '../../../alerts/source/rule.js';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
 import type { FamilySpec } from '../../../exporter/metrics/catalogue/spec.js';
@@ -35,7 +35,7 @@ export function familyOf(series: string): FamilySpec | undefined {
 
 /** The expression of a recording rule, or undefined when no rule has the name. */
 export function ruleOf(record: string): string | undefined {
-  const rules = [...recordingRules(DEFAULT_OPTIONS).rules, ...dailyRules().rules];
+  const rules = [...recordingGroups(DEFAULT_OPTIONS).flatMap(({ rules }) => rules), ...dailyRules().rules];
   return rules.find((rule) => rule.record === record)?.expr;
 }
 

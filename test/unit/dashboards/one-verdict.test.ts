@@ -59,7 +59,7 @@ const HEALTHY_CLIENT = reports(acquired(), IN_TIME);
 const failedCalls = (failure: object) =>
   reports(...Array.from({ length: 10 }, () => ({ ...acquired(), mode: 'wait', ...failure })));
 const expiries = (bench: Bench) => [1, 2, 3].map((id) => take(bench, 2000, `lock:stock:${id}`));
-const SAFE = 'Safe in the last few minutes';
+const SAFE = 'No loss seen in the last few minutes';
 const LOST = {
   answer: 'unsafe',
   tile: 'Unsafe: locks were lost',
@@ -316,7 +316,7 @@ const OPENINGS: Readonly<Record<Answer, string>> = {
   unsafe: 'Unsafe',
   unknown: 'Not known',
   trouble: 'Needs attention',
-  safe: 'Safe',
+  safe: 'No loss seen',
   unjudged: 'Not judged',
 };
 
@@ -327,10 +327,10 @@ it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %
   if (situation.webUi) expect(shown.page).toContain(situation.webUi);
   const opening = shown.page.includes('<b>Saturated:</b>') ? 'Saturated' : OPENINGS[answer];
   expect(tile.startsWith(opening) && !(answer === 'safe' && pages.length > 0)).toBe(true);
-  if (answer === 'safe') expect(shown.page).toContain('Next step:</b> none');
+  if (answer === 'safe') expect(shown.page).not.toContain('Next step:');
 
   const queries = [
-    ...shows({ 'Are the locks safe?': tile, 'Resources / Verdict': { stock: tile }, ...situation.panels }),
+    ...shows({ 'Was a lock lost?': tile, 'Resources / Verdict': { stock: tile }, ...situation.panels }),
     alertsQuery('page="true"', pages),
     ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
   ];

@@ -1,5 +1,6 @@
 import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
+import { TOTAL_STEP_S } from '../../../dashboards/source/recorded-sums.js';
 import { SHOWN_MINUTE } from '../../../exporter/model/across-exporters.js';
 import { substitute } from '../../support/panel-queries.js';
 import { familyOf, ruleOf } from './families.js';
@@ -20,9 +21,10 @@ const PER_SECOND = { ...NOTHING, s: -1 };
 
 /** @throws Error that says which parts do not fit together, or which function is not known here. */
 export function measureOf(expr: string): Measure {
-  // The time of a bar and the minute of hot locks are durations, not numbers.
+  // The time of a bar, the step of a total and the minute of hot locks are durations, not numbers.
   const seconds = expr
     .replaceAll('$__interval_ms / 1000', '5s')
+    .replaceAll(`${TOTAL_STEP_S} * sum_over_time`, '5s * sum_over_time')
     .replaceAll(`${SHOWN_MINUTE}) / 60`, 'time()) / 60s');
   const text = substitute(seconds, { rateInterval: '5m', range: '6h', intervalMs: 5000 });
   const top = parser.parse(text).topNode.firstChild;

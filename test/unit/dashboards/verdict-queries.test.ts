@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import { PROMETHEUS_REASONS, REASONS, type ReasonCode } from '../../../exporter/model/reasons.js';
-import { type Choice, queryPanels, shippedDashboards, substitute } from '../../support/panel-queries.js';
+import {
+  type Choice,
+  listQueries,
+  queryPanels,
+  shippedDashboards,
+  substitute,
+} from '../../support/panel-queries.js';
 import { expectOfRules, queryOf, type Shown, shows } from './shown.js';
 
 type Series = Record<string, string>;
@@ -61,7 +67,7 @@ const TEAMS = {
   ...says('lost', lock('a', 'billing')),
 };
 
-const TILE = 'Are the locks safe?';
+const TILE = 'Was a lock lost?';
 const ROWS = 'Resources / Verdict';
 const MEAN_BUSY = 'Which keys are fullest, and how much more traffic can they take? / Busy on average';
 const SAFE = REASONS.safe.text;
@@ -331,8 +337,11 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       ...one('loss_would_page', `${lock()}, reason="ok"`),
       ...info(lock('a', 'other')),
       ...one('loss_would_page', `${lock('a', 'other')}, reason="churn"`, '0x20'),
+      ...info(lock('a', 'ours')),
+      ...source('client', lock('a', 'ours')),
+      ...one('loss_would_page', `${lock('a', 'ours')}, reason="ok"`),
     },
-    { 'Resources / Loss pages': { stock: 'Yes', other: 'No' } },
+    { 'Resources / Loss pages': { ours: 'Yes', stock: 'Usually', other: 'No' } },
   ],
   'a team with the name of another team’s resource': [
     TEAMS,
@@ -389,6 +398,43 @@ it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
     await expectOfRules(inputOf(series), queries, []);
   },
 );
+
+it('a figure that no rule has recorded is unknown, but a loss is shown at once', async () => {
+  const series = {
+    ...TRACED,
+    ...one('acquire_total', lock(), '0+100x20'),
+    ...one('renewals_total', lock(), '0+5x20'),
+    'resource:redis_lock_acquire:rate5m{job="redis-lock", store="default", resource="stock"}': '3x20',
+    ...timeOf('lost', lock(), '_x20 599'),
+  };
+  const shown = {
+    'Failure rate (dashed: refused)': {},
+    'Renewals a minute': {},
+    'Resources / Failed': {},
+    'Resources / Renewals': {},
+    'Resources / Lost': { stock: 1 },
+    Lost: { stock: 1 },
+  };
+  await expectOfRules(inputOf(series), shows(shown), []);
+});
+
+it('the overview adds up the pods, and the detail shows the chosen one', async () => {
+  const series = {
+    ...sidecar('b'),
+    ...one('renewals_total', lock('b'), '0+5x20'),
+    ...sidecar('c'),
+    ...one('renewals_total', lock('c'), '0+10x20'),
+  };
+  const queries = Object.entries({ overview: 30, resource: 10 }).map(([name, value]) => ({
+    expr: `round(sum(${substitute(
+      listQueries().find(({ where }) => where === `redis-lock-${name} / Renewals a minute / A`)?.expr ?? '',
+      { rateInterval: '2m', range: '10m', intervalMs: 60_000 },
+      { instance: 'b' },
+    )}))`,
+    exp_samples: [{ labels: '{}', value }],
+  }));
+  await expectOfRules(inputOf(series), queries, ['recording-rules.yml']);
+});
 
 it('each reason has a rank of its own', () => {
   const ranks = Object.values({ ...REASONS, ...PROMETHEUS_REASONS }).map(({ rank }) => rank);

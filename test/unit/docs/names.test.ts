@@ -14,6 +14,8 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** Flags of other programs that our pages name. */
 const OTHERS = [
   '--storage',
+  '--query',
+  '--reuse-values',
   '--max-semi-space-size',
   '--max-old-space-size',
   '--cluster',

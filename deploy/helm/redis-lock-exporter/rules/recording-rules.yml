@@ -1,199 +1,333 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-  - name: redis-lock-recording
-    rules:
-      - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
-        expr: |-
-          (
-            sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
-      - record: resource:redis_lock_acquire_failures:ratio_rate5m
-        expr: |-
-          (
-            sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m])) > 0)
-      - record: store:redis_lock_acquire_failures:ratio_rate5m
-        expr: |-
-          (
-            sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job, store) (rate(redis_lock_acquire_total[5m])) > 0)
-      - record: job:redis_lock_acquire_failures:ratio_rate5m
-        expr: |-
-          (
-            sum by (cluster, namespace, job) (rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-            or
-            0 * sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m]))
-          )
-          /
-          (sum by (cluster, namespace, job) (rate(redis_lock_acquire_total[5m])) > 0)
-      - record: resource:redis_lock_lost:increase15m
-        expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-      - record: resource:redis_lock_lost_unreported:increase15m
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-            or
-            sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-            or
-            label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
-          )
-          -
-          sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-      - record: resource:redis_lock_overlaps:increase15m
-        expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
-      - record: resource:redis_lock_release_not_owned:increase15m
-        expr: |-
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          >
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-          or
-          sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-      - record: resource:redis_lock_acquire:rate5m
-        expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[5m]))
-      - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
-      - record: resource:redis_lock_hold_seconds:p99_rate5m
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
-      - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
-      - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m])))
-      - record: resource:redis_lock_renewals:rate5m
-        expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
-      - record: resource:redis_lock_renewals_per_hold:mean5m
-        expr: |-
-          sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
-          /
-          (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
-      - record: resource:redis_lock_busy:share_rate5m
-        expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
-      - record: resource_lock:redis_lock_hot_busy_ratio:sum
-        expr: |-
-          last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
-            redis_lock_hot_busy_ratio and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-            or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
-            or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-              max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-              and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-              unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-            ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-          ), 1))[30s:30s])
-      - record: resource_lock:redis_lock_hot_attempts:sum
-        expr: |-
-          last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-            redis_lock_hot_attempts
-            or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-              max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-              and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-              unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-            ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-          ))[30s:30s])
-      - record: resource:redis_lock_verdict:max
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"}
-              unless (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"})
-            or
-            redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource!=""}
-              unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
-            or
-            redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
-              unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
-            or
-            550 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900)
-            or
-            550 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
-            or
-            540 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900)
-            or
-            540 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
-            or
-            530 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900)
-            or
-            530 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
-            or
-            520 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover|overrun"}[15m]) > time() - 900)
-            or
-            520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
-            or
-            520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) > 0)
-            or
-            510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
-            or
-            510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
-            or
-            470 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[15m]))
-            or
-            425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
-              and on (cluster, namespace, job, store, resource, lock) last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-                redis_lock_hot_holds and on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts
-                or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless on (cluster, namespace, job, store, instance, lock) redis_lock_hot_attempts)
-                or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-                  max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-                  and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-                  unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-                ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-              ))[30s:30s]) > 1
-              and on (cluster, namespace, job, store, resource, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0
-              unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind=~"leader|cron"}
-              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
-            or
-            420 * group by (cluster, namespace, job, store, resource) (max_over_time(((
-                sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
-                or
-                0 * sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m]))
-              )
-              /
-              (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) > 0)
-              and sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)[10m:30s]) > 0.5
-              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
-            or
-            400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
-            or
-            390 * group by (cluster, namespace, job, store, resource) ((up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]) unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m]))
-              or redis_lock_verdict and on (cluster, namespace, job) (up{job="redis-lock",role!="application"} == 0 and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d]) unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])))
-            or
-            380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
-            or
-            375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
-            or
-            370 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
-            or
-            355 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_abandoned_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
-            or
-            350 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_zombie_renewals_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
-            or
-            345 * group by (cluster, namespace, job, store, resource) ((increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
-            or
-            210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
-              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-              and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])))
-            or
-            110 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"})
-              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m))
-            or
-            100 * group by (cluster, namespace, job, store, resource) ((redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}))
-          )
-      - record: job:redis_lock_samples:sum
-        expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+- name: redis-lock-recording
+  rules:
+  # Calls a second that got no lock, by mode and reason.
+  - record: resource_mode_reason:redis_lock_acquire_failures:rate5m
+    expr: sum by (cluster, namespace, job, store, resource, mode, reason) (rate(redis_lock_acquire_failures_total[5m]))
+  # Calls to acquire a second, by mode.
+  - record: resource_mode:redis_lock_acquire:rate5m
+    expr: sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
+  # Calls to acquire a second.
+  - record: resource:redis_lock_acquire:rate5m
+    expr: sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m)
+  # Share of the calls to acquire that failed, by resource and mode.
+  - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, mode) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+      / (sum by (cluster, namespace, job, store, resource, mode) (resource_mode:redis_lock_acquire:rate5m) > 0)
+  # Share of the calls to acquire that failed, by resource.
+  - record: resource:redis_lock_acquire_failures:ratio_rate5m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+      / (sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m) > 0)
+  # Share of the calls to acquire that failed, by store.
+  - record: store:redis_lock_acquire_failures:ratio_rate5m
+    expr: |-
+      sum by (cluster, namespace, job, store) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+      / (sum by (cluster, namespace, job, store) (resource_mode:redis_lock_acquire:rate5m) > 0)
+  # Share of the calls to acquire that failed, by job.
+  - record: job:redis_lock_acquire_failures:ratio_rate5m
+    expr: |-
+      sum by (cluster, namespace, job) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
+      / (sum by (cluster, namespace, job) (resource_mode:redis_lock_acquire:rate5m) > 0)
+  # Lost locks in the last 15 minutes.
+  - record: resource:redis_lock_lost:increase15m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
+      )
+  # Losses that lock clients reported.
+  - record: resource:redis_lock_lost_reported:increase30m
+    expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+  # Losses that Redis showed beyond those that lock clients reported.
+  - record: resource:redis_lock_lost_unreported:increase15m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        resource:redis_lock_lost_reported:increase30m
+        or sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+        or label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
+      ) - resource:redis_lock_lost_reported:increase30m
+  # Overlaps in the last 15 minutes.
+  - record: resource:redis_lock_overlaps:increase15m
+    expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
+  # Releases that found their lock gone in the last 15 minutes.
+  - record: resource:redis_lock_release_not_owned:increase15m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
+      )
+  # The team and the kind of each resource.
+  - record: resource_team_kind:redis_lock_resource_info:group
+    expr: group by (cluster, namespace, job, store, resource, team, kind) (redis_lock_resource_info)
+  # Series that one scrape of all exporters brings.
+  - record: job:redis_lock_samples:sum
+    expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+- name: redis-lock-recording-holds
+  rules:
+  # P99 of the wait for a lock.
+  - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
+    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
+  # P99 of the hold time.
+  - record: resource:redis_lock_hold_seconds:p99_rate5m
+    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
+  # P99 of hold time by lease, without renewed locks.
+  - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
+    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
+  # Holds a second, by the largest share of a lease that they used.
+  - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
+    expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
+  # P99 of the largest share of a lease that a hold used.
+  - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
+    expr: histogram_quantile(0.99, resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m)
+  # Mean wait for a lock.
+  - record: resource:redis_lock_acquire_wait_seconds:mean5m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_sum[5m]))
+      /
+      (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_count[5m])) > 0)
+  # Holds a second.
+  - record: resource:redis_lock_holds:rate5m
+    expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_count[5m]))
+  # Renewals a second.
+  - record: resource:redis_lock_renewals:rate5m
+    expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
+  # Mean renewals of a hold.
+  - record: resource:redis_lock_renewals_per_hold:mean5m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
+      /
+      (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
+  # Mean number of locks held. With one lock, that is its busy share.
+  - record: resource:redis_lock_busy:share_rate5m
+    expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
+- name: redis-lock-verdict
+  rules:
+  # Share of the time for which each hot lock is held, over all exporters.
+  - record: resource_lock:redis_lock_hot_busy_ratio:sum
+    expr: |-
+      last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
+        or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      ), 1))[30s:30s])
+  # Attempts at each hot lock, over all exporters.
+  - record: resource_lock:redis_lock_hot_attempts:sum
+    expr: |-
+      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_attempts
+        or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      ))[30s:30s])
+  # Holds of each hot lock in a minute, over all exporters.
+  - record: resource_lock:redis_lock_hot_holds:sum
+    expr: |-
+      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_holds and redis_lock_hot_attempts
+        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)
+        or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      ))[30s:30s])
+  # Share of the attempts at each hot lock that met a holder.
+  - record: resource_lock:redis_lock_hot_contended_ratio:mean
+    expr: |-
+      last_over_time(((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio * redis_lock_hot_attempts)
+      / (sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_attempts) > 0)
+      or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio)))[30s:30s])
+  # Resources whose lock clients report to sidecars or shards.
+  - record: resource:redis_lock_split_over_sidecars:group
+    expr: |-
+      group by (cluster, namespace, job, store, resource) (
+        last_over_time(redis_lock_resource_source_info{source="client"}[15m])
+        and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])
+      )
+  # Resources whose sidecars disagree about their shares, so that the sum decides.
+  - record: resource:redis_lock_verdict_overruled:group
+    expr: |-
+      group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
+      and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
+  # Share of the reported calls that failed, among tries or among waits, from 20 calls.
+  - record: resource:redis_lock_reported_failures:max_ratio5m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+        / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)
+      )
+  # Jobs with an exporter that is down. A sidecar that has just ended may stay a target, and is left out.
+  - record: job:redis_lock_exporter_down:group
+    expr: |-
+      group by (cluster, namespace, job) (
+        up{job="redis-lock",role!="application"} == 0
+        and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
+        unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
+      )
+  # Part of the verdict: what the exporters say, where they see the locks.
+  - record: resource:redis_lock_verdict_of_exporters:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"}
+          unless (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) resource:redis_lock_verdict_overruled:group)
+        or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource!=""}
+          unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
+        or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
+          unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
+      )
+  # Part of the verdict: events that page. One scrape is enough.
+  - record: resource:redis_lock_verdict_of_events:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # overlap
+        550 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900)
+        # split_brain
+        or 540 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900)
+        # duplicate
+        or 530 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900)
+        # lost
+        or 520 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover|overrun"}[15m]) > time() - 900)
+        # fence_regression
+        or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
+      )
+  # Part of the verdict: damage that was counted, also by an exporter that is gone.
+  - record: resource:redis_lock_verdict_of_damage:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # overlap
+        550 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
+        # split_brain
+        or 540 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
+        # duplicate
+        or 530 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
+        # lost
+        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
+        # lost
+        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) > 0)
+        # fence_regression
+        or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
+      )
+  # Part of the verdict: other counts, unless the policy expects them.
+  - record: resource:redis_lock_verdict_of_warnings:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # stuck
+        470 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0)
+      )
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[15m])
+      or max by (cluster, namespace, job, store, resource) (
+        # likely_split_brain
+        370 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0)
+        # abandoned
+        or 355 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_abandoned_total[15m]) > 0)
+        # zombie_renewal
+        or 350 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_zombie_renewals_total[15m]) > 0)
+        # missing_events
+        or 345 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0
+          or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0
+          or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
+      )
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
+  # Part of the verdict: what only the sum over sidecars shows.
+  - record: resource:redis_lock_verdict_of_sums:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # saturated
+        425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
+          and resource_lock:redis_lock_hot_holds:sum > 1
+          and on (cluster, namespace, job, store, resource, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0
+          unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind=~"leader|cron"})
+        # failing_calls
+        or 420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
+        # near_lease
+        or 210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
+      )
+      and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
+  # Part of the verdict: no loss seen, where the sum shows no trouble.
+  - record: resource:redis_lock_verdict_of_overruled:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # safe_since_start
+        110 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m))
+        # safe
+        or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
+      )
+  # Part of the verdict: open pages, and exporters that are down, gone or old.
+  - record: resource:redis_lock_verdict_of_monitoring:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        # paging
+        400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
+        # exporter_down
+        or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or redis_lock_verdict and on (cluster, namespace, job) job:redis_lock_exporter_down:group)
+        # not_read
+        or 380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
+        # exporter_old
+        or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
+      )
+  # The verdict of the dashboards: the rank of the most urgent reason of each resource.
+  - record: resource:redis_lock_verdict:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        label_replace(resource:redis_lock_verdict_of_exporters:max, "part", "0", "", "")
+        or label_replace(resource:redis_lock_verdict_of_events:max, "part", "1", "", "")
+        or label_replace(resource:redis_lock_verdict_of_damage:max, "part", "2", "", "")
+        or label_replace(resource:redis_lock_verdict_of_warnings:max, "part", "3", "", "")
+        or label_replace(resource:redis_lock_verdict_of_sums:max, "part", "4", "", "")
+        or label_replace(resource:redis_lock_verdict_of_overruled:max, "part", "5", "", "")
+        or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "6", "", "")
+      )
+- name: redis-lock-report
+  interval: 10m
+  rules:
+  # Histograms of all sidecars, for `report`. The 0 shows that a rule ran.
+  - record: sidecars:redis_lock_buckets:increase10m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, family, le) (
+        increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
+        and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+      ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+  # Their calls and holds. Ranges overlap by one step, to miss no event.
+  - record: sidecars:redis_lock_traffic:increase10m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (
+        increase(label_replace({__name__=~"redis_lock_(acquire_total|acquire_failures_total|release_total|hold_seconds_sum|hold_lease_ratio_sum|renewals_total)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
+        and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+      ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+  # Their losses and other rare events, in whole numbers.
+  - record: sidecars:redis_lock_incidents:increase10m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, family, detected_by, absorbed) (
+        round(increase(label_replace(last_over_time({__name__=~"redis_lock_(release_not_owned_total|lost_total|overruns_total|overlaps_total|abandoned_total|split_brains_total|fence_rejections_total|duplicate_executions_total|observed_unreported_expired_total)"}[2m]), "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615)
+        and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+      ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+  # How often they showed each kind and source.
+  - record: sidecars:redis_lock_info:count10m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, family, source, kind) (
+        count_over_time(label_replace({__name__=~"redis_lock_(resource_source_info|resource_info)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
+        and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+      ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+  # Their oldest hold.
+  - record: sidecars:redis_lock_peaks:max10m
+    expr: |-
+      max by (cluster, namespace, job, store, resource, family) (
+        max_over_time(label_replace({__name__=~"redis_lock_(oldest_hold_seconds)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
+        and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
+      ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
+  # Installations whose hot locks are recorded, or that have none.
+  - record: job:redis_lock_hot_recorded:group
+    expr: |-
+      group by (cluster, namespace, job) (redis_lock_store_info)
+      unless on (cluster, namespace, job) (redis_lock_hot_holds offset 3m unless on (cluster, namespace, job) last_over_time(resource_lock:redis_lock_hot_holds:sum[5m]))

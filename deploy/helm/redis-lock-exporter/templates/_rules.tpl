@@ -10,8 +10,8 @@
 {{- if eq (toString $alerts.keepFiringFor) "false" }}{{ $form = append $form "no-keep-firing-for" }}{{ end -}}
 {{- $text := .Files.Get (printf "rules/%s/alert-rules.yml" (join "-" $form) | clean) -}}
 {{- $text = include "rle.withJobAndLinks" (dict "text" $text "Values" .Values) -}}
-{{- with include "rle.interval" $alerts }}{{ $text = regexReplaceAll "(?m)^(    interval:) .*$" $text (print "${1} " .) }}{{ end -}}
-{{- $labels := "\n        labels:" -}}
+{{- with include "rle.interval" $alerts }}{{ $text = regexReplaceAll "(?m)^(  interval:) .*$" $text (print "${1} " .) }}{{ end -}}
+{{- $labels := "\n    labels:" -}}
 {{- $text = replace $labels (print $labels (include "rle.fixedLabels" $alerts)) $text -}}
 {{- set $files "alert-rules.yml" $text | toJson -}}
 {{- end }}
@@ -65,6 +65,6 @@
 {{- if has $name (list "team" "cluster" "namespace") -}}
 {{- $value = printf "{{ or $labels.%s %s }}" $name (toRawJson $value) -}}
 {{- end -}}
-{{- printf "%q: %s" $name (toRawJson $value) | nindent 10 -}}
+{{- printf "%q: %s" $name (toRawJson $value) | nindent 6 -}}
 {{- end -}}
 {{- end }}

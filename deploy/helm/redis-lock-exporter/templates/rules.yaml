@@ -26,10 +26,6 @@ metadata:
 data:
   {{- range $file, $text := include "rle.ruleFiles" . | fromJson }}
   {{ $file }}: |
-    {{- /* Each expression gets one line, and lists are not indented, because `kubectl apply` takes only 256 KiB. */}}
-    {{- range regexFindAll "expr: \\|-\n(?: {10}[^#\n]*\n)+ {0,8}[^ ]" $text -1 }}
-    {{- $text = replace . (regexReplaceAll "\n {10,}" . " " | replace "expr: |- " "expr: |-\n          ") $text }}
-    {{- end }}
-    {{- regexReplaceAll "(?m)^(?: {4}( {2})| {2})" $text "${1}" | nindent 4 }}
+    {{- $text | nindent 4 }}
   {{- end }}
 {{- end }}

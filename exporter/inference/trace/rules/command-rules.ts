@@ -37,7 +37,7 @@ import {
   renewOrLeave,
   type Step,
 } from './step.js';
-import { isRandom } from './tokens.js';
+import { digestOf, isRandom } from './tokens.js';
 import { applyUnmatched, emitUnmatched } from './unmatched-releases.js';
 
 /** Commands that are closer together were sent in one transaction, whose MULTI a filter may have removed. */
@@ -108,21 +108,38 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
 function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' | 'write' | 'rewrite'>): void {
   const { lock, holds } = step;
   const isGuarded = follows(lock.get, step) && lock.get.isWatched;
+  const rewritten = rewrittenBy(step);
   lock.get = undefined;
   takeRead(lock, step);
   if (isGuarded && COUNT.test(token)) {
     setCount(step, Number(token), leaseMs);
     return;
   }
+  const hasSameToken = named(lock.live, token)?.isRandom;
+  if (rewritten && !hasSameToken) {
+    const value = { token: copyOf(token), owner: digestOf(token), isRandom: isRandom(token) };
+    Object.assign(rewritten, value, step.groups.identify(lock.key, 'string', token));
+  }
   const own = named(lock.live, token);
-  if (own?.isRandom) {
-    renewOrLeave(step, own, leaseMs, isGuarded ? 'token' : 'connection');
+  if (own && (hasSameToken || rewritten)) {
+    renewOrLeave(step, own, leaseMs, isGuarded && hasSameToken ? 'token' : 'connection');
     return;
   }
   const isConditional = isGuarded || name === 'getset';
   lock.group.holdsData ||= !isConditional;
   if (lock.group.withheld && !isConditional) for (const hold of lock.live) holds.drop(lock, hold, step.atUs);
   else grant(step, { token, leaseMs, isConditional: isGuarded });
+}
+
+/** The hold that a write under WATCH continues: that of its connection, or a placeholder that any caller may complete. */
+function rewrittenBy({ lock, client, atUs, isInTransaction }: CommandStep): InferredHold | undefined {
+  const { holder, isWatched } = lock.reads?.findLast((read) => read.client === client) ?? {};
+  if (holder === undefined || holder !== lock.live[0] || !(isWatched || isInTransaction)) return undefined;
+  const isOwn = holder.client === client && !lock.group.swapsConnections;
+  // If holders release by their token, the old token will show whether its holder has lost the lock.
+  if (holder.isRandom) return isOwn && lock.group.releasesBy !== 'token' ? holder : undefined;
+  const isPlaceholder = holder.leaseMs === undefined && atUs - (holder.grantedUs ?? 0) < SET_UP_US;
+  return isOwn || isPlaceholder ? holder : undefined;
 }
 
 /** The value counts the holders, and is changed in a transaction. */

@@ -5,11 +5,11 @@ import { copyOf } from '../../../model/cached.js';
 import type {
   BlindSpot,
   Comeback,
+  Conclusion,
   KnownHold,
   Lapse,
   Mistake,
   TracedHold,
-  TraceEvent,
   TracerOptions,
 } from '../events.js';
 import type { Attempt, Calls } from './calls.js';
@@ -463,7 +463,7 @@ export class InferredHolds {
     if (!lock.group.withheld && !hold?.isSilent) this.#options.onEvicted?.();
   }
 
-  #end(lock: Lock, hold: InferredHold, event: TraceEvent): void {
+  #end(lock: Lock, hold: InferredHold, event: Conclusion): void {
     this.forget(lock, hold);
     if (hold.isLost && hold.isRandom) lock.lateToken = hold.token;
     if (hold.token !== undefined && hold.client !== undefined && event.kind !== 'unfollowed')
@@ -471,7 +471,7 @@ export class InferredHolds {
     this.#emit(lock, hold, event);
   }
 
-  #emit(lock: Lock, hold: InferredHold, event: TraceEvent): void {
+  #emit(lock: Lock, hold: InferredHold, event: Conclusion): void {
     if (!hold.isMarked || 'hold' in event) this.#groups.emit(lock, event);
   }
 }

@@ -10,7 +10,7 @@ import { createLockClassifier } from '../../../libraries/selection.js';
 import { BoundedMap } from '../../../model/bounded-map.js';
 import { copyOf } from '../../../model/cached.js';
 import { unwrapped } from '../../../model/serialized.js';
-import type { TraceEvent, TracerOptions } from '../events.js';
+import type { Conclusion, TracerOptions } from '../events.js';
 import type { Identity, InferredHold, KeyGroup, Lock } from './state.js';
 
 const MAX_ENDED_TOKENS = 16;
@@ -75,7 +75,7 @@ export class KeyGroups {
     return lock && { library: lock.library, ownerInfo: describeHolder(lock.holders[0]) };
   }
 
-  emit({ group }: Lock, event: TraceEvent): void {
+  emit({ group }: Lock, event: Conclusion): void {
     const { withheld } = group;
     if (withheld === undefined) this.#options.emit(event);
     else if (withheld.length >= MAX_WITHHELD_EACH || this.#withheld >= MAX_WITHHELD) group.droppedEvents += 1;

@@ -1,6 +1,6 @@
 import type { Library } from '../../../libraries/library.js';
 import type { OwnerInfo } from '../../../model/events.js';
-import type { Call, Lapse, TracedHold, TracedKey, TraceEvent } from '../events.js';
+import type { Call, Conclusion, Lapse, TracedHold, TracedKey } from '../events.js';
 
 /** MONITOR's time is taken after the command, and Redis compares whole ms. Nearer to an expiry, a result is a guess. */
 export const EDGE_US = 2000;
@@ -80,7 +80,7 @@ export interface KeyGroup extends Habits {
   /** Words of the shape that speak for or against a lock. */
   readonly nameSays: 'lock' | 'data' | undefined;
   /** Events that wait for proof that these keys are locks. Undefined once they are known to be. */
-  withheld: TraceEvent[] | undefined;
+  withheld: Conclusion[] | undefined;
   droppedEvents: number;
   /** A value was overwritten or counted up, as those of caches and rate limiters are. */
   holdsData?: boolean;
@@ -128,7 +128,7 @@ export interface Identity {
 export interface InferredHold extends Identity {
   /** Undefined while only the digest is known. */
   token: string | undefined;
-  readonly owner: string;
+  owner: string;
   isRandom: boolean;
   readonly type: 'string' | 'hash' | 'zset' | 'set';
   basis: 'written' | 'inferred' | 'guessed' | 'sampled';

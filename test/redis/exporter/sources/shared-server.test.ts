@@ -11,7 +11,7 @@ import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
 import { Quota } from '../../../../exporter/store/limits.js';
 import { seededRandom } from '../../../support/ids.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
-import { NO_RELIEF, recordTrace } from '../../../support/trace-port.js';
+import { NO_SHEDDING, recordTrace } from '../../../support/trace-port.js';
 import { waitFor } from '../../../support/wait-for.js';
 import { Seen } from '../inference/watch/start-watch.js';
 import { RecordedSamples } from './sweep/recorded-samples.js';
@@ -75,7 +75,7 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
         {
           watch: { watchWasBlind() {}, watchChanged: (reason) => seen.watchChanged(reason) },
           trace: recordTrace().port,
-          relief: NO_RELIEF,
+          shedding: NO_SHEDDING,
           timingNeed: () => 'decisive',
           countUnchecked() {},
         },

@@ -3,6 +3,8 @@ import { familyOf } from '../known-families.js';
 import { expressions, type Lint, type Pack, withAlert } from './lint.js';
 
 const RATES = ['rate', 'irate', 'increase'];
+/** These pass on each series with its own values, so a rate around them still sees each restart. */
+const KEEP_VALUES = ['label_replace', 'last_over_time'];
 
 /** A counter alone says nothing, and falls with each restart; a sum before the rate makes a spike of it. */
 export const countersInRates: Lint = {
@@ -23,7 +25,8 @@ function bare(expr: string, { families }: Pack): string[] {
       // The time of a sample does not depend on its value.
       if (within[0] === 'timestamp') return [];
       const counts = family?.type === 'counter' || family?.type === 'histogram';
-      if (counts && !RATES.includes(within[0] ?? '')) return [`${name} is not right inside rate or increase`];
+      const reader = within.find((wrapper) => !KEEP_VALUES.includes(wrapper));
+      if (counts && !RATES.includes(reader ?? '')) return [`${name} is not right inside rate or increase`];
       return family?.type === 'gauge' && RATES.includes(within[0] ?? '') ? [`${name} is no counter`] : [];
     });
 }

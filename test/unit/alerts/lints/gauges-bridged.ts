@@ -1,13 +1,15 @@
 import { parsePromql } from '../../../support/promql.js';
 import { familyOf } from '../known-families.js';
-import { type Lint, type Pack, withAlert } from './lint.js';
+import { type Lint, type Pack, withAlert, withRecorded } from './lint.js';
 
 /** One failed scrape must not restart `for`: an alert reads each gauge over a window, perhaps beside its present value. */
 export const gaugesBridged: Lint = {
   name: 'gauges-bridged',
   check: (pack) =>
     pack.alerts.flatMap(({ alert, expr }) =>
-      bare(expr, pack).map((name) => `${alert}: ${name} has no window`),
+      withRecorded(expr, pack)
+        .flatMap((one) => bare(one, pack))
+        .map((name) => `${alert}: ${name} has no window`),
     ),
   broken: (pack) => withAlert(pack, 'RedisLockOrphanKeys', { expr: 'redis_lock_orphan_keys > 0' }),
 };

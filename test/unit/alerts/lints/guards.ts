@@ -7,7 +7,8 @@ import { type Lint, withAlert } from './lint.js';
  */
 export const guards: Lint = {
   name: 'guards',
-  check: ({ alerts, recordings }) => [
+  check: ({ alerts, memory, recordings }) => [
+    ...memory.flatMap(({ record, expr }) => floor(record, expr)),
     ...alerts.flatMap(({ alert, expr }) => [...floor(alert, expr), ...division(alert, expr)]),
     ...recordings.flatMap(({ record, expr }) => division(record, expr)),
   ],
@@ -17,20 +18,27 @@ export const guards: Lint = {
     }),
 };
 
+/** A ratio with a floor is only compared with a limit, for which a missing series is as good as 0. */
+const FLOOR = />= [1-9]/;
+
 function floor(name: string, expr: string): string[] {
   const tree = parsePromql(expr);
   const judged = tree.binaries().some(isRatio) || tree.functions().includes('histogram_quantile');
   const floors = tree.binaries().filter(({ op, right }) => op === '>=' && /^\d+$/.test(right));
-  return judged && floors.length === 0 ? [`${name}: a ratio or quantile without a floor of traffic`] : [];
+  // A share of scrapes does not depend on traffic.
+  return judged && !expr.includes('count_over_time') && floors.length === 0
+    ? [`${name}: a ratio or quantile without a floor of traffic`]
+    : [];
 }
 
 function division(name: string, expr: string): string[] {
   const divisions = parsePromql(expr).binaries().filter(isRatio);
   return divisions.flatMap(({ left, right }) => [
-    ...(/> 0\s*\)$/.test(right) ? [] : [`${name}: a divisor may be 0`]),
-    // A lock that is not among the hottest has no known busy share, so 0 would be wrong.
+    ...(/(> 0|>= [1-9]\d*)\s*\)$/.test(right) ? [] : [`${name}: a divisor may be 0`]),
+    // A lock that is not among the hottest has no known shares, so 0 would be wrong.
     ...(isFilled(left) ||
-    names(left)[0] === 'redis_lock_hot_busy_ratio' ||
+    FLOOR.test(expr) ||
+    /^redis_lock_hot_(busy|contended)_ratio$/.test(names(left)[0] ?? '') ||
     names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
       ? []
       : [`${name}: the numerator may lack its series`]),

@@ -18,14 +18,15 @@ export const labelsStay: Lint = {
 function missing(expr: string, { families }: Pack): string[] {
   return parsePromql(expr)
     .aggregations()
-    .flatMap(({ op, by, body }) => {
+    .flatMap(({ op, by, without, body }) => {
       const inside = parsePromql(body)
         .selectors()
         .map(({ name }) => familyOf(name, families));
-      const perStore = inside.some((family) => family?.labels.includes('store'));
+      const perStore =
+        /\b(resource|store)\w*:/.test(body) || inside.some((family) => family?.labels.includes('store'));
       // Series counts and the failure ratio of a whole job are about the job on purpose.
       const required = perStore && by?.join() !== ALWAYS.join() ? [...ALWAYS, 'store'] : ALWAYS;
-      const lost = required.filter((label) => !by?.includes(label));
+      const lost = required.filter((label) => (without ? without.includes(label) : !by?.includes(label)));
       return lost.length === 0 ? [] : [`${op} drops ${lost.join(', ')}`];
     });
 }

@@ -6,7 +6,7 @@ export interface Pack {
   readonly alerts: readonly AlertRule[];
   /** Every recording rule. */
   readonly recordings: readonly RecordingRule[];
-  /** Those of them that stand in the group of the alerts. */
+  /** Those of them that stand in the groups of the alerts. */
   readonly memory: readonly RecordingRule[];
   readonly families: readonly KnownFamily[];
   /** Runbook pages by their file name. */

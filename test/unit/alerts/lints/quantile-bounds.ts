@@ -9,17 +9,18 @@ export const quantileBounds: Lint = {
     expressions(pack).flatMap(({ name, expr }) => faults(expr, pack).map((fault) => `${name}: ${fault}`)),
   broken: (pack) =>
     withAlert(pack, 'RedisLockHoldBeyondLease', {
-      expr: 'histogram_quantile(0.99, sum by (cluster, namespace, job, store, le) (rate(redis_lock_hold_lease_ratio_bucket[5m]))) > 10',
+      expr: 'resource:redis_lock_hold_lease_ratio:p99_5m > 10',
     }),
 };
 
-function faults(expr: string, { families }: Pack): string[] {
+function faults(expr: string, { families, memory }: Pack): string[] {
   const tree = parsePromql(expr);
   const sums = tree
     .aggregations()
     .filter(({ body }) => /_bucket\b/.test(body) && !body.includes('histogram_quantile'));
   const limits = tree
     .binaries()
+    .map((one) => ({ ...one, left: memory.find(({ record }) => record === one.left)?.expr ?? one.left }))
     .filter(({ op, left }) => op === '>' && left.startsWith('histogram_quantile'));
   return [
     ...sums.filter(({ by }) => !by?.includes('le')).map(({ op }) => `${op} drops le`),

@@ -1,7 +1,7 @@
 import { parsePromql } from '../../../support/promql.js';
 import type { Lint } from './lint.js';
 
-/** Recording rules are named `level:metric:operations`; alerts depend only on those of their own group. */
+/** Recording rules are named `level:metric:operations`; alerts depend only on those of their own file. */
 export const recordingNames: Lint = {
   name: 'recording-names',
   check: ({ alerts, memory, recordings }) => [
@@ -15,5 +15,5 @@ export const recordingNames: Lint = {
         .map(({ name }) => `${alert} depends on ${name}`),
     ),
   ],
-  broken: (pack) => ({ ...pack, recordings: [{ record: 'lock_failures', expr: 'vector(1)' }] }),
+  broken: (pack) => ({ ...pack, recordings: [{ comment: '', record: 'lock_failures', expr: 'vector(1)' }] }),
 };

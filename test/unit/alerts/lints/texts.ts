@@ -4,11 +4,9 @@ import { type Lint, withAlert } from './lint.js';
 export const texts: Lint = {
   name: 'texts',
   check: ({ alerts }) =>
-    alerts.flatMap(({ alert, labels, annotations, expr }) => {
+    alerts.flatMap(({ alert, labels, annotations }) => {
       const { summary = '', description = '', runbook_url = '', dashboard_url = '' } = annotations;
-      const about =
-        /by \([^)]*resource/.test(expr) && !/^(count|max) by \(cluster, namespace, job, store\)/.test(expr);
-      const perResource = about && description.includes('$labels.resource');
+      const perResource = description.includes('$labels.resource');
       return [
         ...(/^RedisLock[A-Z]/.test(alert) ? [] : ['name without RedisLock']),
         ...(['critical', 'warning', 'info'].includes(labels.severity ?? '') ? [] : ['severity']),

@@ -51,7 +51,8 @@ function ruleLabels(name: string): string[] {
         'job',
         'store',
         'resource',
-        ...(name.startsWith('resource_lock:') ? ['lock'] : []),
+        // The level of a rule's name lists its further labels.
+        ...name.replace(/:.*/, '').split('_'),
       ];
 }
 

@@ -1,6 +1,9 @@
 import { parsePromql } from '../../../support/promql.js';
 import { describeLint, graphOf, type Lint, queriesOf } from '../lint.js';
 
+/** Scraped buckets, or a rule that keeps them. */
+const BUCKETS = /_bucket$|_le:\w+_bucket:/;
+
 /** Without `le` there is nothing left to take a quantile of: the panel would be empty for ever. */
 const lint: Lint = (dashboard) =>
   queriesOf(dashboard).flatMap(({ where, expr }) => [
@@ -12,7 +15,7 @@ const lint: Lint = (dashboard) =>
       .map(({ body }) => `${where}: le is lost over ${body.slice(0, 60)}`),
     ...parsePromql(expr)
       .selectors()
-      .filter(({ name, within }) => within.includes('histogram_quantile') && !name.endsWith('_bucket'))
+      .filter(({ name, within }) => within.includes('histogram_quantile') && !BUCKETS.test(name))
       .filter(({ within }) => within.indexOf('histogram_quantile') <= 2)
       .map(({ name }) => `${where}: a quantile of ${name}, which has no buckets`),
   ]);
@@ -21,7 +24,7 @@ const lint: Lint = (dashboard) =>
 function ofBuckets(body: string): boolean {
   return parsePromql(body)
     .selectors()
-    .some(({ name, within }) => name.endsWith('_bucket') && within.length === 1);
+    .some(({ name, within }) => BUCKETS.test(name) && within.length === 1);
 }
 
 const RATE = 'rate(redis_lock_hold_seconds_bucket[$__rate_interval])';

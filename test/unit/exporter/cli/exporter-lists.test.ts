@@ -38,14 +38,21 @@ it('findings are a table, newest first', async () => {
   expect(out).toMatch(/^2 findings since the exporter's start 1h ago$/m);
   expect(out).toMatch(/^2m5s {2}overlap {2}stock +0123456789abcdef {2}shop pod-1 {2}bbbbbbbb {2}pause$/m);
   expect((await runWith(['findings', '--resource', 'order'], FINDINGS)).out).not.toContain('stock');
-  expect((await runWith(['findings'], { ...FINDINGS, findings: [] })).out).toMatch(/^Nothing was found/);
+  expect((await runWith(['findings'], { ...FINDINGS, findings: [] })).out).toMatch(/^No loss seen/);
 });
 
 it('without findings it begins with a stuck holder, and says what may have been missed', async () => {
   const held = { lock: LOCK, key: 'ledger:1', ownerInfo: { host: 'pod-1' }, heldMs: 1_200_000, locks: 1 };
   const { out } = await runWith(
     ['findings', '--resource', 'ledger'],
-    { ...FINDINGS, findings: [] },
+    {
+      ...FINDINGS,
+      findings: [],
+      resources: [
+        { resource: 'ledger', gaveUpCalls: 7 },
+        { resource: 'stock', gaveUpCalls: 1 },
+      ],
+    },
     {
       answer: 'unknown',
       sinceAtMs: 0,
@@ -58,8 +65,9 @@ it('without findings it begins with a stuck holder, and says what may have been 
     },
   );
   expect(out).toMatch(/^A holder may be stuck\. Resource: ledger\n/);
-  expect(out).toContain("\n\nNo expired or lost lock was found since the exporter's start 1h ago.");
-  expect(out).toContain('does not mean that locks are safe: locks were not monitored for a while.');
+  expect(out).toContain("\n\nNo loss seen since the exporter's start 1h ago.");
+  expect(out).toContain('expiries not measured, 7 callers gave up.');
+  expect(out).toContain('But note: locks were not monitored for a while.');
   expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });
 

@@ -31,6 +31,9 @@ const ranOut = ({ kind, cause }: Facts) =>
   [null, 'slow_work', 'unknown'].includes(cause ?? null);
 const looksHung = ({ usualHoldMs, hold, shortenedToMs }: Facts) =>
   usualHoldMs === 300 && !hold?.renewals && !shortenedToMs;
+const staysAway = (one: Facts) => !cameBack(one) && one.usualHoldMs === 300 && !one.shortenedToMs;
+const lacksUnlock = (one: Facts) => ranOut(one) && staysAway(one);
+const needsLease = (one: Facts) => ranOut(one) && !lacksUnlock(one);
 
 describe('the advice for every kind, cause and fact', () => {
   const all = DIMENSIONS.reduce<Facts[]>(
@@ -40,10 +43,15 @@ describe('the advice for every kind, cause and fact', () => {
   type Rule = [name: string, applies: (facts: Facts) => unknown, text: RegExp];
 
   it.each<Rule>([
-    ['names the library’s setting', (one) => ranOut(one) && one.library, /`timeout`/],
-    ['names the expiry of a hand-written lock', (one) => ranOut(one) && !one.library, /`PX`/],
-    ['marks a guess', (one) => ranOut(one) && one.isLibraryGuessed, /If this is redis-py/],
-    ['suspects a hang far above the other holds', (one) => ranOut(one) && looksHung(one), /may have hung/],
+    ['names the library’s setting', (one) => needsLease(one) && one.library, /`timeout`/],
+    ['names the expiry of a hand-written lock', (one) => needsLease(one) && !one.library, /`PX`/],
+    ['begins with an unlock that is missing', lacksUnlock, /^No unlock (arrived|was seen)/],
+    ['marks a guess', (one) => needsLease(one) && one.isLibraryGuessed, /If this is redis-py/],
+    [
+      'suspects a hang far above the other holds',
+      (one) => needsLease(one) && looksHung(one),
+      /may have hung/,
+    ],
     [
       'warns of a plain DEL that may be hand-written',
       (one) => one.trace?.isPlainDelete && (!one.library || one.isLibraryGuessed),
@@ -55,7 +63,7 @@ describe('the advice for every kind, cause and fact', () => {
   });
 
   it.each<Rule>([
-    ['doubts no holder that came back', cameBack, /never unlocked|every path|was killed/],
+    ['doubts no holder that came back', cameBack, /No unlock|every path|was killed/],
     ['blames no DEL that was not sent', ({ trace }) => !trace?.isPlainDelete, /DEL|token/],
     ['blames no renewal that was not sent', (one) => !renews(one), /renewals stopped|renewal shortened/],
     [
@@ -64,7 +72,9 @@ describe('the advice for every kind, cause and fact', () => {
       /renewals stopped|between renewals/,
     ],
     ['offers no renewal to a holder that renews', renews, OFFERS_RENEWAL],
-    ['suspects no hang without a sign', (one) => !looksHung(one), /hung/],
+    ['suspects no hang without a sign', (one) => !looksHung(one) && !staysAway(one), /hung/],
+    ['advises no longer lease for a missing unlock', lacksUnlock, /lease longer|lengthen|raise/i],
+    ['claims no missing unlock for a time that was not watched', (one) => one.certain === false, /arrived/],
     [
       'blames no lease for a removed key',
       ({ cause }) => cause === 'deleted' || cause === 'overwritten' || cause === 'flush',

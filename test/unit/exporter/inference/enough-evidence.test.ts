@@ -65,14 +65,14 @@ describe.each(['lock:order:done-for-now', 'lock:order:window:N'])(
   },
 );
 
-describe('the answer "Safe"', () => {
+describe('the answer "No loss seen"', () => {
   it('says that forced unlocks are not seen, unless tokens are traced', async () => {
     const [traced, watched] = [await knownShop(), await knownShop(...NO_TRACE)];
     expect([traced.verdict().answer, watched.verdict().answer]).toEqual(['safe', 'safe']);
     expect(traced.blindSpots()).toEqual([]);
     expect(watched.blindSpots()).toEqual([expect.stringContaining('forced unlocks are not seen')]);
     expect(String(overviewPage(watched.exporter.answers(), {}, watched.clock.wallMs()))).toContain(
-      'forced unlocks are not seen',
+      'Forced unlocks are not seen',
     );
   });
 

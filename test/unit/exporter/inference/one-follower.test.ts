@@ -34,6 +34,31 @@ describe('beside an open trace', () => {
     expect(await total('observed_handovers_total')).toBeGreaterThan(0.95 * truth.released);
   });
 
+  it('counts a hold once whose holder rewrites its value', async () => {
+    const { server, clock, every, pass, total } = await traced();
+    const [connection, key] = [server.connect('10.1.0.2'), 'lock:worker'];
+    const send = (line: string) => server.execute(connection, line.split(' '));
+    const swap = (line: string) => [`WATCH ${key}`, `GET ${key}`, 'MULTI', line, 'EXEC'].map(send);
+    let holds = 0;
+    const work = async () => {
+      const stop = every(300, (n) => {
+        send(`SET ${key} none NX`);
+        clock.setTimer(() => swap(`SET ${key} pid-${holds}-${n} PX ${LEASE_MS}`), 2);
+        clock.setTimer(() => swap(`DEL ${key}`), 150);
+        clock.setTimer(() => send(`GET ${key}`), 200);
+        holds += 1;
+      });
+      await pass(15 * SECOND);
+      stop();
+      await pass(SETTLE_MS);
+      const counts = [await total('release_total'), await total('observed_released_total')];
+      return counts.map((count = 0) => holds - count);
+    };
+    const missedBeforeDiscovery = await work();
+    expect(await work()).toEqual(missedBeforeDiscovery);
+    expect(await total('likely_lost_total')).toBeUndefined();
+  });
+
   it('hands long holds over to the watch, and keeps trusting the trace', async () => {
     const { orders, hold, pass, total, truth } = await traced();
     const stop = orders();

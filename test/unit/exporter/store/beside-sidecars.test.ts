@@ -43,18 +43,18 @@ describe.each([[[]], [['--trace', 'auto']]])('the exporter beside Redis with %j'
     expect(await exporter.scrape()).not.toMatch(/^redis_lock_(hot_|hold_|renewals_|lease_|release_total)/m);
   });
 
-  it('is not safe before a hold has finished, and then counts even those too short to measure', async () => {
+  it('counts the released holds, even those too short to measure', async () => {
     const { pods, every, pass, answers, page } = await fleet(...flags);
     pods[0]?.('lock:stock:1', 3500);
     await pass(3 * SECOND);
-    expect(answers().verdict().answer).toBe('unknown');
+    expect(page()).toContain('>0 released in time');
     await pass(2 * SECOND);
     const stop = every(1000, () => pods[1]?.('lock:stock:2', 1));
     await pass(30 * SECOND);
     stop();
     await pass(5 * SECOND);
     expect(answers().verdict().answer).toBe('safe');
-    expect(page()).toContain('This rests on 31 finished holds');
+    expect(page()).toContain('>31 released in time');
   });
 });
 

@@ -164,7 +164,7 @@ describe('hot locks', () => {
   it('have series in the very window in which they are hottest', () => {
     const hot = new HotKeys(0, OPTIONS);
     const shown = [[1, 2], [3, 4], [5], [1, 2]].map((hottest, window) => {
-      for (const n of [...hottest, ...hottest, ...hottest, 1, 2, 6]) {
+      for (const n of [...hottest, ...hottest, ...hottest, 1, 1, 2, 6]) {
         hot.applyEvent(acquired(hold(n)), window * 60_000 + 1);
       }
       hot.tick((window + 1) * 60_000);

@@ -172,14 +172,14 @@ describe('the advice for an expired lock', () => {
       .findings.map((finding) => judgeFinding(finding).advice)
       .join();
 
-  it('says that the holder may have hung where others are far below the lease', async () => {
+  it('begins with the missing unlock where others are far below the lease', async () => {
     const world = await start();
     await world.usual(20, 500, 20_000);
     await world.hang(22_000, 20_000);
     expect(adviceOf(world)).toMatch(
-      /may have hung or never unlocked: other holds take at most 50\dms, and the lease was 20s/,
+      /^No unlock arrived in time, although other holds take at most 50\dms, and the lease was 20s/,
     );
-    expect(adviceOf(world)).toContain('lengthen the lease');
+    expect(adviceOf(world)).not.toContain('lengthen the lease');
   });
 
   it('is a longer lease where holds creep towards it', async () => {

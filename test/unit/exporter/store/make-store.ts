@@ -1,7 +1,7 @@
 import { loadConfig } from '../../../../exporter/config/load.js';
 import type { InferenceSources } from '../../../../exporter/inference/sources.js';
 import { StoreInference } from '../../../../exporter/inference/store-inference.js';
-import type { TraceEvent } from '../../../../exporter/inference/trace/events.js';
+import type { Conclusion } from '../../../../exporter/inference/trace/events.js';
 import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
@@ -148,7 +148,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     answers: createAnswers(store, clock),
     sampled: () => ports?.port.publishSample(sampleReport()),
     /** The tracer concludes this from a stream. */
-    conclude: (event: TraceEvent, streamMode: StreamMode) =>
+    conclude: (event: Conclusion, streamMode: StreamMode) =>
       emitTraced(event, { streamMode, serverId: 's1' }, (traced) => applySeen(store, traced)),
     /** A sweep finds these keys, and no other. */
     sweep: (keys: Record<string, LiveKey>) => {

@@ -68,7 +68,7 @@ it('gets the key of a lock whose holds a client reports without it', async () =>
   const { every, pod, sidecar, pass } = await busyShop();
   const exporter = await sidecar('sidecar', '--publish-hot-keys', 'all');
   const take = pod('a', 'heard', exporter);
-  every(10_000, () => take('lock:stock:1', 5));
+  every(5000, () => take('lock:stock:1', 5));
   await pass(3 * MINUTE);
   expect(await keysOf(exporter)).toEqual(['lock:stock:1']);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
-import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trace/events.js';
+import type { Conclusion, TracedHold } from '../../../../exporter/inference/trace/events.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { entriesText } from '../../../../exporter/text/timeline.js';
 import { labelOf, readSeries } from '../metrics/page-reader.js';
@@ -36,8 +36,8 @@ const LATE = {
   isTaken: true,
   atUs: at(1500),
 } as const;
-const LAPSED: TraceEvent = { kind: 'lapsed', hold: HOLD, lapse: LAPSE, atUs: at(1000) };
-const lateRelease = (more = {}): TraceEvent[] => [
+const LAPSED: Conclusion = { kind: 'lapsed', hold: HOLD, lapse: LAPSE, atUs: at(1000) };
+const lateRelease = (more = {}): Conclusion[] => [
   { kind: 'lost', by: 'release', ...LATE, ...more },
   { kind: 'late_release', ...LATE, ...more },
 ];
@@ -53,7 +53,7 @@ function traced(mode: 'after-expiry' | 'always', ...argv: string[]) {
     [...(await readSeries(bench.metrics))].filter(([name]) => name.startsWith(`redis_lock_${family}{`));
   return {
     ...bench,
-    see: (...events: TraceEvent[]) => {
+    see: (...events: Conclusion[]) => {
       for (const event of events) bench.conclude(event, mode);
     },
     total: async (family: string) => {
@@ -197,13 +197,13 @@ describe('with --trace after-expiry', () => {
 });
 
 describe('with --trace always', () => {
-  const granted: TraceEvent = {
+  const granted: Conclusion = {
     kind: 'granted',
     hold: HOLD,
     call: { waitMs: 200, refusedAttempts: 2 },
     atUs: at(0),
   };
-  const failed: TraceEvent = {
+  const failed: Conclusion = {
     kind: 'failed_call',
     client: '10.0.0.2:4000',
     ...KEY,
@@ -240,7 +240,7 @@ describe('with --trace always', () => {
 
   it('calls and releases are absent while only windows open, and return with the stream', async () => {
     const { see, total, trace, sources, store } = traced('always');
-    const released: TraceEvent = { kind: 'released', hold: HOLD, atUs: at(500) };
+    const released: Conclusion = { kind: 'released', hold: HOLD, atUs: at(500) };
     const totals = () => Promise.all(['acquire_total', 'release_total', 'hold_seconds_count'].map(total));
     see(granted, released);
     expect(await totals()).toEqual([1, 1, 1]);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { TracedHold, TraceEvent } from '../../../../exporter/inference/trace/events.js';
+import type { Conclusion, TracedHold } from '../../../../exporter/inference/trace/events.js';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import type { StreamMode } from '../../../../exporter/model/traced-events.js';
 import { readSeries } from '../metrics/page-reader.js';
@@ -40,9 +40,9 @@ const HOLD: TracedHold = {
 };
 const NEXT = { ...HOLD, ...BOB, client: '10.0.0.8:5200', grantedUs: at(1100) };
 const ENDED = { hold: HOLD, lapse: { by: 'expired', atUs: at(1000) } } as const;
-const LAPSED: TraceEvent = { kind: 'lapsed', ...ENDED, atUs: at(1000) };
-const SILENT: TraceEvent = { kind: 'silent', ...ENDED, atUs: at(31_000) };
-const granted = (hold: TracedHold): TraceEvent => ({
+const LAPSED: Conclusion = { kind: 'lapsed', ...ENDED, atUs: at(1000) };
+const SILENT: Conclusion = { kind: 'silent', ...ENDED, atUs: at(31_000) };
+const granted = (hold: TracedHold): Conclusion => ({
   kind: 'granted',
   hold,
   atUs: hold.grantedUs ?? 0,
@@ -53,7 +53,7 @@ const BACK = {
   hold: { ...HOLD, peakUse: 1.5 },
   ...({ proof: 'token', next: undefined, atUs: at(1500) } as const),
 };
-const lateRelease = (more: object = {}): TraceEvent[] => [
+const lateRelease = (more: object = {}): Conclusion[] => [
   { kind: 'lost', by: 'release', ...BACK, ...more },
   { kind: 'late_release', ...BACK, ...more },
 ];
@@ -61,7 +61,7 @@ const lateRelease = (more: object = {}): TraceEvent[] => [
 interface Story {
   readonly watch: readonly ObservedEvent[];
   /** After the grant. A window shows no grants. */
-  readonly trace: readonly TraceEvent[];
+  readonly trace: readonly Conclusion[];
   readonly config?: string;
   /** Besides {@link ONE_EXPIRY}. Undefined: the resource has no such series. */
   readonly totals: Readonly<Record<string, number | undefined>>;
@@ -165,7 +165,7 @@ function interleavings<T>(one: readonly T[], other: readonly T[]): T[][] {
   ];
 }
 
-async function play(events: readonly (ObservedEvent | TraceEvent)[], mode: StreamMode, config = '') {
+async function play(events: readonly (ObservedEvent | Conclusion)[], mode: StreamMode, config = '') {
   const { store, trace, metrics, answers, sampled, conclude } = makeStore({ config });
   Object.assign(trace, { mode, follows: true, sinceUs: mode === 'always' ? at(-1) : undefined });
   sampled();
@@ -193,9 +193,9 @@ function totalOf(series: Readonly<Record<string, number>>, family: string): numb
 it.each(['after-expiry', 'always'] as const)(
   'a report counts once in every order with the watch and --trace %s',
   async (mode) => {
-    const seen = interleavings<ObservedEvent | TraceEvent>(EXPIRY.slice(1), [LAPSED, ...lateRelease()]);
+    const seen = interleavings<ObservedEvent | Conclusion>(EXPIRY.slice(1), [LAPSED, ...lateRelease()]);
     for (const steps of seen.flatMap((events) =>
-      interleavings<ObservedEvent | TraceEvent | 'report'>(events, ['report', 'report']),
+      interleavings<ObservedEvent | Conclusion | 'report'>(events, ['report', 'report']),
     )) {
       const { store, clock, trace, metrics, conclude } = makeStore({ argv: ['--key-pattern', 'order:*'] });
       Object.assign(trace, { mode, follows: true, sinceUs: mode === 'always' ? at(-1) : undefined });
@@ -223,7 +223,7 @@ describe.each(['after-expiry', 'always'] as const)('in every order of watch and 
     const traced = [granted(HOLD), ...story.trace].filter(
       ({ kind }) => mode === 'always' || kind !== 'granted',
     );
-    const [first = [], ...others] = interleavings<ObservedEvent | TraceEvent>(story.watch, traced);
+    const [first = [], ...others] = interleavings<ObservedEvent | Conclusion>(story.watch, traced);
     const result = await play(first, mode, story.config);
 
     const totals = { ...ONE_EXPIRY, ...story.totals };
@@ -248,7 +248,7 @@ const inFailover = (failover: string, outageMs?: number) =>
 const REMOVED = { lapse: { by: 'removed', atUs: at(1000) } };
 
 /** Each entry may come at any time, also before what its own source would have sent first. */
-const EVIDENCE: Readonly<Record<string, readonly (ObservedEvent | TraceEvent | 'report' | 'tick')[]>> = {
+const EVIDENCE: Readonly<Record<string, readonly (ObservedEvent | Conclusion | 'report' | 'tick')[]>> = {
   expiry: [watched(1000, EXPIRED)],
   'expiry after a stall': [watched(1000, { ...EXPIRED, disturbedBy: 'stall' })],
   'expiry in a failover': [watched(1000, { ...EXPIRED, disturbedBy: 'failover' })],
@@ -262,7 +262,7 @@ const EVIDENCE: Readonly<Record<string, readonly (ObservedEvent | TraceEvent | '
   'granted twice': [inFailover('granted_twice')],
   'sign of life': [SIGN_OF_LIFE],
   lapse: [LAPSED],
-  removal: [{ ...LAPSED, ...REMOVED } as TraceEvent],
+  removal: [{ ...LAPSED, ...REMOVED } as Conclusion],
   silence: [SILENT],
   token: lateRelease(),
   'no token': lateRelease({ proof: 'connection' }),

@@ -96,7 +96,7 @@ function pageOf(scene: Scene) {
       nowMs: NOW_MS,
       recent: { periodMs: 600_000, steps: new Map(counts) },
       records: new Map(own.map(({ resource }) => [resource, { earlierCounts: {}, unselected: undefined }])),
-      discovery: otherDatabases && { hasScanned: true, otherDatabases, problems: [] },
+      discovery: otherDatabases && { hasScanned: true, otherDatabases, problems: [], guesses: [] },
       findings: findings.filter(({ store }) => store === status.store),
     });
   };
@@ -155,13 +155,18 @@ describe('the verdict', () => {
     ['Not known', 'released or lost', only({ unknownEnds: 1 })],
     ['Not known', 'database 1 has locks', { databases: [1] }],
     ['Not known', 'database 1 has locks', { databases: [1], resources: [] }],
-    ['Safe', 'no lost lock', { databases: [1], view: { resource: 'stock' } }],
-    ['Safe', 'in the last 5 minutes', { findings: [found('overlap', { foundAtMs: NOW_MS - 960_000 })] }],
+    ['No loss seen', 'no loss seen', { databases: [1], view: { resource: 'stock' } }],
+    [
+      'No loss seen',
+      'in the last 5 minutes',
+      { findings: [found('overlap', { foundAtMs: NOW_MS - 960_000 })] },
+    ],
   ])('is %s: %s', (word, statement, scene) => {
     const page = pageOf(scene);
     expect(page).toContain(`<title>${word} · `);
-    expect(/<h1>(.*)<\/h1>/.exec(page)?.[1]).toContain(statement);
-    expect(page).toContain('Next step:');
+    expect(/<h1>(.*)<\/h1>/.exec(page)?.[1]?.toLowerCase()).toContain(statement.toLowerCase());
+    expect(page.includes('Next step:')).toBe(word !== 'No loss seen');
+    expect(page).toMatch(/Oldest hold.*Last grant.*without a lock is not seen/s);
   });
 
   it('of a resource stays safe beside the locks of another database', () => {
@@ -184,8 +189,11 @@ describe('the verdict', () => {
     expect(page).toMatch(/doc:1.*That thread waits for its own lock/);
   });
 
-  it('says what safe rests on', () => {
-    expect(pageOf({})).toMatch(/1,200 finished holds.*1 resource monitored/s);
+  it('says where callers gave up, and for how many resources that is not measured', () => {
+    const resources = [WATCHED, { ...WATCHED, resource: 'cart', gaveUpCalls: 1860 }];
+    expect(pageOf({ resources })).toContain(
+      '1,860 callers gave up (1,860 in cart) (not measured in 1 of 2 resources)',
+    );
   });
 
   it('names the lock, the holder and the setting of its library', () => {
@@ -208,7 +216,7 @@ describe('the table of resources', () => {
 
   it('leaves out the columns that no resource can fill, and says what would add them', () => {
     const page = pageOf({});
-    expect(titles(page)).toEqual(['Lease used, P99', 'Renewals', 'Expired', 'Longest hold']);
+    expect(titles(page)).toEqual(['Lease used, P99', 'Renewals', 'Expired', 'Longest hold', 'Last grant']);
     expect(page).toContain('“Failed acquires”, “Unlock returned 0”, “Lost” need <code>--trace auto</code>');
     expect(page).toContain('1.2s</span><small>lease 30s');
   });

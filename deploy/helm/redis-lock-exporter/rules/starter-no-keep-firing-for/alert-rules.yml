@@ -1,2160 +1,1295 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-  - name: redis-lock-starter
-    interval: 5s
-    rules:
-      - record: resource:redis_lock_lost:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="lost"}[15m]) > time() - 900
-            or timestamp(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"})
-              and irate(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[2m]) > 0
-              unless on (cluster, namespace, job, store, resource, instance) redis_lock_last_event_timestamp_seconds{kind="lost"}
-            or resource:redis_lock_lost:recent
-              and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0)
-      - record: resource:redis_lock_failover:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="failover"}[15m]) > time() - 900
-            or timestamp(redis_lock_lost_total{detected_by="failover"})
-              and irate(redis_lock_lost_total{detected_by="failover"}[2m]) > 0
-              unless on (cluster, namespace, job, store, resource, instance) redis_lock_last_event_timestamp_seconds{kind="failover"}
-            or resource:redis_lock_failover:recent
-              and on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0)
-      - record: resource:redis_lock_overrun:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m]) > 0)
-      - record: resource:redis_lock_overlap:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
-      - record: store:redis_lock_split_brain:recent
-        expr: |-
-          max by (cluster, namespace, job, store) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900
-          )
-          or time() * group by (cluster, namespace, job, store) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
-      - record: resource:redis_lock_mass_lost:recent
-        expr: |-
-          resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          and on (cluster, namespace, job, store) count by (cluster, namespace, job, store) (
-            resource:redis_lock_lost:recent >= on (cluster, namespace, job, store) group_left () (max by (cluster, namespace, job, store) (resource:redis_lock_lost:recent) - 300)
-            unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          ) >= 5
-      - record: store:redis_lock_incident:recent
-        expr: |-
-          max by (cluster, namespace, job, store) (
-            min by (cluster, namespace, job, store) (resource:redis_lock_mass_lost:recent)
-            or resource:redis_lock_failover:recent
-              unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-      - record: resource_incident:redis_lock_lost:recent
-        expr: |-
-          label_replace(
-            resource:redis_lock_lost:recent
-            and (resource:redis_lock_lost:recent - on (cluster, namespace, job, store) group_left () max by (cluster, namespace, job, store) (max_over_time(store:redis_lock_incident:recent[65m]))) > 300 < 3000,
-            "after_incident", "true", "", ""
-          )
-          or ignoring (after_incident) resource:redis_lock_lost:recent
-      - alert: RedisLockOverlap
-        expr: |-
-          (
-            (
-              (
-                resource:redis_lock_overlap:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_overlap:recent > 0
-              )[25m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[55m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                resource:redis_lock_overlap:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_overlap:recent > 0
-              )[25m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockOverlap
-        expr: |-
-          (
-            (
-              (
-                (
-                  resource:redis_lock_overlap:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_overlap:recent > 0
-                )[25m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[55m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  resource:redis_lock_overlap:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_overlap:recent > 0
-                )[25m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[55m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: "Two holders of one Redis lock: mutual exclusion was violated"
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_overlaps_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='overlap'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockSplitBrain
-        expr: |-
-          (
-            (
-              (
-                store:redis_lock_split_brain:recent > 0
-              )
-              or
-              last_over_time((
-                store:redis_lock_split_brain:recent > 0
-              )[31m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[61m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                store:redis_lock_split_brain:recent > 0
-              )
-              or
-              last_over_time((
-                store:redis_lock_split_brain:recent > 0
-              )[31m:30s])
-            )
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: "Two Redis masters grant the same lock: an old master still answers clients"
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts: cut the old master off first, then ask the exporter for the locks and their holders (runbook).{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='split_brain'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_split_brains_total{%[1]s,certain='true'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='split_brain'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockLost
-        expr: |-
-          (
-            (
-              (
-                resource_incident:redis_lock_lost:recent > 0
-              )
-              or
-              last_over_time((
-                resource_incident:redis_lock_lost:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                resource_incident:redis_lock_lost:recent > 0
-              )
-              or
-              last_over_time((
-                resource_incident:redis_lock_lost:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }}{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockLost
-        expr: |-
-          (
-            (
-              (
-                (
-                  resource_incident:redis_lock_lost:recent > 0
-                )
-                or
-                last_over_time((
-                  resource_incident:redis_lock_lost:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  resource_incident:redis_lock_lost:recent > 0
-                )
-                or
-                last_over_time((
-                  resource_incident:redis_lock_lost:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockFailover
-        expr: |-
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )[26m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[56m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )[26m:30s])
-            )
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: A Redis failover lost locks that were held
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }} Run: {{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockFailover
-        expr: |-
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )[15m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[45m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (
-                  resource:redis_lock_failover:recent
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-                ) > 0
-              )[15m:30s])
-            )
-          )
-        labels:
-          severity: warning
-          page: "false"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: A Redis failover lost locks that were held
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockMassLost
-        expr: |-
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
-              )[26m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[56m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
-              )
-              or
-              last_over_time((
-                count by (cluster, namespace, job, store) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5
-              )[26m:30s])
-            )
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): {{ $value | printf \"%.0f\" }} resources lost locks within 5m. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Their single pages are muted, except those of other teams.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_lost_total{%[1]s,detected_by!='max_hold',detected_by!='failover'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='lost'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockOverrun
-        expr: |-
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-              )[40m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[70m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-              )[40m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }}{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }} Run: {{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockOverrun
-        expr: |-
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-                )[40m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[70m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (resource:redis_lock_overrun:recent) > 0
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  and
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_lost:recent[20m])
-                )[40m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[70m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: A Redis lock was lost while its work went on
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock ended while its holder was alive and had not released it. What the holder wrote afterwards was not protected.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - name: redis-lock-starter-holders
-    interval: 5s
-    rules:
-      - alert: RedisLockLikelyLost
-        expr: |-
-          (
-            (
-              (
-                max by (cluster, namespace, job, store) (
-                  increase(redis_lock_likely_lost_total[15m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store) (
-                  increase(redis_lock_likely_lost_total[15m])
-                ) > 0
-              )[15m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                max by (cluster, namespace, job, store) (
-                  increase(redis_lock_likely_lost_total[15m])
-                ) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store) (
-                  increase(redis_lock_likely_lost_total[15m])
-                ) > 0
-              )[15m:30s])
-            )
-          )
-        labels:
-          severity: warning
-          page: "false"
-          subject: ownership
-          signal: event
-        annotations:
-          summary: Redis locks were probably lost, as in a failover
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockLocksExpired
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"wrong_token"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"wrong_token"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"wrong_token"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"wrong_token"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-          )
-        for: 1m
-        labels:
-          severity: warning
-          page: "false"
-          subject: foreign
-          signal: state
-          sign: wrong_token
-        annotations:
-          summary: Redis locks expired instead of being released
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockLocksExpired
-        expr: |-
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              )[15m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                unless
-                on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                unless
-                on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              )[15m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: Redis locks expired instead of being released
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockLocksExpired
-        expr: |-
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-                )[15m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-                )
-                or
-                last_over_time((
-                  max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-                  and
-                  max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-                  unless
-                  on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-                  unless
-                  on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-                )[15m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: Redis locks expired instead of being released
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockLocksExpired
-        expr: |-
-          (
-            count by (cluster, namespace, job, store) (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-              and
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-              unless
-              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-              unless
-              on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-              and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              unless
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
-              unless
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-              )
-            ) > 0
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            count by (cluster, namespace, job, store) (
-              max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 2.5
-              and
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-              unless
-              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-              unless
-              on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-              and
-              on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m]) or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m])))
-              unless
-              sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m])) > 0
-              unless
-              (
-                max by (cluster, namespace, job, store, resource) (increase(redis_lock_overruns_total[15m])) > 0
-                and
-                max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-                and
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
-              )
-            ) > 0
-          )
-        for: 1m
-        labels:
-          severity: warning
-          page: "false"
-          subject: foreign
-          signal: event
-        annotations:
-          summary: Redis locks expired instead of being released
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): several locks ended at their expiry ({{ range $i, $s := query (printf \"group by (resource) (increase(redis_lock_observed_unreported_expired_total{job=%q,store=%q}[15m]) > 2.5)\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ (or $s.Labels.resource ``) }}{{ end }}), with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-  - name: redis-lock-starter-fencing
-    interval: 5s
-    rules:
-      - record: resource:redis_lock_fence_regression:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
-      - record: resource:redis_lock_duplicate:recent
-        expr: |-
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900
-          )
-          or time() * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
-      - alert: RedisLockFenceRegression
-        expr: |-
-          (
-            (
-              (
-                resource:redis_lock_fence_regression:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_fence_regression:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                resource:redis_lock_fence_regression:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_fence_regression:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: fencing
-          signal: event
-        annotations:
-          summary: Fencing numbers of a Redis lock went backwards
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockFenceRegression
-        expr: |-
-          (
-            (
-              (
-                (
-                  resource:redis_lock_fence_regression:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_fence_regression:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  resource:redis_lock_fence_regression:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_fence_regression:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: fencing
-          signal: event
-        annotations:
-          summary: Fencing numbers of a Redis lock went backwards
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a grant got a fence that is not above an earlier one. A store that compares fences refuses good writes or takes stale ones until the fence has caught up. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_fence_regressions_total{%[1]s}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='fence_regression'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockDuplicateExecution
-        expr: |-
-          (
-            (
-              (
-                resource:redis_lock_duplicate:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_duplicate:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                resource:redis_lock_duplicate:recent > 0
-              )
-              or
-              last_over_time((
-                resource:redis_lock_duplicate:recent > 0
-              )[20m:30s])
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "true"
-          subject: fencing
-          signal: event
-        annotations:
-          summary: A business action under a Redis lock ran twice
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): an action ran twice and nothing made the second one harmless. Reconcile the data now.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ $beside := query (printf \"redis_lock_store_info{mode='sweep'} and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{%s}[15m])\" $own) }}{{ $sidecars := query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) and on (instance, store) last_over_time(redis_lock_store_info{mode!='sweep'}[15m]))\" $own) | sortByLabel \"instance\" }}{{ with $sidecars }} Seen by: {{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}. Run: {{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ if not $inPod }} --exporter='{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.instance ``) }}'{{ end }}{{ if $beside }} || {{ end }}{{ else }} Run: {{ end }}{{ if or $beside (not $sidecars) }}{{ with $beside }}{{ $s := first . }}{{ $inPod := and (or $s.Labels.pod ``) (or $labels.namespace ``) }}{{ if $inPod }}kubectl exec --namespace='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.namespace ``) }}' '{{ reReplaceAll \"'\" \"'\\\\''\" (or $s.Labels.pod ``) }}' -c redis-lock-exporter -- {{ end }}{{ end }}redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockDuplicateExecution
-        expr: |-
-          (
-            (
-              (
-                (
-                  resource:redis_lock_duplicate:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_duplicate:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[50m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                (
-                  resource:redis_lock_duplicate:recent > 0
-                )
-                or
-                last_over_time((
-                  resource:redis_lock_duplicate:recent > 0
-                )[20m:30s])
-              )
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[50m])
-          )
-        labels:
-          severity: critical
-          page: "false"
-          subject: fencing
-          signal: event
-        annotations:
-          summary: A business action under a Redis lock ran twice
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          seen_by: "{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"group by (instance, role, pod) ((increase(redis_lock_duplicate_executions_total{%[1]s,absorbed='false'}[15m]) > 0 or max_over_time(redis_lock_last_event_timestamp_seconds{%[1]s,kind='duplicate'}[15m]) > time() - 900) unless on (instance) (redis_lock_resource_source_info{%[1]s} unless on (instance) redis_lock_resource_source_info{%[1]s,source=~'client|application'}))\" $own) | sortByLabel \"instance\" }}{{ range $i, $_ := . }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ (or .Labels.instance ``) }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - name: redis-lock-starter-leases
-    interval: 5s
-    rules:
-      - alert: RedisLockDeadlock
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"deadlock"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"deadlock"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"deadlock"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"deadlock"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 1m
-        labels:
-          severity: critical
-          page: "true"
-          subject: renewal
-          signal: state
-        annotations:
-          summary: Threads are in a deadlock over Redis locks
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): each thread of a cycle holds one lock and waits for the next, so none of them goes on. `redis-lock-exporter findings` names the keys and the threads."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockDeadlock
-        expr: |-
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (
-                redis_lock_troubled_keys{reason=~"deadlock"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"deadlock"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) > 0
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (
-                redis_lock_troubled_keys{reason=~"deadlock"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"deadlock"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) > 0
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 1m
-        labels:
-          severity: critical
-          page: "false"
-          subject: renewal
-          signal: state
-        annotations:
-          summary: Threads are in a deadlock over Redis locks
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): each thread of a cycle holds one lock and waits for the next, so none of them goes on. `redis-lock-exporter findings` names the keys and the threads."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockHoldNearLease
-        expr: |-
-          (
-            histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m]))) > 0.8
-            and
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m]))) > 0.8
-            and
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-          )
-        for: 15m
-        labels:
-          severity: warning
-          page: "false"
-          subject: lease
-          signal: state
-        annotations:
-          summary: Work under a Redis lock takes nearly its whole lease
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): one pause and the lock is lost."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWatchdogRunaway
-        expr: |-
-          (
-            (
-              (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m])) > 0
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-              )
-              or
-              last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m])) > 0
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-              )[15m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m])) > 0
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-              )
-              or
-              last_over_time((
-                sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m])) > 0
-                unless
-                on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-              )[15m:30s])
-            )
-          )
-        labels:
-          severity: warning
-          page: "false"
-          subject: renewal
-          signal: event
-          sign: max_hold
-        annotations:
-          summary: A Redis lock is held far longer than usual
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long.{{ $own := printf \"cluster=%q,namespace=%q,job=%q,store=%q,resource=%q\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``) }}{{ with query (printf \"redis_lock_resource_library_info{%s}\" $own) }} Library: {{ if . | first | label \"guessed\" }}perhaps {{ end }}{{ . | first | label \"library\" }}.{{ end }} Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWatchdogRunaway
-        expr: |-
-          (
-            histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m]))) > 100
-            and
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m]))) > 100
-            and
-            sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-          )
-        for: 10m
-        labels:
-          severity: warning
-          page: "false"
-          subject: renewal
-          signal: state
-          sign: renewals
-        annotations:
-          summary: A Redis lock is held far longer than usual
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): the P99 of renewals per hold is {{ $value | printf "%.0f" }}; the default maxHoldMs allows 30.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWatchdogRunaway
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-            or
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            ) > 0
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-            or
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            ) > 0
-          )
-        for: 2m
-        labels:
-          severity: warning
-          page: "false"
-          subject: renewal
-          signal: state
-          sign: oldest_hold
-        annotations:
-          summary: A Redis lock is held far longer than usual
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWatchdogRunaway
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            )
-            -
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
-              )
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}
-                or
-                (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-              )
-            )
-            -
-            max by (cluster, namespace, job, store, resource) (
-              sum by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
-              ) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[5m]))
-              or
-              sum by (cluster, namespace, job, store, resource, instance) (
-                redis_lock_troubled_keys{reason=~"stuck|overdue|left_over"} offset 3m
-              )
-            ) > 0
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-          )
-        for: 1m
-        labels:
-          severity: warning
-          page: "false"
-          subject: renewal
-          signal: state
-          sign: further_hold
-        annotations:
-          summary: A Redis lock is held far longer than usual
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWithoutExpiry
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 5m
-        labels:
-          severity: critical
-          page: "true"
-          subject: expiry
-          signal: state
-        annotations:
-          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWithoutExpiry
-        expr: |-
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
-              and
-              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m])) > 0
-              and
-              on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 5m
-        labels:
-          severity: critical
-          page: "false"
-          subject: expiry
-          signal: state
-        annotations:
-          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockWithoutExpiry
-        expr: |-
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_reporting_keys_without_expiry[2m])) > 0
-              or
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])) > 0
-              and
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_reporting_keys_without_expiry[2m])) > 0
-              or
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])) > 0
-              and
-              max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_listed[30m]))
-            )
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
-          )
-        for: 5m
-        labels:
-          severity: warning
-          page: "false"
-          subject: expiry
-          signal: state
-        annotations:
-          summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-          description: 'Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - name: redis-lock-starter-calls
-    interval: 5s
-    rules:
-      - alert: RedisLockAcquireFailing
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              (
-                sum by (cluster, namespace, job, store, resource, mode) (
-                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
-                  unless ignoring (reason)
-                  last_over_time(redis_lock_refusals_expected[5m]) == 1
-                )
-                or
-                0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-              )
-              /
-              (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
-              and
-              sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20
-            ) > 0.5
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              (
-                sum by (cluster, namespace, job, store, resource, mode) (
-                  rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
-                  unless ignoring (reason)
-                  last_over_time(redis_lock_refusals_expected[5m]) == 1
-                )
-                or
-                0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-              )
-              /
-              (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
-              and
-              sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20
-            ) > 0.5
-            unless
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 5m
-        labels:
-          severity: critical
-          page: "true"
-          subject: acquire
-          signal: state
-        annotations:
-          summary: Most calls to acquire a Redis lock fail
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): {{ $value | humanizePercentage }} of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockAcquireFailing
-        expr: |-
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (
-                (
-                  sum by (cluster, namespace, job, store, resource, mode) (
-                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
-                    unless ignoring (reason)
-                    last_over_time(redis_lock_refusals_expected[5m]) == 1
-                  )
-                  or
-                  0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-                )
-                /
-                (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
-                and
-                sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20
-              ) > 0.5
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              max by (cluster, namespace, job, store, resource) (
-                (
-                  sum by (cluster, namespace, job, store, resource, mode) (
-                    rate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
-                    unless ignoring (reason)
-                    last_over_time(redis_lock_refusals_expected[5m]) == 1
-                  )
-                  or
-                  0 * sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-                )
-                /
-                (sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m])) > 0)
-                and
-                sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20
-              ) > 0.5
-            )
-            and
-            on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{page="false"}[30m])
-          )
-        for: 5m
-        labels:
-          severity: critical
-          page: "false"
-          subject: acquire
-          signal: state
-        annotations:
-          summary: Most calls to acquire a Redis lock fail
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): {{ $value | humanizePercentage }} of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-      - alert: RedisLockAcquireFailing
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"dead_waiters"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"dead_waiters"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-          )
-          * on (cluster, namespace, job, store, resource) group_left (team)
-          topk by (cluster, namespace, job, store, resource) (1, group by (cluster, namespace, job, store, resource, team) (label_replace(
-            redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, resource) (
-              redis_lock_troubled_keys{reason=~"dead_waiters"}
-              or
-              (max_over_time(redis_lock_troubled_keys{reason=~"dead_waiters"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) > 0
-          )
-        for: 1m
-        labels:
-          severity: warning
-          page: "false"
-          subject: acquire
-          signal: state
-          sign: dead_waiters
-        annotations:
-          summary: Most calls to acquire a Redis lock fail
-          description: "Lock resource {{ (or $labels.resource ``) }} in store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - name: redis-lock-starter-redis
-    interval: 5s
-    rules:
-      - alert: RedisLockRedisRefusing
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m])) >= 120
-            and on (cluster, namespace, job, store)
-            last_over_time(redis_lock_resource_info{page="true"}[30m])
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m])) >= 120
-            and on (cluster, namespace, job, store)
-            last_over_time(redis_lock_resource_info{page="true"}[30m])
-          )
-        for: 5s
-        labels:
-          severity: critical
-          page: "true"
-          subject: redis
-          signal: state
-        annotations:
-          summary: Redis refuses locks
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): for {{ $value | humanizeDuration }}, Redis has refused writes ({{ (or $labels.reason ``) }}) and granted no lock."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockRedisRefusing
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, reason) (
-              redis_lock_refusing_seconds
-              or
-              (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) >= 0
-            unless
-            (
-              max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m])) >= 120
-              and on (cluster, namespace, job, store)
-              last_over_time(redis_lock_resource_info{page="true"}[30m])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, reason) (
-              redis_lock_refusing_seconds
-              or
-              (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-            ) >= 0
-            unless
-            (
-              max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m])) >= 120
-              and on (cluster, namespace, job, store)
-              last_over_time(redis_lock_resource_info{page="true"}[30m])
-            )
-          )
-        for: 3m
-        labels:
-          severity: warning
-          page: "false"
-          subject: redis
-          signal: state
-        annotations:
-          summary: Redis refuses locks
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): Redis refuses writes ({{ (or $labels.reason ``) }}), so calls for a lock fail."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockRedisDown
-        expr: |-
-          (
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-            unless
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-            unless
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-          )
-        for: 2m
-        labels:
-          severity: critical
-          page: "true"
-          subject: redis
-          signal: state
-        annotations:
-          summary: No exporter can read Redis
-          description: 'Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): no sample succeeded for 4m or longer ({{ range $i, $s := query (printf "group by (reason) (redis_lock_up{job=%q,store=%q} == 0)" (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }}, {{ end }}{{ (or $s.Labels.reason ``) }}{{ end }}): callers very likely get no locks, and held ones cannot be extended.'
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockExporterRefused
-        expr: |-
-          (
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-          )
-        for: 5m
-        labels:
-          severity: warning
-          page: "false"
-          subject: access
-          signal: state
-        annotations:
-          summary: Redis refuses the password or the commands of an exporter
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): Redis is running, but refuses an exporter ({{ range $i, $s := query (printf \"group by (reason) (max_over_time(redis_lock_up{job=%q,store=%q,reason=~'no_auth|no_permission'}[2m]))\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ (or $s.Labels.reason ``) }}{{ end }}). That exporter cannot read the locks, so silence does not mean that they are safe."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockNotWatched
-        expr: |-
-          (
-            sum by (cluster, namespace, job, store) (count_over_time(redis_lock_watching[3m])) > 0
-            unless
-            on (cluster, namespace, job, store) (
-              2 * sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
-              >=
-              sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m]))
-            )
-            unless
-            (
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-              unless
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            sum by (cluster, namespace, job, store) (count_over_time(redis_lock_watching[3m])) > 0
-            unless
-            on (cluster, namespace, job, store) (
-              2 * sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
-              >=
-              sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m]))
-            )
-            unless
-            (
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-              unless
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-            )
-          )
-        for: 5m
-        labels:
-          severity: warning
-          page: "false"
-          subject: redis
-          signal: state
-        annotations:
-          summary: Changes of Redis locks are not followed, so most expiries are not seen
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): for 5m or longer, some or all selected locks were only scanned now and then, most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_watching{job=%q,store=%q,reason!~'ok|learned'}[3m]))\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ (or $s.Labels.reason ``) }}{{ end }}). A lost lock would probably not page."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockNotTraced
-        expr: |-
-          (
-            sum by (cluster, namespace, job, store) (count_over_time(redis_lock_tracing[3m])) > 0
-            unless
-            on (cluster, namespace, job, store) (
-              2 * sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason=~"ok"}[3m]))
-              >=
-              sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m]))
-            )
-            unless
-            (
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-              unless
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            sum by (cluster, namespace, job, store) (count_over_time(redis_lock_tracing[3m])) > 0
-            unless
-            on (cluster, namespace, job, store) (
-              2 * sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason=~"ok"}[3m]))
-              >=
-              sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m]))
-            )
-            unless
-            (
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m])) == 0
-              unless
-              max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m])) == 0
-            )
-          )
-        for: 5m
-        labels:
-          severity: warning
-          page: "false"
-          subject: redis
-          signal: state
-        annotations:
-          summary: Redis locks are not traced as --trace asks
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): for 5m or longer, the trace was off or had fallen back most of the time ({{ range $i, $s := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{job=%q,store=%q,reason!~'ok'}[3m]))\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ (or $s.Labels.reason ``) }}{{ end }}). A late holder may look like a dead one."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockNotTraced
-        expr: |-
-          (
-            (
-              (
-                max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
-              )[15m:30s])
-            )
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            (
-              (
-                max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
-              )
-              or
-              last_over_time((
-                max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
-              )[15m:30s])
-            )
-          )
-        labels:
-          severity: warning
-          page: "false"
-          subject: redis
-          signal: event
-        annotations:
-          summary: Redis locks are not traced as --trace asks
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): locks expired, and the trace did not wait for their holders ({{ range $i, $s := query (printf \"group by (reason) (increase(redis_lock_trace_unfollowed_expiries_total{job=%q,store=%q}[15m]) > 0)\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ (or $s.Labels.reason ``) }}{{ end }}). A loss among them would not have paged. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockCannotPage
-        expr: |-
-          (
-            count by (cluster, namespace, job, store) (
-              sum by (cluster, namespace, job, store, resource) (count_over_time(redis_lock_loss_would_page[10m]))
-              unless
-              on (cluster, namespace, job, store, resource) (
-                2 * sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
-                >=
-                sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m]))
-              )
-            ) > 0
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            count by (cluster, namespace, job, store) (
-              sum by (cluster, namespace, job, store, resource) (count_over_time(redis_lock_loss_would_page[10m]))
-              unless
-              on (cluster, namespace, job, store, resource) (
-                2 * sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
-                >=
-                sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m]))
-              )
-            ) > 0
-          )
-        for: 1h
-        labels:
-          severity: warning
-          page: "false"
-          subject: redis
-          signal: state
-        annotations:
-          summary: A lost Redis lock would not page
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf \"%.0f\" }}.{{ range query (printf \"group by (reason) (count_over_time(redis_lock_loss_would_page{job=%q,store=%q,reason!~'ok|settings'}[10m]))\" (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }} For {{ (or .Labels.reason ``) }}: {{ if eq (or .Labels.reason ``) \"not_selected\" }}select these locks with --key-pattern, and leave other keys out with --ignore{{ end }}{{ if eq (or .Labels.reason ``) \"not_watched\" }}the log says why changes of their keys are not followed{{ end }}{{ if eq (or .Labels.reason ``) \"no_evidence\" }}the library shows no late holder, so count losses in the application{{ end }}{{ if eq (or .Labels.reason ``) \"needs_trace\" }}use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"unfollowed\" }}see the log for why the trace had gaps{{ end }}{{ if eq (or .Labels.reason ``) \"budget_spent\" }}expiries have used up the budget of the trace, so give kind: cron to keys that are meant to expire{{ end }}{{ if eq (or .Labels.reason ``) \"replica\" }}give the exporter the address of the master{{ end }}{{ if eq (or .Labels.reason ``) \"starting\" }}see the log for why Redis does not answer{{ end }}{{ if eq (or .Labels.reason ``) \"refused\" }}give the Redis user +info +client|list, or use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"too_many_clients\" }}Redis has too many clients to list them, so use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"incomplete_list\" }}CLIENT LIST leaves out clients, so use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"idle_timeout\" }}raise the timeout of Redis above the lease, or use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"silent_host\" }}a host has only connections that can show no life, so use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"churn\" }}connections come and go, so use --trace auto{{ end }}{{ if eq (or .Labels.reason ``) \"few_releases\" }}too few releases were seen, so wait or use --trace auto{{ end }}.{{ end }}"
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-  - name: redis-lock-starter-exporter
-    interval: 5s
-    rules:
-      - alert: RedisLockFindingsNotSaved
-        expr: |-
-          (
-            max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
-          )
-          * on (cluster, namespace, job, store) group_left (team)
-          topk by (cluster, namespace, job, store) (1, group by (cluster, namespace, job, store, team) (label_replace(
-            redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-            "team", "$1", "exported_team", "(.+)"
-          )))
-          or ignoring (team)
-          (
-            max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0
-          )
-        for: 10m
-        labels:
-          severity: warning
-          page: "false"
-          subject: exporter
-          signal: state
-        annotations:
-          summary: A redis-lock-exporter cannot save its findings
-          description: "Store {{ (or $labels.store ``) }} (job {{ (or $labels.job ``) }}): the exporter {{ (or $labels.instance ``) }} cannot save findings in --state-dir ({{ (or $labels.reason ``) }}), so a restart would forget them. Locks are still monitored."
-          command: redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-          findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-      - alert: RedisLockExporterDown
-        expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
-        for: 5m
-        labels:
-          severity: warning
-          page: "false"
-          subject: exporter
-          signal: state
-        annotations:
-          summary: A redis-lock-exporter cannot be scraped
-          description: "Exporter {{ (or $labels.instance ``) }} (job {{ (or $labels.job ``) }}): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected."
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
-      - alert: RedisLockExporterAbsent
-        expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
-        for: 10m
-        labels:
-          severity: warning
-          page: "false"
-          subject: exporter
-          signal: state
-        annotations:
-          summary: Prometheus knows no redis-lock-exporter at all
-          description: "Job {{ (or $labels.job ``) }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard."
-          runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-          dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+# Pages about lost locks and the damage that they do. They mute each other, so they share a group.
+- name: redis-lock-starter-events
+  interval: 5s
+  rules:
+  # Events that each exporter or application has counted in the last 15m.
+  - record: instance_kind:redis_lock_events:increase15m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, instance, pod, role, kind) (
+        label_replace(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0, "kind", "lost", "", "")
+        or label_replace(increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0, "kind", "failover", "", "")
+        or label_replace(increase(redis_lock_overruns_total[15m]) > 0, "kind", "overrun", "", "")
+        or label_replace(increase(redis_lock_overlaps_total[15m]) > 0, "kind", "overlap", "", "")
+        or label_replace(increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0, "kind", "split_brain", "", "")
+        or label_replace(increase(redis_lock_fence_regressions_total[15m]) > 0, "kind", "fence_regression", "", "")
+        or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0, "kind", "duplicate", "", "")
+      )
+  # Time of each resource's last event of each kind, if it lies within 15m. One event is enough.
+  - record: resource_kind:redis_lock_event:recent
+    expr: |-
+      max by (cluster, namespace, job, store, resource, kind) (
+        max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900
+        # An application publishes no time, so its loss gets that of the scrape, and keeps it.
+        or (
+          label_replace(timestamp(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}) and irate(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[2m]) > 0, "kind", "lost", "", "")
+          or label_replace(timestamp(redis_lock_lost_total{detected_by="failover"}) and irate(redis_lock_lost_total{detected_by="failover"}[2m]) > 0, "kind", "failover", "", "")
+        )
+          unless on (cluster, namespace, job, store, resource, instance, kind) redis_lock_last_event_timestamp_seconds
+        or resource_kind:redis_lock_event:recent
+          and on (cluster, namespace, job, store, resource, kind) instance_kind:redis_lock_events:increase15m
+      )
+      # A count is enough in any case, so a wrong clock cannot hide an event.
+      or time() * group by (cluster, namespace, job, store, resource, kind) (instance_kind:redis_lock_events:increase15m)
+  # Time of the last overrun: a known mutex expired, and the exporter infers that its holder was alive.
+  - record: resource:redis_lock_overrun:recent
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (resource_kind:redis_lock_event:recent{kind="overrun"}) > 0
+      and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
+      and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
+  # For the annotation seen_by: the exporters and applications to which an event was reported.
+  - record: instance:redis_lock_reporter:recent
+    expr: |-
+      group by (cluster, namespace, job, store, resource, instance, pod, role, kind) (
+        (max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900 or instance_kind:redis_lock_events:increase15m)
+        unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
+      )
+  # For the command in a page: the sidecars that saw an event, the latest highest, and with 0 the exporter beside Redis.
+  - record: instance:redis_lock_ask:recent
+    expr: |-
+      max by (cluster, namespace, job, store, resource, instance, pod, kind) (
+        (max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900 or instance_kind:redis_lock_events:increase15m)
+        and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode!="sweep"}[15m])
+      )
+      or 0 * group by (cluster, namespace, job, store, resource, kind) (max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900 or instance_kind:redis_lock_events:increase15m)
+        * on (cluster, namespace, job, store) group_left (pod, mode) topk by (cluster, namespace, job, store) (1, redis_lock_store_info{mode="sweep"})
+  # Resources whose policy says page: false. They get a ticket instead of a page.
+  - record: resource:redis_lock_no_page:for_events
+    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
+  # Time of each loss, where 5 or more resources of a store that may page had one within 5m.
+  - record: resource:redis_lock_mass_lost:recent
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (resource_kind:redis_lock_event:recent{kind="lost"})
+      >= ignoring (resource) group_left () (max by (cluster, namespace, job, store) (resource_kind:redis_lock_event:recent{kind="lost"}) - 300)
+      unless on (cluster, namespace, job, store, resource) resource:redis_lock_no_page:for_events
+      and on (cluster, namespace, job, store) count by (cluster, namespace, job, store) (
+        max by (cluster, namespace, job, store, resource) (resource_kind:redis_lock_event:recent{kind="lost"})
+        >= ignoring (resource) group_left () (max by (cluster, namespace, job, store) (resource_kind:redis_lock_event:recent{kind="lost"}) - 300)
+        unless on (cluster, namespace, job, store, resource) resource:redis_lock_no_page:for_events
+      ) >= 5
+  # Time of an incident that pages: the first loss of a mass loss, or the last of a failover.
+  - record: store:redis_lock_incident:recent
+    expr: |-
+      max by (cluster, namespace, job, store) (
+        min by (cluster, namespace, job, store) (resource:redis_lock_mass_lost:recent)
+        or resource_kind:redis_lock_event:recent{kind="failover"}
+          unless ignoring (kind) resource:redis_lock_no_page:for_events
+      )
+  # Time of the last loss. One that is 5m to 50m after an incident gets a label, so that the incident does not mute it.
+  - record: resource:redis_lock_lost:recent
+    expr: |-
+      max by (cluster, namespace, job, store, resource, after_incident) (
+        label_replace(
+          resource_kind:redis_lock_event:recent{kind="lost"}
+          and (resource_kind:redis_lock_event:recent{kind="lost"} - on (cluster, namespace, job, store) group_left () max by (cluster, namespace, job, store) (max_over_time(store:redis_lock_incident:recent[65m]))) > 300 < 3000,
+          "after_incident", "true", "", ""
+        )
+        or ignoring (after_incident) resource_kind:redis_lock_event:recent{kind="lost"}
+      )
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_events
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store, resource) (
+          resource_kind:redis_lock_event:recent
+          or resource:redis_lock_lost:recent
+          or resource:redis_lock_overrun:recent
+        )
+      )
+  # The team of each store that this group may alert on. The label is missing where there is none.
+  - record: store:redis_lock_team:for_events
+    expr: |-
+      group by (cluster, namespace, job, store, team) (
+        label_replace(
+          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store) (
+          resource_kind:redis_lock_event:recent
+          or resource:redis_lock_mass_lost:recent
+        )
+      )
+  - alert: RedisLockOverlap
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
+        unless resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
+          unless resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[25m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: ownership
+      signal: event
+    annotations: &RedisLockOverlap
+      summary: "Two holders of one Redis lock: mutual exclusion was violated"
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='overlap',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='overlap',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: &ofResource redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockSplitBrain
+    expr: |-
+      (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      or last_over_time((
+        (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      )[31m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: ownership
+      signal: event
+    annotations:
+      summary: "Two Redis masters grant the same lock: an old master still answers clients"
+      description: |-
+        Store {{ $labels.store }} (job {{ $labels.job }}): two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts. Cut the old master off first, then check what the holders wrote. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='split_brain',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='split_brain',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: &ofStore redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockLost
+    expr: |-
+      (
+        resource:redis_lock_lost:recent > 0
+        unless ignoring (after_incident) resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team, after_incident) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          resource:redis_lock_lost:recent > 0
+          unless ignoring (after_incident) resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team, after_incident) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: ownership
+      signal: event
+    annotations: &RedisLockLost
+      summary: A Redis lock was lost while its work went on
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='lost',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      library: '{{ range query (printf "topk(1, redis_lock_resource_library_info{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}'
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='lost',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockFailover
+    expr: |-
+      (
+        count without (resource, kind) (
+          resource_kind:redis_lock_event:recent{kind="failover"}
+          unless ignoring (kind) resource:redis_lock_no_page:for_events
+        ) > 0
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          count without (resource, kind) (
+            resource_kind:redis_lock_event:recent{kind="failover"}
+            unless ignoring (kind) resource:redis_lock_no_page:for_events
+          ) > 0
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      )[26m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: ownership
+      signal: event
+    annotations: &RedisLockFailover
+      summary: A Redis failover lost locks that were held
+      description: |-
+        Store {{ $labels.store }} (job {{ $labels.job }}): a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockMassLost
+    expr: |-
+      (count without (resource) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      or last_over_time((
+        (count without (resource) (max_over_time(resource:redis_lock_mass_lost:recent[15m]) > time() - 900) >= 5)
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      )[26m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: ownership
+      signal: event
+    annotations:
+      summary: "Many Redis locks were lost at once: a failover, a flush or an eviction"
+      description: |-
+        Store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | printf "%.0f" }} resources lost locks within 5m. Their single pages are muted, except those of other teams. Check Redis first: a restart, a failover, FLUSHALL, eviction or a clock jump. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='lost',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='lost',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockFenceRegression
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
+        unless resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
+          unless resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: fencing
+      signal: event
+    annotations: &RedisLockFenceRegression
+      summary: Fencing numbers of a Redis lock went backwards
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a grant got a fence that is not above an earlier one. Check for refused or stale writes. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='fence_regression',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='fence_regression',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockDuplicateExecution
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
+        unless resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
+          unless resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: fencing
+      signal: event
+    annotations: &RedisLockDuplicateExecution
+      summary: A business action under a Redis lock ran twice
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): an action ran twice and nothing made the second one harmless. Reconcile the data now. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='duplicate',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='duplicate',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockOverrun
+    expr: |-
+      (
+        resource:redis_lock_overrun:recent > 0
+        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+        unless resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          resource:redis_lock_overrun:recent > 0
+          unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+          unless resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[40m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: foreign
+      signal: event
+    annotations: &RedisLockOverrun
+      summary: A Redis lock was lost while its work went on
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
+        {{- range $i, $_ := query (printf "sort_desc(topk by (mode) (1, instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }} ||{{ end }}
+        {{- with .Labels.pod }} kubectl exec --namespace='{{ html (or $labels.namespace ``) }}' '{{ html . }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      library: '{{ range query (printf "topk(1, redis_lock_resource_library_info{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# The page about locks that expire where a late holder cannot be told from a dead one.
+- name: redis-lock-starter-expiries
+  interval: 5s
+  rules:
+  # Known locks that expired unreported in the last 15m. Leaders and scheduled jobs are left out.
+  - record: resource:redis_lock_expired:max_increase15m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m]))
+      and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+      # A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.
+      unless on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
+  # Resources in which a late holder has its own page: by overruns, the trace, an application or a sidecar.
+  - record: resource:redis_lock_shows_late_holders:group
+    expr: |-
+      group by (cluster, namespace, job, store, resource) (
+        max_over_time(redis_lock_resource_overruns_only[30m])
+        or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m])
+        # One exporter reads the resource in Redis, while its lock clients report to another.
+        or (max_over_time(redis_lock_resource_info[15m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[15m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[15m]))
+      )
+  # Resources whose policy says page: false. They get a ticket instead of a page.
+  - record: resource:redis_lock_no_page:for_expiries
+    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_expiries
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_expired:max_increase15m
+        )
+      )
+  - alert: RedisLockLocksExpired
+    expr: |-
+      (
+        resource:redis_lock_expired:max_increase15m > 2.5
+        unless resource:redis_lock_shows_late_holders:group
+        unless resource:redis_lock_no_page:for_expiries
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
+      or last_over_time((
+        (
+          resource:redis_lock_expired:max_increase15m > 2.5
+          unless resource:redis_lock_shows_late_holders:group
+          unless resource:redis_lock_no_page:for_expiries
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
+      )[15m:30s])
+    labels:
+      severity: critical
+      page: "true"
+      subject: foreign
+      signal: event
+    annotations: &RedisLockLocksExpired
+      summary: Redis locks expired instead of being released
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry. Their holders were killed, or worked on without the lock. Check whether they are alive. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      library: '{{ range query (printf "topk(1, redis_lock_resource_library_info{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# Redis is down, or refuses.
+- name: redis-lock-starter-redis
+  interval: 30s
+  rules:
+  # Seconds for which Redis has refused writes and granted no lock, in stores with a resource that may page.
+  - record: store_reason:redis_lock_refusing_seconds:max2m
+    expr: |-
+      max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m]))
+      and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{page="true"}[30m])
+  # Exists while Redis refuses writes, also if it still grants some locks.
+  - record: store_reason:redis_lock_refusing_seconds:max
+    expr: |-
+      max by (cluster, namespace, job, store, reason) (
+        redis_lock_refusing_seconds
+        or (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+      )
+  # 0 if Redis has refused the login or the commands of an exporter within 2m.
+  - record: store:redis_lock_accepted:max2m
+    expr: max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m]))
+  # 0 if no exporter could read Redis for 2m. A Redis that refuses an exporter is running, and is left out.
+  - record: store:redis_lock_up:max2m
+    expr: |-
+      max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m]))
+      unless on (cluster, namespace, job, store) store:redis_lock_accepted:max2m == 0
+  # The team of each store that this group may alert on. The label is missing where there is none.
+  - record: store:redis_lock_team:for_redis
+    expr: |-
+      group by (cluster, namespace, job, store, team) (
+        label_replace(
+          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store) (
+          store_reason:redis_lock_refusing_seconds:max2m
+          or store_reason:redis_lock_refusing_seconds:max
+          or store:redis_lock_up:max2m
+          or store:redis_lock_accepted:max2m
+        )
+      )
+  - alert: RedisLockRedisRefusing
+    expr: |-
+      (store_reason:redis_lock_refusing_seconds:max2m >= 120)
+      * ignoring (team, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+    for: 5s
+    labels:
+      severity: critical
+      page: "true"
+      subject: redis
+      signal: state
+    annotations:
+      summary: Redis refuses locks
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): for {{ $value | humanizeDuration }}, Redis has refused writes ({{ $labels.reason }}) and granted no lock. Remove that cause in Redis."
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockRedisRefusing
+    expr: |-
+      (
+        store_reason:redis_lock_refusing_seconds:max >= 0
+        unless store_reason:redis_lock_refusing_seconds:max2m >= 120
+      )
+      * ignoring (team, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+    for: 3m
+    labels:
+      severity: warning
+      page: "false"
+      subject: redis
+      signal: state
+    annotations:
+      summary: Redis refuses locks
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): Redis refuses writes ({{ $labels.reason }}), so calls for a lock fail. Remove that cause in Redis."
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockRedisDown
+    expr: |-
+      (store:redis_lock_up:max2m == 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+    for: 2m
+    labels:
+      severity: critical
+      page: "true"
+      subject: redis
+      signal: state
+    annotations:
+      summary: No exporter can read Redis
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): no sample succeeded for 4m or longer: callers very likely get no locks, and held ones cannot be extended. Check Redis, and the network to it."
+      reasons: '{{ range $i, $_ := query (printf "group by (reason) (redis_lock_up{cluster=%q,namespace=%q,job=%q,store=%q} == 0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ label "reason" . }}{{ end }}'
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockExporterRefused
+    expr: |-
+      (store:redis_lock_accepted:max2m == 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: access
+      signal: state
+    annotations:
+      summary: Redis refuses the password or the commands of an exporter
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe. Check its password and rights."
+      reasons: "{{ range $i, $_ := query (printf \"group by (reason) (max_over_time(redis_lock_up{reason=~'no_auth|no_permission',cluster=%q,namespace=%q,job=%q,store=%q}[2m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+# Locks that keep failing, or block their callers.
+- name: redis-lock-starter-states
+  interval: 30s
+  rules:
+  # Share of the calls that failed, among tries or among waits, from 20 calls in 5m.
+  - record: resource:redis_lock_acquire_failures:max_ratio5m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource, mode) (
+          increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+          unless ignoring (reason) last_over_time(redis_lock_refusals_expected[5m]) == 1
+        )
+        / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
+      )
+  # Locks that the exporter finds in trouble now, by reason. A failed scrape does not end it.
+  - record: resource_reason:redis_lock_troubled_keys:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource, reason) (
+        redis_lock_troubled_keys
+        or (max_over_time(redis_lock_troubled_keys[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+      )
+  # Keys without an expiry, where the policy requires one.
+  - record: resource:redis_lock_required_expiry_missing:max2m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
+      and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
+  # Resources whose policy says page: false. They get a ticket instead of a page.
+  - record: resource:redis_lock_no_page:for_states
+    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_states
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_acquire_failures:max_ratio5m
+          or resource_reason:redis_lock_troubled_keys:max
+          or resource:redis_lock_required_expiry_missing:max2m
+        )
+      )
+  - alert: RedisLockAcquireFailing
+    expr: |-
+      (
+        resource:redis_lock_acquire_failures:max_ratio5m > 0.5
+        unless resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 5m
+    labels:
+      severity: critical
+      page: "true"
+      subject: acquire
+      signal: state
+    annotations: &RedisLockAcquireFailing
+      summary: Most calls to acquire a Redis lock fail
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): {{ $value | humanizePercentage }} of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder, a hot lock or a slow Redis."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockAcquireFailing
+    expr: |-
+      (
+        resource:redis_lock_acquire_failures:max_ratio5m > 0.5
+        and resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 5m
+    labels:
+      severity: critical
+      page: "false"
+      subject: acquire
+      signal: state
+    annotations: *RedisLockAcquireFailing
+  - alert: RedisLockDeadlock
+    expr: |-
+      (
+        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0
+        unless resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 1m
+    labels:
+      severity: critical
+      page: "true"
+      subject: renewal
+      signal: state
+    annotations: &RedisLockDeadlock
+      summary: Threads are in a deadlock over Redis locks
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): each thread of a cycle holds one lock and waits for the next, so none of them goes on. `redis-lock-exporter findings` names the keys and the threads. Restart one of their processes."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockDeadlock
+    expr: |-
+      (
+        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0
+        and resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 1m
+    labels:
+      severity: critical
+      page: "false"
+      subject: renewal
+      signal: state
+    annotations: *RedisLockDeadlock
+  - alert: RedisLockAcquireFailing
+    expr: |-
+      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 1m
+    labels:
+      severity: warning
+      page: "false"
+      subject: acquire
+      signal: state
+      sign: dead_waiters
+    annotations:
+      summary: Most calls to acquire a Redis lock fail
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out. Wait for that, or clear the queue as the runbook says."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockLocksExpired
+    expr: |-
+      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="wrong_token"}) > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 1m
+    labels:
+      severity: warning
+      page: "false"
+      subject: foreign
+      signal: state
+      sign: wrong_token
+    annotations:
+      summary: Redis locks expired instead of being released
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost. Fix the token that the application unlocks with."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWithoutExpiry
+    expr: |-
+      (
+        resource:redis_lock_required_expiry_missing:max2m > 0
+        unless resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 5m
+    labels:
+      severity: critical
+      page: "true"
+      subject: expiry
+      signal: state
+    annotations: &RedisLockWithoutExpiry
+      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}. Fix the code that sets the key.'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWithoutExpiry
+    expr: |-
+      (
+        resource:redis_lock_required_expiry_missing:max2m > 0
+        and resource:redis_lock_no_page:for_states
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+    for: 5m
+    labels:
+      severity: critical
+      page: "false"
+      subject: expiry
+      signal: state
+    annotations: *RedisLockWithoutExpiry
+# Tickets about holds that ended badly.
+- name: redis-lock-starter-holders
+  interval: 30s
+  rules:
+  # Locks that were probably lost in the last 15m, in the resource with the most.
+  - record: store:redis_lock_likely_lost:max_increase15m
+    expr: max by (cluster, namespace, job, store) (increase(redis_lock_likely_lost_total[15m]))
+  # The team of each store that this group may alert on. The label is missing where there is none.
+  - record: store:redis_lock_team:for_holders
+    expr: |-
+      group by (cluster, namespace, job, store, team) (
+        store:redis_lock_team:for_events
+        or on (cluster, namespace, job, store) (
+          store:redis_lock_likely_lost:max_increase15m
+          or resource:redis_lock_expired:max_increase15m
+        )
+      )
+  - alert: RedisLockLikelyLost
+    expr: |-
+      (store:redis_lock_likely_lost:max_increase15m > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_holders)
+      or last_over_time((
+        (store:redis_lock_likely_lost:max_increase15m > 0)
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_holders)
+      )[15m:30s])
+    labels:
+      severity: warning
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations:
+      summary: Redis locks were probably lost, as in a failover
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders. Check what those holders wrote. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockLocksExpired
+    expr: |-
+      (
+        count without (resource) (
+          resource:redis_lock_expired:max_increase15m > 2.5
+          and resource:redis_lock_shows_late_holders:group
+          unless ignoring (kind) resource_kind:redis_lock_event:recent{kind=~"lost|failover"}
+          unless resource:redis_lock_overrun:recent
+        ) > 0
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_holders)
+    for: 1m
+    labels:
+      severity: warning
+      page: "false"
+      subject: foreign
+      signal: event
+    annotations:
+      summary: Redis locks expired instead of being released
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): several locks ended at their expiry, with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Otherwise, check the holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
+      resources: '{{ range $i, $_ := query (printf "group by (resource) (resource:redis_lock_expired:max_increase15m{cluster=%q,namespace=%q,job=%q,store=%q} > 2.5)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "resource" }}{{ if $i }}, {{ end }}{{ label "resource" . }}{{ end }}'
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+# Tickets about leases and schedules.
+- name: redis-lock-starter-leases
+  interval: 30s
+  rules:
+  # P99 of hold time by lease, from 20 holds in 15m. Renewed locks are left out.
+  - record: resource:redis_lock_hold_lease_ratio:p99_15m
+    expr: |-
+      histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
+      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
+  # Known locks without an expiry, where the policy neither requires one nor allows that.
+  - record: resource:redis_lock_expiry_missing:max2m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        max_over_time(redis_lock_reporting_keys_without_expiry[2m])
+        or max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])
+        and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
+      )
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_leases
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        resource:redis_lock_team:for_events
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_hold_lease_ratio:p99_15m
+          or resource:redis_lock_expiry_missing:max2m
+        )
+      )
+  - alert: RedisLockHoldNearLease
+    expr: |-
+      (resource:redis_lock_hold_lease_ratio:p99_15m > 0.8)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: lease
+      signal: state
+    annotations:
+      summary: Work under a Redis lock takes nearly its whole lease
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): one pause and the lock is lost. Raise the lease, or renew the lock."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWithoutExpiry
+    expr: |-
+      (resource:redis_lock_expiry_missing:max2m > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: expiry
+      signal: state
+    annotations:
+      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}. Give it a lease.'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# Tickets about renewals, and holds that do not end.
+- name: redis-lock-starter-renewals
+  interval: 30s
+  rules:
+  # Holds that reached maxHoldMs in the last 15m. Leaders are left out.
+  - record: resource:redis_lock_max_hold_reached:increase15m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]))
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+  # P99 of the renewals of a hold, from 20 holds in 15m. Leaders are left out.
+  - record: resource:redis_lock_renewals_per_hold:p99_15m
+    expr: |-
+      histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
+      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+  # Locks that each exporter finds held too long, unless by a leader, or left over. A failed scrape does not end it.
+  - record: instance:redis_lock_hanging_keys:sum
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, instance) (
+        (
+          redis_lock_troubled_keys{reason=~"stuck|overdue"}
+          or (max_over_time(redis_lock_troubled_keys{reason=~"stuck|overdue"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+        )
+        unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+        or redis_lock_troubled_keys{reason="left_over"}
+        or (max_over_time(redis_lock_troubled_keys{reason="left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+      )
+  # Hanging locks. Those of sidecars add up, and the exporter beside Redis sees them again.
+  - record: resource:redis_lock_hanging_keys:sum
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource) (instance:redis_lock_hanging_keys:sum and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m]))
+        or
+        instance:redis_lock_hanging_keys:sum
+      )
+  # Rise in the number of hanging locks within 3m, where some hung before. Leaders are left out.
+  - record: resource:redis_lock_hanging_keys:delta3m
+    expr: |-
+      resource:redis_lock_hanging_keys:sum - resource:redis_lock_hanging_keys:sum offset 3m
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_renewals
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        resource:redis_lock_team:for_events
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_max_hold_reached:increase15m
+          or resource:redis_lock_renewals_per_hold:p99_15m
+          or resource:redis_lock_hanging_keys:sum
+          or resource:redis_lock_hanging_keys:delta3m
+        )
+      )
+  - alert: RedisLockWatchdogRunaway
+    expr: |-
+      (resource:redis_lock_max_hold_reached:increase15m > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      or last_over_time((
+        (resource:redis_lock_max_hold_reached:increase15m > 0)
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      )[15m:30s])
+    labels:
+      severity: warning
+      page: "false"
+      subject: renewal
+      signal: event
+      sign: max_hold
+    annotations:
+      summary: A Redis lock is held far longer than usual
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      library: '{{ range query (printf "topk(1, redis_lock_resource_library_info{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWatchdogRunaway
+    expr: |-
+      (resource:redis_lock_renewals_per_hold:p99_15m > 100)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+    for: 10m
+    labels:
+      severity: warning
+      page: "false"
+      subject: renewal
+      signal: state
+      sign: renewals
+    annotations:
+      summary: A Redis lock is held far longer than usual
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): the P99 of renewals per hold is {{ $value | printf "%.0f" }}; the default maxHoldMs allows 30. Find the work that takes so long.'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWatchdogRunaway
+    expr: |-
+      (resource:redis_lock_hanging_keys:sum > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+    for: 2m
+    labels:
+      severity: warning
+      page: "false"
+      subject: renewal
+      signal: state
+      sign: oldest_hold
+    annotations:
+      summary: A Redis lock is held far longer than usual
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}. Check whether the holder is alive.'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockWatchdogRunaway
+    expr: |-
+      (resource:redis_lock_hanging_keys:delta3m > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+    for: 1m
+    labels:
+      severity: warning
+      page: "false"
+      subject: renewal
+      signal: state
+      sign: further_hold
+    annotations:
+      summary: A Redis lock is held far longer than usual
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }}): one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}. Check whether their holders are alive.'
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# Tickets about locks that are not fully monitored.
+- name: redis-lock-starter-coverage
+  interval: 30s
+  rules:
+  # Share of the last 3m in which the best exporter was watching the locks.
+  - record: store:redis_lock_watching:max_share3m
+    expr: |-
+      max by (cluster, namespace, job, store) (
+        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
+        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
+        or 0 * count_over_time(redis_lock_watching[3m])
+      )
+  # Share of the last 3m in which the best exporter was tracing the locks.
+  - record: store:redis_lock_tracing:max_share3m
+    expr: |-
+      max by (cluster, namespace, job, store) (
+        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason="ok"}[3m]))
+        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
+        or 0 * count_over_time(redis_lock_tracing[3m])
+      )
+  # Expiries in the last 15m for whose holders the trace did not wait.
+  - record: store:redis_lock_unfollowed_expiries:max_increase15m
+    expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
+  # Share of the last 10m in which a loss would have paged at the best exporter, or was not meant to.
+  - record: resource:redis_lock_loss_would_page:max_share10m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
+        / (sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m])) > 0)
+        or 0 * count_over_time(redis_lock_loss_would_page[10m])
+      )
+  # The team of each store that this group may alert on. The label is missing where there is none.
+  - record: store:redis_lock_team:for_coverage
+    expr: |-
+      group by (cluster, namespace, job, store, team) (
+        store:redis_lock_team:for_events
+        or on (cluster, namespace, job, store) (
+          store:redis_lock_watching:max_share3m
+          or store:redis_lock_tracing:max_share3m
+          or store:redis_lock_unfollowed_expiries:max_increase15m
+          or resource:redis_lock_loss_would_page:max_share10m
+        )
+      )
+  - alert: RedisLockNotWatched
+    expr: |-
+      (
+        store:redis_lock_watching:max_share3m < 0.5
+        unless store:redis_lock_up:max2m == 0
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: redis
+      signal: state
+    annotations:
+      summary: Changes of Redis locks are not followed, so most expiries are not seen
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, some or all selected locks were only scanned now and then, most of the time. A lost lock would probably not page. Read the log of the exporter."
+      reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_watching{reason!~'ok|learned',cluster=%q,namespace=%q,job=%q,store=%q}[3m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockNotTraced
+    expr: |-
+      (
+        store:redis_lock_tracing:max_share3m < 0.5
+        unless store:redis_lock_up:max2m == 0
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: redis
+      signal: state
+    annotations:
+      summary: Redis locks are not traced as --trace asks
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): for 5m or longer, the trace was off or had fallen back most of the time. A late holder may look like a dead one. Read the log of the exporter."
+      reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{reason!~'ok',cluster=%q,namespace=%q,job=%q,store=%q}[3m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockNotTraced
+    expr: |-
+      (store:redis_lock_unfollowed_expiries:max_increase15m > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      or last_over_time((
+        (store:redis_lock_unfollowed_expiries:max_increase15m > 0)
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      )[15m:30s])
+    labels:
+      severity: warning
+      page: "false"
+      subject: redis
+      signal: event
+    annotations:
+      summary: Redis locks are not traced as --trace asks
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): locks expired, and the trace did not wait for their holders. A loss among them would not have paged. Read the log of the exporter. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
+      reasons: '{{ range $i, $_ := query (printf "group by (reason) (increase(redis_lock_trace_unfollowed_expiries_total{cluster=%q,namespace=%q,job=%q,store=%q}[15m]) > 0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ label "reason" . }}{{ end }}'
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockCannotPage
+    expr: |-
+      (count without (resource) (resource:redis_lock_loss_would_page:max_share10m < 0.5) > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+    for: 1h
+    labels:
+      severity: warning
+      page: "false"
+      subject: redis
+      signal: state
+    annotations:
+      summary: A lost Redis lock would not page
+      description: 'Store {{ $labels.store }} (job {{ $labels.job }}): for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}. The web UI has the fix for each.'
+      reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_loss_would_page{reason!~'ok|settings',cluster=%q,namespace=%q,job=%q,store=%q}[10m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+# Tickets about the exporters themselves.
+- name: redis-lock-starter-exporter
+  interval: 30s
+  rules:
+  # 0 if an exporter could not save its findings for 2m.
+  - record: instance_reason:redis_lock_state_file_up:max2m
+    expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
+  # The team of each store that this group may alert on. The label is missing where there is none.
+  - record: store:redis_lock_team:for_exporter
+    expr: |-
+      group by (cluster, namespace, job, store, team) (
+        store:redis_lock_team:for_events
+        or on (cluster, namespace, job, store) (
+          instance_reason:redis_lock_state_file_up:max2m
+        )
+      )
+  - alert: RedisLockFindingsNotSaved
+    expr: |-
+      (instance_reason:redis_lock_state_file_up:max2m == 0)
+      * ignoring (team, instance, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+    for: 10m
+    labels:
+      severity: warning
+      page: "false"
+      subject: exporter
+      signal: state
+    annotations:
+      summary: A redis-lock-exporter cannot save its findings
+      description: "Store {{ $labels.store }} (job {{ $labels.job }}): the exporter {{ $labels.instance }} cannot save findings in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored. Its log names the file to fix."
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockExporterDown
+    expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: exporter
+      signal: state
+    annotations:
+      summary: A redis-lock-exporter cannot be scraped
+      description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected. Read the end of its log."
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
+  - alert: RedisLockExporterAbsent
+    expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
+    for: 10m
+    labels:
+      severity: warning
+      page: "false"
+      subject: exporter
+      signal: state
+    annotations:
+      summary: Prometheus knows no redis-lock-exporter at all
+      description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+# The pages about events once more, as tickets for resources with page: false.
+- name: redis-lock-starter-no-page
+  interval: 30s
+  rules:
+  - alert: RedisLockOverlap
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
+        and resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
+          and resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[25m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations: *RedisLockOverlap
+  - alert: RedisLockLost
+    expr: |-
+      (
+        resource:redis_lock_lost:recent > 0
+        and ignoring (after_incident) resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team, after_incident) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          resource:redis_lock_lost:recent > 0
+          and ignoring (after_incident) resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team, after_incident) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations: *RedisLockLost
+  - alert: RedisLockFailover
+    expr: |-
+      (
+        count without (resource, kind) (
+          resource_kind:redis_lock_event:recent{kind="failover"}
+          and ignoring (kind) resource:redis_lock_no_page:for_events
+        ) > 0
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          count without (resource, kind) (
+            resource_kind:redis_lock_event:recent{kind="failover"}
+            and ignoring (kind) resource:redis_lock_no_page:for_events
+          ) > 0
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      )[15m:30s])
+    labels:
+      severity: warning
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations: *RedisLockFailover
+  - alert: RedisLockFenceRegression
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
+        and resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
+          and resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: fencing
+      signal: event
+    annotations: *RedisLockFenceRegression
+  - alert: RedisLockDuplicateExecution
+    expr: |-
+      (
+        max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
+        and resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
+          and resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[20m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: fencing
+      signal: event
+    annotations: *RedisLockDuplicateExecution
+  - alert: RedisLockOverrun
+    expr: |-
+      (
+        resource:redis_lock_overrun:recent > 0
+        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+        and resource:redis_lock_no_page:for_events
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      or last_over_time((
+        (
+          resource:redis_lock_overrun:recent > 0
+          unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+          and resource:redis_lock_no_page:for_events
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      )[40m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: foreign
+      signal: event
+    annotations: *RedisLockOverrun
+  - alert: RedisLockLocksExpired
+    expr: |-
+      (
+        resource:redis_lock_expired:max_increase15m > 2.5
+        unless resource:redis_lock_shows_late_holders:group
+        and resource:redis_lock_no_page:for_expiries
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
+      or last_over_time((
+        (
+          resource:redis_lock_expired:max_increase15m > 2.5
+          unless resource:redis_lock_shows_late_holders:group
+          and resource:redis_lock_no_page:for_expiries
+        )
+        * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
+      )[15m:30s])
+    labels:
+      severity: critical
+      page: "false"
+      subject: foreign
+      signal: event
+    annotations: *RedisLockLocksExpired

@@ -14,7 +14,7 @@ import { SharedServers } from '../../../../../exporter/sources/shared-servers.js
 import { Quota } from '../../../../../exporter/store/limits.js';
 import { seededRandom } from '../../../../support/ids.js';
 import { startRedis } from '../../../../support/redis-server.js';
-import { NO_RELIEF, recordTrace } from '../../../../support/trace-port.js';
+import { NO_SHEDDING, recordTrace } from '../../../../support/trace-port.js';
 import { waitFor } from '../../../../support/wait-for.js';
 
 export const LONG_MS = 600_000;
@@ -64,7 +64,7 @@ export async function trace(url: string, ...flags: string[]) {
       const watch = { watchChanged() {}, watchWasBlind() {} };
       inferred = connectInference(
         redis,
-        { watch, trace: port, relief: NO_RELIEF, timingNeed: () => 'decisive', countUnchecked() {} },
+        { watch, trace: port, shedding: NO_SHEDDING, timingNeed: () => 'decisive', countUnchecked() {} },
         { streams: new SharedStreams() },
       );
       return inferred;

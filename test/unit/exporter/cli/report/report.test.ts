@@ -27,7 +27,7 @@ const PAYROLL = { lock: HOT.lock, key: 'lock:payroll', use: 'mutex', usualHoldMs
 const ANSWERS: Readonly<Record<string, unknown>> = {
   '/api/v1/status': { uptimeS: HOUR_MS / 1000, listeners: { metrics: 'http://127.0.0.1:9722' } },
   '/api/v1/resources': { resources: [{ store: 'default', resource: 'default', fixedNames: [PAYROLL] }] },
-  '/api/v1/hot': { locks: [HOT] },
+  '/api/v1/hot?limit=1000': { locks: [HOT] },
 };
 const serving = (page: string, answers = ANSWERS) => ({
   ask: async ({ path }: { path: string }) => ({
@@ -75,7 +75,7 @@ describe('a report of one exporter', () => {
       text: path === '/metrics' ? PAGE : text,
     }));
     await runCli(['report', '--exporter', exporter], { ask });
-    expect(ask).toHaveBeenLastCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
+    expect(ask).toHaveBeenCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
   });
 
   it('names the resources in use when --resource matches none', async () => {
@@ -131,6 +131,19 @@ describe('a report of one exporter', () => {
     expect(out).toContain('resource-rule:\n  - "lock:payroll=payroll"\n');
   });
 
+  it.each([
+    ['ab', '  - "stock:b=stock:b"'],
+    ['abcdefghi', '9 keys without an id share the figures and alerts of: stock.'],
+  ])('says in the overview how to separate fixed names: %s', async (names, text) => {
+    const fixedNames = [...names].map((name) => ({ ...PAYROLL, key: `stock:${name}` }));
+    const resources = [{ store: 'default', resource: 'stock', fixedNames }];
+    const { out } = await runCli(
+      ['report'],
+      serving(PAGE, { ...ANSWERS, '/api/v1/resources': { resources } }),
+    );
+    expect(out).toContain(text);
+  });
+
   it('stays text in a spreadsheet', async () => {
     const { out } = await runCli(['report', '--csv'], tools);
     expect(out).toContain(`default,"'=a ""b""",3,`);
@@ -149,7 +162,7 @@ const answering = (textOf: (url: string, headers: Readonly<Record<string, string
 describe('a report of Prometheus', () => {
   const answer = (result: unknown) => JSON.stringify({ status: 'success', data: { result } });
 
-  it('logs in, and compares the halves of the period', async () => {
+  it('logs in, and compares the two days of the period', async () => {
     const asked: { query: string | null; login: string | undefined }[] = [];
     const fetchText = async (url: string, headers?: Readonly<Record<string, string>>) => {
       const { pathname, searchParams, username } = new URL(url);
@@ -177,7 +190,11 @@ describe('a report of Prometheus', () => {
     const locks = [hot('quiet', 1), ...Array.from({ length: 12 }, (_, index) => hot('busy', 100 + index))];
     const { out } = await runCli(
       ['report', '--json', '--prometheus', 'mon.example'],
-      answering(async (url) => answer(url.includes('build_info') ? [] : locks)),
+      answering(async (url) => {
+        if (/resource_info|contended/.test(url)) return answer([]);
+        const [, store] = /store="(\w+)"/.exec(decodeURIComponent(url)) ?? [];
+        return answer(locks.filter(({ metric }) => metric.store === (store ?? metric.store)));
+      }),
     );
     const stores = JSON.parse(out).hotLocks.map(({ store }: { store: string }) => store);
     expect(stores).toEqual([...Array(10).fill('busy'), 'quiet']);
@@ -227,6 +244,8 @@ it('of locks that only Redis shows, it claims neither 0 overlaps nor that a leas
 
 it('a Prometheus with one hour of data gives averages of that hour, not of seven days', async () => {
   const fetchText = async (url: string) => {
+    if (/max%28count_over_time%28redis_lock_acquire/.test(url))
+      return JSON.stringify({ data: { result: [] } });
     const value = [0, url.includes('time%28%29') ? '3598' : '1800'];
     return JSON.stringify({ data: { result: [{ metric: { store: 's', resource: 'stock' }, value }] } });
   };

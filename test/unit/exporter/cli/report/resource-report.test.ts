@@ -77,6 +77,12 @@ describe('lease advice', () => {
       '2 holders hung or never unlocked',
     ],
     [
+      'does not lengthen for many missing unlocks beside short holds',
+      [...held([100, 0.5, 20]), expired(20)],
+      null,
+      'no unlock arrived in time: 20 holders',
+    ],
+    [
       'does not doubt the unlock of a holder that came back',
       [...held([500, 0.5, 20], [2, 20, 20]), expired(2), one('lost_total', 2)],
       null,

@@ -266,3 +266,46 @@ describe('a holder that comes back after its own release', () => {
     expect(tracing().finish([...RELEASED, NEXT, `2000 1 ${vainRenewal}`])).not.toContain('early_release');
   });
 });
+
+describe('a new value in a held lock', () => {
+  const on = (ms: number, client: number, lines: string[]) => lines.map((line) => `${ms} ${client} ${line}`);
+  const swap = (value: string) => ['watch k', 'get k', 'multi', `setex k 1 ${value}`, 'exec'];
+  const PLACEHOLDER = '0 1 setnx k none';
+
+  it.each<[string, number, string[]]>([
+    ['completes its placeholder', 1, [PLACEHOLDER, ...on(3, 1, swap('pid-1'))]],
+    ['is interrupted by a waiter', 1, [PLACEHOLDER, ...on(3, 1, swap('pid-1')).toSpliced(2, 0, '3 2 get k')]],
+    ['wins the race for a placeholder', 2, [PLACEHOLDER, '1 2 setnx k none', ...on(3, 2, swap('pid-2'))]],
+    ['writes the same name again', 1, [`0 1 ${take('pid-1')}`, ...on(500, 1, swap('pid-1'))]],
+    ['changes its random token', 1, [GRANT, ...on(500, 1, swap(B))]],
+  ])('continues the hold of a caller that %s', (_, holder, lines) => {
+    const events = tracing().finish([
+      // Makes the key known as free, so that the grant is no guess.
+      '-10 9 del k',
+      ...lines,
+      ...on(900, holder, BY.watch()),
+      '2000 1 get k',
+      '99000 9 ping',
+    ]);
+    expect(events.filter((kind) => /^(granted|released|lost|vanished|replaced)/.test(kind))).toEqual([
+      'granted',
+      'released',
+    ]);
+  });
+
+  it.each<[string, string[]]>([
+    ['its new lease ends', [PLACEHOLDER, ...on(3, 1, swap('pid-1'))]],
+    ['another connection writes it', [`0 1 ${take('pid-1')}`, ...on(500, 2, swap('pid-2'))]],
+    ['another takes over an old lock without expiry', [PLACEHOLDER, ...on(1500, 2, swap('pid-2'))]],
+    ['it is written without a transaction', [GRANT, '500 1 get k', `500 1 setex k 9 ${B}`]],
+  ])('hides no loss if %s', (_, lines) => {
+    expect(play(BY.watch, [...lines, ...on(2000, 1, ['watch k', 'get k', 'unwatch'])])).toMatch(
+      /^lost:release/,
+    );
+  });
+
+  it('hides no loss that a token proves on a shared connection', () => {
+    const lines = [GRANT, ...on(500, 1, swap(B)), `600 1 ${vainScript(A)}`];
+    expect(play(BY.script, lines)).toBe('lost:release:token');
+  });
+});

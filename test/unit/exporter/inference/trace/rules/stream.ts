@@ -1,7 +1,7 @@
 import type {
   ClientCommand,
   Command,
-  TraceEvent,
+  Conclusion,
   TracerOptions,
 } from '../../../../../../exporter/inference/trace/events.js';
 import { createTracer } from '../../../../../../exporter/inference/trace/rules/tracer.js';
@@ -33,8 +33,8 @@ export function unitOf(line: string): ClientCommand {
 }
 
 export function tracing(options: Partial<TracerOptions> = {}) {
-  const events: TraceEvent[] = [];
-  const emit = (event: TraceEvent) => events.push(event);
+  const events: Conclusion[] = [];
+  const emit = (event: Conclusion) => events.push(event);
   const tracer = createTracer({ selection: SELECTION, emit, waitForHolderMs: 60_000, ...options });
   const finish = (lines: readonly string[]) => {
     for (const line of lines) tracer.apply(unitOf(line));
@@ -44,7 +44,7 @@ export function tracing(options: Partial<TracerOptions> = {}) {
   return { tracer, events, finish };
 }
 
-function summaryOf(event: TraceEvent): string {
+function summaryOf(event: Conclusion): string {
   if (event.kind === 'mistake') return event.mistake;
   if (event.kind === 'lapsed') return event.lapse.by;
   if (event.kind === 'unmatched_release') return event.cause;

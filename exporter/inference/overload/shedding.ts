@@ -3,7 +3,7 @@ import { MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
 import { MAX_RESOURCES } from '../../store/records/coverage.js';
 import type { StoreState } from '../../store/state.js';
-import type { WatchRelief } from '../watch/follower.js';
+import type { WatchShedding } from '../watch/follower.js';
 
 /** A resource is among the busiest with this many changes a second, and this share of the mean of those in use. */
 const BUSY = { leastRate: 5, meanShare: 0.5 };
@@ -12,7 +12,7 @@ const HINT =
   'scrapes, clients’ events and reported losses go on, and the work returns by itself; give the exporter more CPU';
 
 /** Applies the process's overload to one store: chooses its busiest resources, and says what it has given up. */
-export class Relief implements WatchRelief {
+export class LoadShedding implements WatchShedding {
   /** Changes of locks since the start. */
   changes = 0;
   uncounted = NONE;

@@ -6,7 +6,7 @@ const UNHEARD_MS = 10_000;
 const STAND_IN_MS = 30_000;
 
 /** Whether the reports of a resource's lock clients arrive here, judged by one marked grant at a time. */
-export class Hearing {
+export class ReportDelivery {
   /** Some recent grant was not reported. */
   isUnheard = false;
   /** The grant whose report is awaited, with the monotonic time at which Redis showed it. */

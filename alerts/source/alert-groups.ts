@@ -1,0 +1,78 @@
+// Which alerts are evaluated together. Mimir takes at most 20 rules in a group.
+
+import { FIRST_GROUP } from './policy.js';
+import type { AlertSpec, Subject } from './rule.js';
+
+export interface AlertGroup {
+  /** The end of its name. */
+  readonly name: string;
+  readonly comment: string;
+  /** It has pages about events, which cannot wait for the slower interval. */
+  readonly isFast?: true;
+  /** An alert belongs to the first group that takes it. */
+  readonly takes: (spec: AlertSpec) => boolean;
+}
+
+const about =
+  (...subjects: Subject[]) =>
+  ({ subject }: AlertSpec) =>
+    subjects.includes(subject);
+
+const LAST: AlertGroup = {
+  name: 'exporter',
+  comment: 'Tickets about the exporters themselves.',
+  takes: () => true,
+};
+
+export const ALERT_GROUPS: readonly AlertGroup[] = [
+  {
+    name: FIRST_GROUP,
+    comment:
+      'Pages about lost locks and the damage that they do. They mute each other, so they share a group.',
+    isFast: true,
+    takes: ({ event }) => event !== undefined,
+  },
+  {
+    name: 'expiries',
+    comment: 'The page about locks that expire where a late holder cannot be told from a dead one.',
+    isFast: true,
+    takes: ({ severity, signal }) => severity === 'critical' && signal === 'event',
+  },
+  {
+    name: 'redis',
+    comment: 'Redis is down, or refuses.',
+    takes: ({ name, subject }) => name.startsWith('Redis') || subject === 'access',
+  },
+  {
+    name: 'states',
+    comment: 'Locks that keep failing, or block their callers.',
+    takes: ({ severity, expr }) => severity === 'critical' || expr.includes('troubled_keys'),
+  },
+  {
+    name: 'holders',
+    comment: 'Tickets about holds that ended badly.',
+    takes: about('ownership', 'fencing', 'foreign'),
+  },
+  {
+    name: 'leases',
+    comment: 'Tickets about leases and schedules.',
+    takes: about('lease', 'expiry', 'schedule'),
+  },
+  {
+    name: 'renewals',
+    comment: 'Tickets about renewals, and holds that do not end.',
+    takes: about('renewal'),
+  },
+  { name: 'calls', comment: 'Tickets about callers that fail or wait.', takes: about('acquire', 'hot') },
+  { name: 'coverage', comment: 'Tickets about locks that are not fully monitored.', takes: about('redis') },
+  LAST,
+];
+
+export function groupOf(spec: AlertSpec): AlertGroup {
+  return ALERT_GROUPS.find(({ takes }) => takes(spec)) ?? LAST;
+}
+
+/** The last group. It has the tickets of the fast groups. */
+export const NO_PAGE_GROUP = 'no-page';
+
+export const GROUP_NAMES = [...ALERT_GROUPS.map(({ name }) => name), NO_PAGE_GROUP];

@@ -1,0 +1,133 @@
+// The texts of an alert. A description is sentences and a command, and each other look-up has its own annotation.
+
+import { duration } from './promql.js';
+import type { AlertSpec, RuleOptions, Scope } from './rule.js';
+import { REPORTERS, TO_ASK, unlessOnlyReading } from './witnesses.js';
+
+/** A page stays readable when a failover hits every pod. */
+const MAX_NAMED = 10;
+/** The name in the chart and in the manifests. */
+const CONTAINER = 'redis-lock-exporter';
+
+/** @param eventWindow seconds */
+export function annotationsOf(
+  spec: AlertSpec,
+  eventWindow: number,
+  { links }: RuleOptions,
+): Record<string, string> {
+  const { name, scope, signal, lists, runbook = name } = spec;
+  const found = findings(scope, links.exporter);
+  // A pager may show nothing but summary and description.
+  const run = signal === 'event' && found.command ? ` Run:${addressed(found.command, spec)}` : '';
+  return allowMissingLabels({
+    summary: spec.summary,
+    description: `${SUBJECTS[scope]}: ${spec.says} ${spec.next}${run}`,
+    ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
+    ...(namesLibrary(spec) && { library: LIBRARY }),
+    ...(spec.seenBy && { seen_by: seenBy(spec.seenBy, scope, eventWindow) }),
+    ...found,
+    ...(links.runbooks && { runbook_url: `${links.runbooks}/RedisLock${runbook}.md` }),
+    ...(links.grafana && { dashboard_url: `${links.grafana}/d/${DASHBOARDS[scope]}` }),
+  });
+}
+
+/** Whether the alert may be about a lock of another library than our client. */
+export function namesLibrary({ signal, scope, needs }: AlertSpec): boolean {
+  return signal === 'event' && scope === 'resource' && needs !== 'client';
+}
+
+const SUBJECTS: Readonly<Record<Scope, string>> = {
+  resource: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }} (job {{ $labels.job }})',
+  store: 'Store {{ $labels.store }} (job {{ $labels.job }})',
+  job: 'Job {{ $labels.job }}',
+  instance: 'Exporter {{ $labels.instance }} (job {{ $labels.job }})',
+};
+
+/** A label of the alert that is passed to a function. `with` and a plain `{{ … }}` accept a missing one. */
+const PASSED_LABEL = /(?<!\{\{ (?:with )?)\$labels\.\w+|\$labels\.\w+(?= \|)/g;
+
+/** Makes a missing label an empty text, as in Prometheus. An older vmalert would fail the template, and drop the alert. */
+function allowMissingLabels(annotations: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(annotations).map(([name, text]) => [name, text.replace(PASSED_LABEL, '(or $& ``)')]),
+  );
+}
+
+/** A template's query, in which `%s` stands for the matchers of the alert's own store or resource. */
+function lookUp(query: string, scope: Scope): string {
+  const labels = ['cluster', 'namespace', 'job', 'store', ...(scope === 'resource' ? ['resource'] : [])];
+  const text = query.replace('%s', labels.map((label) => `${label}=%q`).join(',')).replaceAll('"', "'");
+  return `query (printf "${text}" ${labels.map((label) => `$labels.${label}`).join(' ')})`;
+}
+
+function listOf(label: string, series: string): string {
+  const found = `${lookUp(`group by (${label}) (${series})`, 'store')} | sortByLabel "${label}"`;
+  return `{{ range $i, $_ := ${found} }}{{ if $i }}, {{ end }}{{ label "${label}" . }}{{ end }}`;
+}
+
+const LIBRARY = `{{ range ${lookUp('topk(1, redis_lock_resource_library_info{%s})', 'resource')} }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}`;
+
+function seenBy(source: NonNullable<AlertSpec['seenBy']>, scope: Scope, window: number): string {
+  const reporters =
+    'event' in source
+      ? `${REPORTERS}{kind="${source.event}",%s}`
+      : `increase(redis_lock_${source.counter}{%s}[${duration(window)}]) > 0 ${unlessOnlyReading('instance, store, resource')}`;
+  const found = `${lookUp(`group by (instance, role, pod) (${reporters})`, scope)} | sortByLabel "instance"`;
+  const name =
+    '{{ or .Labels.role "exporter" }} {{ label "instance" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}';
+  return `{{ range $i, $_ := ${found} }}{{ if lt $i ${MAX_NAMED} }}{{ if $i }}, {{ end }}${name}{{ else if eq $i ${MAX_NAMED} }} and more{{ end }}{{ end }}`;
+}
+
+/**
+ * Directs the command to the last sidecar that has seen the event, which knows most, and then to the exporter beside Redis,
+ * because a pod may end at any moment. Only its own pod or host can reach a sidecar.
+ */
+function addressed(command: string, { event, scope }: AlertSpec): string {
+  if (event === undefined) return ` ${command}`;
+  const exporters = lookUp(
+    `sort_desc(topk by (mode) (1, ${TO_ASK}{kind="${event}",%s})) or on () vector(0)`,
+    scope,
+  );
+  // No real namespace, pod or address has a quote. `html` leaves them as they are, and defuses any other value.
+  const exec = `{{- with .Labels.pod }} kubectl exec --namespace='{{ html $labels.namespace }}' '{{ html . }}' -c ${CONTAINER} --{{ end }}`;
+  const address = `{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}`;
+  return `\n{{- range $i, $_ := ${exporters} }}{{ if $i }} ||{{ end }}\n${exec} ${command}${address}{{ end }}`;
+}
+
+/**
+ * A missing label is left out, so that its variable stays on All. An empty value would match nothing in a central
+ * store, whose series have external labels that a rule does not see.
+ */
+const ifPresent = (label: string) => `{{ with $labels.${label} }}var-${label}={{ . | urlquery }}&{{ end }}`;
+
+const VARIABLES = `${ifPresent('cluster')}${ifPresent('namespace')}var-job={{ $labels.job | urlquery }}`;
+const STORE_VARIABLES = `${VARIABLES}&var-store={{ $labels.store | urlquery }}`;
+
+const DASHBOARDS: Readonly<Record<Scope, string>> = {
+  resource: `redis-lock-resource?${STORE_VARIABLES}&var-resource={{ $labels.resource | urlquery }}`,
+  store: `redis-lock-overview?${STORE_VARIABLES}`,
+  job: `redis-lock-exporter?${VARIABLES}`,
+  instance: `redis-lock-exporter?${VARIABLES}&var-instance={{ $labels.instance | urlquery }}`,
+};
+
+/** The command and the page that list the findings of the alert's resource or store. */
+function findings(scope: Scope, exporter: string | undefined): Record<string, string> {
+  if (scope !== 'resource' && scope !== 'store') return {};
+  // Findings keep the real names of the resources that metrics fold into `__other__`.
+  const ofResource = (text: string) =>
+    scope === 'resource' ? `{{ if ne $labels.resource "__other__" }}${text}{{ end }}` : '';
+  // With `=`, a name that begins with a dash is not read as a flag.
+  const flag = (label: string) => ` --${label}=${shellWord(`$labels.${label}`)}`;
+  const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
+  return {
+    command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'))}`,
+    ...(exporter && {
+      findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`)}`,
+    }),
+  };
+}
+
+/** Quotes the value of a template's expression for a POSIX shell. */
+function shellWord(value: string): string {
+  return `'{{ reReplaceAll "'" "'\\\\''" ${value} }}'`;
+}

@@ -1,0 +1,66 @@
+import { unfiltered } from '../../exporter/model/across-exporters.js';
+import {
+  type FamilyKind,
+  familyKind,
+  HOT_RECORDED_RULE,
+  HOT_RULES,
+  RECORD_S,
+  RECORD_STEP_S,
+  REPORT_FAMILIES,
+  SIDECAR_RULES,
+  sidecars,
+} from '../../exporter/model/report-series.js';
+import { duration, JOB, RESOURCE } from './promql.js';
+import type { RecordingRule, RuleGroup } from './rule.js';
+
+/** One step longer than the interval, so that no event falls between two evaluations. */
+const RANGE_S = RECORD_S + RECORD_STEP_S;
+/** An ended pod's counters of incidents stay this long, or `increase` would extrapolate its last loss to two. */
+const LINGER_S = 120;
+const INSTALLATIONS = `group by (${JOB}) (redis_lock_store_info)`;
+
+/** Functions over a range drop the name of a metric, so it is first copied to a label. */
+const steps = (series: string) =>
+  `label_replace(${series}, "family", "$1", "__name__", "redis_lock_(.+)")[${RANGE_S}s:${RECORD_STEP_S}s]`;
+const increase = (series: string) => `increase(${steps(series)}) * ${RECORD_S} / ${RANGE_S}`;
+
+/**
+ * The sums of the sidecars for `report`. The dashboards' sums would not do: they include the exporter beside Redis and
+ * the applications, which may count the same locks, and a rate does not give back single losses.
+ */
+export function reportRules(): RuleGroup<RecordingRule> {
+  const unless = `unless on (${JOB})`;
+  const rules = [
+    sumRule('buckets', 'Histograms of all sidecars, for `report`. The 0 shows that a rule ran.', increase),
+    sumRule('traffic', 'Their calls and holds. Ranges overlap by one step, to miss no event.', increase),
+    sumRule(
+      'incidents',
+      'Their losses and other rare events, in whole numbers.',
+      (series) => `round(${increase(`last_over_time(${series}[${duration(LINGER_S)}])`)})`,
+    ),
+    sumRule(
+      'info',
+      'How often they showed each kind and source.',
+      (series) => `count_over_time(${steps(series)})`,
+    ),
+    sumRule('peaks', 'Their oldest hold.', (series) => `max_over_time(${steps(series)})`),
+    {
+      comment: 'Installations whose hot locks are recorded, or that have none.',
+      record: HOT_RECORDED_RULE,
+      expr: `${INSTALLATIONS}\n${unless} (redis_lock_hot_holds offset 3m ${unless} last_over_time(${HOT_RULES.holds}[5m]))`,
+    },
+  ];
+  return { name: 'redis-lock-report', interval: duration(RECORD_S), rules };
+}
+
+function sumRule(kind: FamilyKind, comment: string, read: (series: string) => string): RecordingRule {
+  const names = Object.keys(REPORT_FAMILIES).filter((name) => familyKind(name) === kind);
+  const by = [RESOURCE, 'family', ...new Set(names.flatMap((name) => REPORT_FAMILIES[name] ?? []))];
+  const lines = [
+    `${kind === 'peaks' ? 'max' : 'sum'} by (${by.join(', ')}) (`,
+    `  ${read(`{__name__=~"redis_lock_(${names.join('|')})"}`)}`,
+    `  and ${sidecars(unfiltered, duration(RECORD_S + LINGER_S))}`,
+    `) or 0 * ${INSTALLATIONS}`,
+  ];
+  return { comment, record: SIDECAR_RULES[kind], expr: lines.join('\n') };
+}

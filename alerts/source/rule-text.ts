@@ -1,0 +1,43 @@
+import { Document, isMap, isScalar, type Node, type Scalar, visit, type YAMLMap } from 'yaml';
+import type { RuleGroup } from './rule.js';
+
+/** The text of a rule file. Each `comment` becomes a line above its rule or group. */
+export function groupsText(groups: readonly RuleGroup<object>[]): string {
+  const file = new Document({ groups }, { aliasDuplicateObjects: false });
+  const once = withAliases(file);
+  visit(file, {
+    Map(_, node) {
+      if (node.has('comment')) node.commentBefore = ` ${node.get('comment')}`;
+      node.delete('comment');
+      const annotations = node.get('annotations');
+      if (!isMap(annotations)) return;
+      node.set('annotations', once(annotations, String(node.get('alert'))));
+      const command = annotations.get('command', true);
+      if (!isScalar(command)) return;
+      annotations.set(
+        'command',
+        once(command, /--resource/.test(String(command)) ? 'ofResource' : 'ofStore'),
+      );
+    },
+  });
+  return file.toString({ lineWidth: 0, indentSeq: false });
+}
+
+/** Returns a function that replaces a repeated text by a YAML alias, so that nobody has to read or edit it twice. */
+function withAliases(file: Document): (node: Scalar | YAMLMap, anchor: string) => Node {
+  const seen = new Map<string, Scalar | YAMLMap>();
+  return (node, anchor) => {
+    const text = JSON.stringify(node);
+    const first = seen.get(text);
+    if (!first) seen.set(text, node);
+    return first ? file.createAlias(first, anchor) : node;
+  };
+}
+
+/** Stands above the alerts, for whoever has to approve them. */
+export const READING_HELP = `#
+# An alert with page: "true" wakes somebody, and the others are tickets. Each group first records its figures, and its
+# alerts then compare them with a threshold. The line that begins with \`* ignoring (team\` only adds the label team.
+# An alert about events stays open for its window and then for keep_firing_for. These times differ, because an alert
+# must outlast those that it mutes by the inhibition rules of alerts/alertmanager.yml.
+`;

@@ -1,0 +1,36 @@
+import { MS_PER_DAY } from '../../model/basics.js';
+import { COMPARED_CALLS, type CountedSeries, LATER_CALLS } from './series.js';
+
+const MS_PER_WEEK = 7 * MS_PER_DAY;
+/** Time without data would count as idle. */
+const NEARLY_WHOLE = 0.995;
+const MIN_CALLS = 100;
+/** Standard deviations by which two counts of random, steady calls may differ. */
+const CHANCE = 3;
+/** Error of Prometheus's estimates, and of the gaps that {@link NEARLY_WHOLE} allows. */
+const PRECISION = 0.015;
+
+/** Length of each of the two times that growth compares: whole days or weeks, as traffic repeats. 0 if none fits. */
+export function comparedMs(periodMs: number): number {
+  const unit = periodMs >= 2 * MS_PER_WEEK ? MS_PER_WEEK : MS_PER_DAY;
+  return unit * Math.floor(periodMs / 2 / unit);
+}
+
+interface History {
+  /** The period of the report. */
+  readonly periodMs: number;
+  /** The part of it since the first data of the resource. */
+  readonly ageMs: number;
+  /** The part of that without gaps. */
+  readonly seenMs: number;
+}
+
+/** Growth of the calls: 0.1 is a tenth more. `null` if the history is too short, or has gaps or few calls. */
+export function growthOf(counted: CountedSeries, { periodMs, ageMs, seenMs }: History): number | null {
+  if (ageMs < NEARLY_WHOLE * 2 * comparedMs(periodMs) || seenMs < NEARLY_WHOLE * ageMs) return null;
+  const [later, both] = [counted.sum(LATER_CALLS), counted.sum(COMPARED_CALLS)];
+  const earlier = both - later;
+  if (both < MIN_CALLS || earlier < 1) return null;
+  const isSteady = Math.abs(later - earlier) <= Math.max(CHANCE * Math.sqrt(both), PRECISION * earlier);
+  return isSteady ? 0 : later / earlier - 1;
+}

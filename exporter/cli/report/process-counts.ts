@@ -1,0 +1,80 @@
+import type { Select } from '../../model/across-exporters.js';
+import { REPORT_FAMILIES } from '../../model/report-series.js';
+import { MEASURING } from './figures.js';
+import { type Prometheus, type Series, valuesBy } from './prometheus.js';
+import { BY_ROW, coarseRows, readerOf } from './promql.js';
+import { type Labels, ROW, rowKey, type Span } from './series.js';
+import { type Period, SCRAPE_S, stepOf } from './windows.js';
+
+/** Reads the counts of some of the processes that Prometheus scrapes. */
+export interface CountReader {
+  /** One family in the last `seconds` of the period, with the label `instance`. */
+  counts(name: string, seconds: number): Promise<Series[]>;
+  /** The rows that lacked the fine buckets at some time. */
+  coarseRows(): Promise<Series[]>;
+  /** The time in which each `instance` had each row. */
+  spans(): Promise<{ readonly labels: Labels; readonly span: Span }[]>;
+  /** The time in which the holds of each row were measured. */
+  measuredMs(): Promise<Series[]>;
+}
+
+/** Series that show for how long an exporter had a resource in use. */
+const IN_USE = ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'];
+
+/** Reads raw series and keeps their instances apart, because several of them may count the same locks. */
+export class ProcessCounts implements CountReader {
+  readonly #prometheus: Prometheus;
+  readonly #period: Period;
+  readonly #select: Select;
+  readonly #unless: string;
+
+  /** @param except the right side of an `unless`, for processes that another reader counts */
+  constructor(prometheus: Prometheus, period: Period, select: Select, except?: string) {
+    this.#prometheus = prometheus;
+    this.#period = period;
+    this.#select = select;
+    this.#unless = except ? ` unless ${except}` : '';
+  }
+
+  counts(name: string, seconds: number): Promise<Series[]> {
+    const by = [...new Set([...ROW, 'instance', 'source', ...(REPORT_FAMILIES[name] ?? [])])].join(', ');
+    return this.#query(
+      `sum by (${by}) (${readerOf(name)}(${this.#select(name)}[${seconds}s])${this.#unless})`,
+    );
+  }
+
+  coarseRows(): Promise<Series[]> {
+    return this.#query(coarseRows(this.#select, this.#period.seconds));
+  }
+
+  async spans(): ReturnType<CountReader['spans']> {
+    const { seconds } = this.#period;
+    const step = stepOf(seconds);
+    const present = IN_USE.map((name) => `count_over_time(${this.#select(name)}[${step}s])`).join(' or ');
+    const times = `timestamp(max by (${BY_ROW}, instance, pod) (${present}))[${seconds}s:${step}s]`;
+    const ages = (end: 'min' | 'max') =>
+      this.#query(`time() - ${end} by (${BY_ROW}, instance) (${end}_over_time(${times})${this.#unless})`);
+    const keyOf = (labels: Labels) => `${rowKey(labels)}${labels.instance}`;
+    const lasts = valuesBy(await ages('max'), keyOf);
+    return (await ages('min')).map(({ labels, value }) => ({
+      labels,
+      span: { firstAgeS: value + step, lastAgeS: Math.min(value, lasts.get(keyOf(labels)) ?? 0) },
+    }));
+  }
+
+  /** Leaves out gaps, and times in which the counters stood still because the resource was only swept. */
+  measuredMs(): Promise<Series[]> {
+    const { seconds } = this.#period;
+    const step = stepOf(seconds);
+    const rows = (name: string, ...matchers: string[]) =>
+      `max by (${BY_ROW}) (count_over_time(${this.#select(name, ...matchers)}[${Math.max(step, SCRAPE_S)}s]))`;
+    const swept = `${rows('resource_source_info')} unless ${rows('resource_source_info', `source=~"${MEASURING.join('|')}"`)}`;
+    const measured = `(${rows('hold_seconds_sum')} unless (${swept}))[${seconds}s:${step}s]`;
+    const ever = `max by (${BY_ROW}) (count_over_time(${this.#select('hold_seconds_sum')}[${seconds}s]))`;
+    return this.#query(`count_over_time(${measured}) * ${step * 1000} or 0 * ${ever}`);
+  }
+
+  #query(query: string): Promise<Series[]> {
+    return this.#prometheus.query(query, this.#period.endS);
+  }
+}

@@ -1,0 +1,53 @@
+// Pieces of PromQL that the readers of the report share.
+
+import { FINE_LEASE_RATIO } from '../../metrics/catalogue/spec.js';
+import { type Select, unfiltered } from '../../model/across-exporters.js';
+import { LEASE_USE } from '../../model/counts.js';
+import { familyKind } from '../../model/report-series.js';
+import { type Labels, ROW, SCOPE } from './series.js';
+
+export const BY_SCOPE = SCOPE.join(', ');
+export const BY_ROW = ROW.join(', ');
+
+/** Characters of one list in a matcher. A query repeats the list, and proxies limit the length of a URL. */
+const MAX_LIST = 360;
+
+export function selecting(matchers: readonly string[]): Select {
+  return (name, ...more) => unfiltered(name, ...matchers, ...more);
+}
+
+/** Matchers for the values that these labels have, or for their absence. */
+export function exactly(names: readonly string[], labels: Labels): string[] {
+  return names.map((name) => `${name}=${JSON.stringify(labels[name] ?? '')}`);
+}
+
+/** A quoted regular expression that matches only these values. */
+export function anyOf(values: readonly string[]): string {
+  return JSON.stringify(values.map((one) => one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|'));
+}
+
+/** Matchers that together select these values, each for a query of its own. */
+export function inBatches(label: string, values: readonly string[]): string[] {
+  const batches: string[][] = [];
+  for (const value of new Set(values)) {
+    const batch = batches.at(-1);
+    if (batch && anyOf([...batch, value]).length <= MAX_LIST) batch.push(value);
+    else batches.push([value]);
+  }
+  return batches.map((batch) => `${label}=~${anyOf(batch)}`);
+}
+
+/** The function that reads a family over a range. */
+export function readerOf(name: string): 'count_over_time' | 'max_over_time' | 'increase' {
+  if (familyKind(name) === 'info') return 'count_over_time';
+  return familyKind(name) === 'peaks' ? 'max_over_time' : 'increase';
+}
+
+/** The rows that an older exporter had at some time, without the fine buckets of lease use. */
+export function coarseRows(select: Select, seconds: number): string {
+  const scrapes = (le: unknown) =>
+    `count_over_time(${select(`${LEASE_USE.metric}_bucket`, `le="${le}"`)}[${seconds}s])`;
+  // With remote write, the last scrape may have arrived only in part.
+  const complete = `${scrapes(FINE_LEASE_RATIO[0])} + 1 >= ignoring (le) ${scrapes('+Inf')}`;
+  return `count by (${BY_ROW}) (${scrapes('+Inf')} unless ignoring (le) (${complete}))`;
+}

@@ -1,0 +1,73 @@
+// The series that `report` reads. The command and its recording rules share these tables.
+
+import { AT_EXPORTER, HOT_BUSY_RULE, RECORDED, type Select } from './across-exporters.js';
+
+/** Metric families that a report reads, with the labels it needs besides those of the row. */
+export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
+  resource_source_info: ['source'],
+  resource_info: ['kind'],
+  acquire_total: ['mode'],
+  acquire_failures_total: ['mode', 'reason'],
+  release_total: [],
+  release_not_owned_total: [],
+  acquire_wait_seconds_bucket: ['le'],
+  hold_seconds_bucket: ['le'],
+  hold_seconds_sum: [],
+  hold_lease_ratio_bucket: ['le'],
+  hold_lease_ratio_sum: ['renewed'],
+  lease_peak_use_ratio_bucket: ['le'],
+  renewals_total: [],
+  lost_total: ['detected_by'],
+  overruns_total: [],
+  overlaps_total: [],
+  abandoned_total: [],
+  split_brains_total: [],
+  fence_rejections_total: [],
+  duplicate_executions_total: ['absorbed'],
+  observed_unreported_expired_total: [],
+  oldest_hold_seconds: [],
+};
+
+/** Interval of the rules in {@link SIDECAR_RULES}. Each sample covers this time, so the samples add up. */
+export const RECORD_S = 600;
+/** Step at which those rules read a series. A sample covers the time up to the last multiple of it. */
+export const RECORD_STEP_S = 15;
+
+/** The rules that add up sidecars and shards. Each has several families, in the label `family`. */
+export const SIDECAR_RULES = {
+  buckets: 'sidecars:redis_lock_buckets:increase10m',
+  traffic: 'sidecars:redis_lock_traffic:increase10m',
+  incidents: 'sidecars:redis_lock_incidents:increase10m',
+  info: 'sidecars:redis_lock_info:count10m',
+  peaks: 'sidecars:redis_lock_peaks:max10m',
+} as const;
+export type FamilyKind = keyof typeof SIDECAR_RULES;
+
+const TRAFFIC = ['acquire_total', 'acquire_failures_total', 'release_total', 'renewals_total'];
+
+/** Of `peaks` the report needs the highest value, of `info` the number of scrapes, and of the others the increase. */
+export function familyKind(name: string): FamilyKind {
+  if (name.endsWith('_bucket')) return 'buckets';
+  if (name.endsWith('_info')) return 'info';
+  if (name.endsWith('_seconds')) return 'peaks';
+  return name.endsWith('_sum') || TRAFFIC.includes(name) ? 'traffic' : 'incidents';
+}
+
+/** The figures of each hot lock over all exporters, which the dashboards read too. */
+export const HOT_RULES = {
+  busy: HOT_BUSY_RULE,
+  attempts: RECORDED.hotAttempts,
+  holds: RECORDED.hotHolds,
+  contended: RECORDED.hotContended,
+} as const;
+
+/** Has a sample while {@link HOT_RULES} work. Their own absence may also mean that no lock was hot. */
+export const HOT_RECORDED_RULE = 'job:redis_lock_hot_recorded:group';
+
+/**
+ * The right side of `and` or `unless` that matches the series of sidecars and shards. It includes `pod`, because
+ * Kubernetes gives the address in `instance` to another pod later.
+ */
+export function sidecars(select: Select, range: string): string {
+  return `on (${AT_EXPORTER}, pod) last_over_time(${select('store_info', 'mode="held"')}[${range}])`;
+}

@@ -1,0 +1,32 @@
+import type { ReleaseEvent } from '../../../contract/wire/event.js';
+import { BoundedMap } from '../../model/bounded-map.js';
+import { type Longest, longestOf, usualMsOf, withDuration } from './longest.js';
+
+const MAX_RESOURCES = 300;
+const MAX_KEYS = 100;
+
+interface ReportedName {
+  readonly holds: Longest;
+  readonly usedAtMs: number;
+}
+
+/** The keys without an id that lock clients have released, by resource. A sidecar has no other source for them. */
+export class ReportedNames {
+  readonly #byResource = new BoundedMap<string, BoundedMap<string, ReportedName>>(MAX_RESOURCES);
+
+  /** @param key one character for each byte */
+  released(key: string, { resource, holdMs }: ReleaseEvent, wallMs: number): void {
+    const names = this.#byResource.get(resource) ?? new BoundedMap<string, ReportedName>(MAX_KEYS);
+    const holds = withDuration(names.get(key)?.holds ?? longestOf(), holdMs, wallMs);
+    this.#byResource.set(resource, names.set(key, { holds, usedAtMs: wallMs }));
+  }
+
+  of(resource: string) {
+    return [...(this.#byResource.get(resource) ?? [])].map(([key, { holds, usedAtMs }]) => ({
+      key,
+      use: null,
+      usualHoldMs: usualMsOf(holds) || null,
+      usedAtMs,
+    }));
+  }
+}

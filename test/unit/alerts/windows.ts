@@ -1,0 +1,21 @@
+import { toSeconds } from '../../../alerts/source/routing.js';
+import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
+import { parsePromql } from '../../support/promql.js';
+import { shippedMemory } from './shipped.js';
+
+const RECORDED = new Map(shippedMemory().map(({ record, expr }) => [record, expr]));
+
+/** Seconds for which a condition may hold after its cause, through all the rules that it reads. */
+export function longestWindow(expr: string): number {
+  const windows = parsePromql(expr)
+    .selectors()
+    // The window of a policy only bridges gaps.
+    .filter(({ name }) => !name.startsWith('redis_lock_resource_'))
+    .map(({ name, range = '0s' }) => {
+      if (name.endsWith(':recent')) return THRESHOLDS.durations.eventWindow;
+      // It remembers a time, which the next grant replaces at once.
+      const recorded = name.endsWith(':remembered') ? undefined : RECORDED.get(name);
+      return toSeconds(range) + (recorded ? longestWindow(recorded) : 0);
+    });
+  return Math.max(0, ...windows);
+}
