@@ -4,7 +4,7 @@ import { LEVELS, VERDICT_RULE } from '../../exporter/model/reasons.js';
 import { anyOf, BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { counts, lookup, lookupRecorded, recorded } from './metrics.js';
+import { buckets, counts, lookup, lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { leaseUseShown, total, UNRECORDED } from './recorded-sums.js';
 import { stat } from './stat-panel.js';
@@ -21,12 +21,12 @@ const ENOUGH: Steps = [[1000, 'plain']];
 const ON = `on (${ONE_RESOURCE.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
 const RENEWED = `${most(RECORDED.renewals)} > 0`;
-const USED = leaseUse(recorded);
+const USED = leaseUse(buckets(LEASE.metric, UNRECORDED), recorded(RECORDED.leaseUse));
 
-/** Older rules recorded no buckets, only the P99 of every five minutes. The P99 of those tends to be too high. */
-function leaseUse(select: typeof recorded, ...buckets: string[]): string {
-  const estimate = `quantile_over_time(${LEASE.quantile}, (${select(RECORDED.leaseUseP99, UNRECORDED)} >= 0)[$__range:1m])`;
-  return `(${estimate} or ${leaseUseShown(select(RECORDED.leaseUse, ...buckets))})`;
+/** Older rules recorded no buckets, and a P99 cannot be computed from their P99s. */
+function leaseUse(scraped: string, recordedBuckets: string): string {
+  const counted = sumBy(['job', ...ONE_RESOURCE, 'le'], increaseShown(scraped));
+  return `(histogram_quantile(${LEASE.quantile}, ${counted}) >= 0 or ${leaseUseShown(recordedBuckets)})`;
 }
 
 /** The leases that the table advises to lengthen. */
@@ -102,7 +102,11 @@ export function leases(): PanelSource {
 /** The first case that applies. A hold that expires is often not measured, so the other holds cannot show a fit. */
 function advice(): string {
   // Three buckets decide as all of them would, and a week of them is much less to read.
-  const used = leaseUse(lookupRecorded, `le=~"${HALF}|${NEARLY_ALL}|.Inf"`);
+  const bounds = `le=~"${HALF}|${NEARLY_ALL}|.Inf"`;
+  const used = leaseUse(
+    `${lookup(LEASE.metric)}_bucket{${bounds},${UNRECORDED}}`,
+    lookupRecorded(RECORDED.leaseUse, bounds),
+  );
   // The rule also counts holds that were given up on purpose, and the verdict does not.
   const lost = `${most(RECORDED.lost)} > 0 and ${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
   const expired = `${maxBy(ONE_RESOURCE, increaseShown(lookup(COUNTS.expired.metrics[0])))} > 0`;

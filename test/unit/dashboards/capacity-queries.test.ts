@@ -238,7 +238,7 @@ describe('after an upgrade', () => {
   it('the figures come from the older rules and from the scraped series', async () => {
     const [sale, key] = ['resource="sale"', 'resource="sale",lock="sale-1"'];
     const series = merged([
-      resource('sale'),
+      holds('sale', 0.7),
       hot('sale-1', 0.9, { ...BEFORE, key: 'lock:sale:1' }),
       ...Object.entries({
         hold_seconds_count: 10,
@@ -249,7 +249,8 @@ describe('after an upgrade', () => {
       one('acquire_failures_total', { resource: 'sale', reason: 'contended' }, `0+2x${STEPS}`),
       rule('resource:redis_lock_verdict:max', sale, 100),
       rule('resource:redis_lock_busy:share_rate5m', sale, 0.9),
-      rule('resource:redis_lock_lease_peak_use_ratio:p99_rate5m', sale, 0.7),
+      // One slow hold is enough to raise the P99 of five minutes.
+      rule('resource:redis_lock_lease_peak_use_ratio:p99_rate5m', sale, 1.4),
       rule('resource_lock:redis_lock_hot_busy_ratio:sum', key, 0.9),
       rule('resource_lock:redis_lock_hot_attempts:sum', key, 100),
       // This resource has another name now.
