@@ -42,9 +42,8 @@ function pod({ config = '', mode = 'held', keyPrefixes = undefined as string[] |
   return { exporter, client, nameOf };
 }
 
-it.each(Object.entries(IDS))('999 of 1,000 keys with a %s get the name of their kind', (kind, id) => {
-  // Only these two can have words in them by chance.
-  const count = kind === 'nanoid' || kind === 'cuid2' ? 100_000 : 5000;
+it.each(Object.entries(IDS))('999 of 1,000 keys with a %s get the name of their kind', (_, id) => {
+  const count = 100_000;
   const { nameOf } = pod();
   const forms = {
     'invoice:ID': 'invoice',
