@@ -46,11 +46,27 @@ export async function readFromPrometheus(
   const readers = await queries.readers({ endS, seconds }, fleets);
   const samples = await inTurn(readers, (reader) => readSamples(reader, seconds));
   if (samples.length === 0) throw prometheus.error(await queries.whyEmpty(wanted));
-  const spans = groupBy(await inTurn(readers, (reader) => reader.spans()), ({ labels }) => rowKey(labels));
+  const [counts, hotLocks] = await Promise.all([
+    withTimes(samples, readers),
+    queries.hotLocks({ endS, seconds }, fleets, samples),
+  ]);
   return {
     source: `Prometheus at ${prometheus.address}`,
     periodMs: seconds * 1000,
     earlierMs: Math.max(0, withEarlier - seconds) * 1000,
+    ...counts,
+    hotLocks,
+    ...prometheus.remarks,
+  };
+}
+
+/** Adds the times that the samples of each row cover. */
+async function withTimes(
+  samples: readonly CountedSample[],
+  readers: readonly CountReader[],
+): Promise<Pick<ReportNumbers, 'samples' | 'spans' | 'measuredMs'>> {
+  const spans = groupBy(await inTurn(readers, (reader) => reader.spans()), ({ labels }) => rowKey(labels));
+  return {
     samples: await withCommonBounds(samples, readers),
     spans: new Map(
       [...spans].map(([key, all]) => [
@@ -59,8 +75,6 @@ export async function readFromPrometheus(
       ]),
     ),
     measuredMs: valuesBy(merged(await inTurn(readers, (reader) => reader.measuredMs()), 'max'), rowKey),
-    hotLocks: await queries.hotLocks({ endS, seconds }, fleets, samples),
-    ...prometheus.remarks,
   };
 }
 

@@ -91,7 +91,7 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
   const peaks = async (figure: Figure) => {
     const read = (window: Window) =>
       prometheus.query(new LockQueries(store.matchers, window).peak(figure), window.endS);
-    return merged(await inTurn(store.windows, read), 'max');
+    return merged(await twoAtOnce(store.windows, read), 'max');
   };
   const attemptsOf = valuesBy(await peaks('attempts'), lockKey);
   const holdsOf = valuesBy(await peaks('holds'), lockKey);
