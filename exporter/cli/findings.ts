@@ -158,7 +158,7 @@ function nothingLines(
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
   const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
   const doubts = (verdict?.reasons ?? []).filter(({ answer }) => answer !== 'trouble');
-  const blindSpots = verdict?.blindSpots ?? [];
+  const blindSpots = verdict?.blindSpots?.filter(({ held }) => !held) ?? [];
   const listOf = (lines: readonly { readonly statement: string }[]) =>
     [...new Set(lines.map(({ statement }) => plainText(statement)))].join('; ');
   const hint = resource !== undefined && !verdict?.resources.length ? suggest(resource, others) : '';

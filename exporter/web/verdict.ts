@@ -32,7 +32,8 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
   );
   const isBlocked = troubles.some(({ kind }) => blocksWork(kind));
   const middle = isBlocked ? [...troubled, ...ofAnswer('unknown')] : [...ofAnswer('unknown'), ...troubled];
-  const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings, ...blindSpots];
+  const unseen = blindSpots.filter(({ held }) => !held);
+  const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings, ...unseen];
   const others = [...groupBy(lines, ({ statement }) => statement).values()];
   const first = answer === 'safe' || answer === 'unjudged' ? undefined : others.shift();
   const period = periodText(Math.min(scene.nowMs - sinceAtMs, RECENT_MS));

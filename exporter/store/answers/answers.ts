@@ -123,13 +123,11 @@ export function createAnswers(
       const sampled = sampledStore(state);
       const hot = { locks: state.hotKeys.publish().locks, keyOf: (lock: string) => state.keyOf(lock) };
       const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
-      const resources = state.history.followed(monoMs);
-      const kindOf = (name: string) => policyOf(name).kind;
       const shedding = state.inference?.shedding;
-      const seesForcedUnlocks = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
-      const verdict = judgeStore({
+      const isTraced = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
+      const judged = judgeStore({
         status,
-        resources,
+        resources: state.history.followed(monoMs),
         recent,
         records: state.coverage.all,
         findings: findings.shown(),
@@ -139,15 +137,15 @@ export function createAnswers(
           ...lockWarnings(sampled),
           ...state.noteStatus.warnings().map((one) => ({ store, ...one })),
         ],
-        blindSpotsOf: sampled && ((safe) => blindSpotsOf(safe, sampled, seesForcedUnlocks)),
         hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
-        kindOf,
+        kindOf: (name) => policyOf(name).kind,
         discovery: state.inference?.discovery.view(),
         hadInternalError: monoMs - state.internalErrorMs < RECENT_MS,
         overload: shedding && monoMs - shedding.lastMs < RECENT_MS ? shedding.givenUp : undefined,
         nowMs,
         resource,
       });
+      const verdict = { ...judged, blindSpots: sampled ? blindSpotsOf(judged, sampled, isTraced) : [] };
       return revealKeys ? masked(verdict) : withoutNames(verdict);
     },
     hot: (limit: number) => {

@@ -2,7 +2,7 @@ import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { holdLimitMs } from '../troubles/hold-limits.js';
 import { runningMs } from '../troubles/troubled-locks.js';
 import { type SampledStore, showLock } from '../troubles/troubles.js';
-import type { Warning } from './verdict.js';
+import type { Verdict, Warning } from './verdict.js';
 
 const FORCED_UNLOCKS = {
   statement: 'forced unlocks are not seen, because a deletion by somebody else looks like a release',
@@ -14,15 +14,16 @@ const YOUNG_HANG = {
 };
 
 /**
- * Failures that may have happened to these resources although they are called safe.
+ * Failures that may have happened to the resources whose answer is `safe`.
  * @param isTraced whether the trace would have shown a forced unlock of a resource
  */
 export function blindSpotsOf(
-  safe: readonly string[],
+  { resources }: Verdict,
   sampled: SampledStore,
   isTraced: (resource: string) => boolean,
 ): Warning[] {
   const { store } = sampled;
+  const safe = resources.filter(({ answer }) => answer === 'safe').map(({ resource }) => resource);
   const untraced = safe.filter((resource) => !isReported(resource, sampled) && !isTraced(resource));
   return [
     ...untraced.map((resource) => ({ store, resource, ...FORCED_UNLOCKS })),
@@ -35,7 +36,7 @@ function isReported(resource: string, { records, mayHaveSidecars }: SampledStore
   return sources.includes('client') || (isMarked && mayHaveSidecars);
 }
 
-/** One long hold of each resource that is below its limit, unless the settings or the library say how long its locks are held. */
+/** One long hold of each resource whose usual length is not known. Only JSON has it, because the counts show the oldest hold. */
 function longHolds(resources: readonly string[], sampled: SampledStore): Warning[] {
   const { store, sources, uses, records, policyOf, monoMs } = sampled;
   const { longHoldMs } = TROUBLE_LIMITS;
@@ -48,12 +49,8 @@ function longHolds(resources: readonly string[], sampled: SampledStore): Warning
     if (use.isKnown || use.use === 'expiring' || heldMs <= longHoldMs) continue;
     if (heldMs > holdLimitMs(key, use, records.get(key.resource), policyOf(key.resource))) continue;
     open.delete(key.resource);
-    found.push({
-      store,
-      resource: key.resource,
-      ...YOUNG_HANG,
-      held: { ...showLock(key, sampled), locks: 1 },
-    });
+    const held = { ...showLock(key, sampled), locks: 1 };
+    found.push({ store, resource: key.resource, ...YOUNG_HANG, held });
   }
   return found;
 }

@@ -66,8 +66,6 @@ export interface VerdictInput {
   readonly troubles: readonly Trouble[];
   /** Those of single resources. Default none. */
   readonly warnings?: readonly Warning[] | undefined;
-  /** Returns the blind spots of the resources that are safe. Default none. */
-  readonly blindSpotsOf?: ((resources: readonly string[]) => readonly Warning[]) | undefined;
   /** Whether a resource's unknown ends are expiries that seem to be meant. Default never. */
   readonly hasGuessedExpiries?: (resource: string) => boolean;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
@@ -142,7 +140,6 @@ export function judgeStore(all: VerdictInput): Verdict {
       answer: reason?.answer ?? (kindOf(resource) === 'cron' ? 'unjudged' : 'safe'),
     } as const;
   });
-  const safe = answers.filter(({ answer }) => answer === 'safe').map(({ resource }) => resource);
   const followed = resources.filter(({ sources }) => followsHolds(sources));
   const knownMs = Math.min(recent.periodMs, ...followed.map(({ followedMs }) => followedMs));
   return {
@@ -155,7 +152,6 @@ export function judgeStore(all: VerdictInput): Verdict {
       ...warningsOf(status),
       ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one })),
     ],
-    blindSpots: input.blindSpotsOf?.(safe) ?? [],
     resources: answers,
   };
 }
