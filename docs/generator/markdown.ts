@@ -9,12 +9,6 @@ export function code(text: string): string {
   return `\`${text}\``;
 }
 
-/** A page that says of itself that it is generated. */
-export function page(title: string, ...parts: readonly string[]): string {
-  const note = '<!-- Generated from the code by `npm run docs`; the tests compare. Do not edit. -->';
-  return `${[`# ${title}`, note, ...parts].join('\n\n')}\n`;
-}
-
 function cell(text: string): string {
   return text.replaceAll('|', '\\|').replaceAll('\n', ' ');
 }

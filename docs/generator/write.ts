@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { referencePages } from './pages.js';
 
 const target = join(process.cwd(), 'docs', 'reference');
-// Deletes nothing, because the folder also has written pages. A test reports a file that is left over.
 for (const [path, text] of referencePages()) {
   mkdirSync(dirname(join(target, path)), { recursive: true });
   writeFileSync(join(target, path), text);

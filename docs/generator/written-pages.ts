@@ -1,39 +1,20 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OPTIONS } from '../../exporter/config/options.js';
-import { PROMETHEUS_REASONS, REASONS } from '../../exporter/model/reasons.js';
-import { table } from './markdown.js';
+import { aclBlock, BLOCKS } from './blocks.js';
 
-const WRITTEN_PAGES = [
-  'alerts.md',
-  'application-counters.md',
-  'chart.md',
-  'client-behaviour.md',
-  'command-output.md',
-  'glossary.md',
-  'layouts.md',
-  'limits.md',
-  'lock-types.md',
-  'migration.md',
-  'paging.md',
-  'panels.md',
-  'redis.md',
-  'report-a-loss.md',
-  'report.md',
-  'running.md',
-  'trace.md',
-];
 /** Stops at the next comment, so that a missing end marker cannot swallow written text. */
 const GENERATED_PART = /<!--generated:(\S+?)-->(?:(?!<!--)[\s\S])*(<!--end-->)?/g;
 
-/** The pages of `docs/reference/` that are edited in place, with their generated parts up to date. */
+/** The pages of `docs/reference/`, with their generated parts up to date. */
 export function writtenPages(): [name: string, text: string][] {
-  return WRITTEN_PAGES.map((name) => [name, fillIn(read(`docs/reference/${name}`))]);
+  const names = readdirSync(join(process.cwd(), 'docs/reference')).filter((name) => name.endsWith('.md'));
+  return names.map((name) => [name, fillIn(read(`docs/reference/${name}`))]);
 }
 
 /**
  * Rewrites the text between `<!--generated:PART-->` and `<!--end-->`. PART is `FILE:NAME` for a number in a source
- * file, `option:NAME` for the default of an option, or `reasons` for the table of the verdict's reasons.
+ * file, `option:NAME` for the default of an option, `acl:PURPOSES` for a Redis user, or a name in `BLOCKS`.
  */
 export function fillIn(text: string): string {
   return text.replaceAll(GENERATED_PART, (_, part: string, end: string | undefined) => {
@@ -43,9 +24,11 @@ export function fillIn(text: string): string {
 }
 
 function generate(part: string): string {
-  if (part === 'reasons') return `\n\n${reasonsTable()}\n\n`;
+  const block = BLOCKS[part];
+  if (block !== undefined) return `\n\n${block()}\n\n`;
   const [source = '', name] = part.split(':');
   if (name === undefined) throw new Error(`there is no generated part ${part}`);
+  if (source === 'acl') return `\n\n${aclBlock(name.split(','))}\n\n`;
   return (source === 'option' ? defaultOf(`--${name}`) : figureIn(source, name)).toLocaleString('en-US');
 }
 
@@ -59,13 +42,6 @@ function defaultOf(flag: string): number {
   const number = Number(Object.values(OPTIONS).find((option) => option.flag === flag)?.default);
   if (Number.isNaN(number)) throw new Error(`${flag} has no number as its default`);
   return number;
-}
-
-function reasonsTable(): string {
-  const rows = Object.entries({ ...REASONS, ...PROMETHEUS_REASONS })
-    .sort(([, a], [, b]) => b.rank - a.rank)
-    .map(([code, { rank, text }]) => [String(rank), code in REASONS ? `\`${code}\`` : '–', text]);
-  return table(['value', '`reason`', 'shown as'], rows);
 }
 
 const read = (path: string) => readFileSync(join(process.cwd(), path), 'utf8');

@@ -40,12 +40,10 @@ const CHECK_WRITES = 'Check what the holder wrote after its lock had ended.';
 const WAS_KILLED = 'Find out whether the holder was killed, as in a deploy. If it was alive:';
 const BY_TOKEN = 'Release locks by their token, because a plain DEL can remove the next holder’s lock.';
 
-/** Every kind of finding, the gravest first. `meaning` is its text in the reference of the HTTP API. */
+/** Every kind of finding, the gravest first. */
 export const FINDING_KINDS = {
   overlap: {
     title: 'Two holders overlapped',
-    meaning:
-      'Another was granted the lock before the work of the holder settled. Mutual exclusion was violated.',
     severity: 'violation',
     log: { level: 'warn', msg: 'overlap: another was granted the lock before the work settled' },
     answer: 'unsafe',
@@ -55,8 +53,6 @@ export const FINDING_KINDS = {
   },
   split_brain: {
     title: 'Two masters granted it',
-    meaning:
-      'Two masters of the store granted the same lock, and both confirmed their holder: an old master that was not demoted yet still answers some clients. `holder` was granted it first, `other` by the other master; `certain` says whether it is proven. The times are put on the clock of `serverId`.',
     severity: 'violation',
     log: { level: 'warn', msg: 'split brain: two masters granted the same lock' },
     answer: 'unsafe',
@@ -65,8 +61,6 @@ export const FINDING_KINDS = {
   },
   fence_regression: {
     title: 'Fence went back',
-    meaning:
-      'A grant has a fence that is not above that of an earlier grant, in the order of one server’s clock.',
     severity: 'violation',
     log: { level: 'warn', msg: 'fence regression: a grant has a fence that is not above an earlier one' },
     answer: 'unsafe',
@@ -76,8 +70,6 @@ export const FINDING_KINDS = {
   },
   lost: {
     title: 'Lock lost during the work',
-    meaning:
-      'A client reported that its lease was over, or the lock gone, while its work went on. Nobody is known to have been granted it meanwhile; otherwise an overlap replaces this finding. With `provenBy` `note`: the client left [a note in Redis](layouts.md#loss-notes), and only its sidecar knows of an overlap. With the source `trace`: a holder sent a command with its token after its lock had ended. This replaces the finding of the expiry, under the same id. With the source `watch`: Redis dropped the lock or lost it in a failover, and `cause` says how. With `report`: an application [posted the loss](report-a-loss.md).',
     severity: 'loss',
     log: { level: 'warn', msg: 'lost: a lease was over or gone while the work went on' },
     answer: 'unsafe',
@@ -87,8 +79,6 @@ export const FINDING_KINDS = {
   },
   ghost_holder: {
     title: 'Holder does not know that its lock is gone',
-    meaning:
-      'A client believes that it holds a lock that Redis has lost: a sample on the master found the key gone or another’s, and a later batch of the client still reports the hold. Found before the client knows.',
     severity: 'loss',
     log: { level: 'warn', msg: 'ghost holder: a client believes to hold a lock that Redis has lost' },
     answer: 'unsafe',
@@ -98,8 +88,6 @@ export const FINDING_KINDS = {
   },
   likely_lost: {
     title: 'Probably lost during the work',
-    meaning:
-      'Like a traced loss, but the command had no token and is attributed by its connection, which other threads may share. With the cause `early_release`: the holder came back after its own release. With the source `watch`: a failover left the lock behind and no loss is proven yet, or Redis dropped it and its resource is not a `mutex` that is normally released. It never pages.',
     severity: 'expiry',
     log: { level: 'info', msg: 'likely lost: the connection of an expired lock came back for it' },
     answer: 'unknown',
@@ -109,8 +97,6 @@ export const FINDING_KINDS = {
   },
   abandoned: {
     title: 'Holder fell silent',
-    meaning:
-      'A client fell silent and stayed silent beyond the end of its lease, without release or goodbye. A dead process, or one that cannot reach this exporter; with `takenOver` another has the lock since.',
     severity: 'loss',
     log: { level: 'warn', msg: 'taken over: a silent holder was replaced' },
     answer: 'unknown',
@@ -120,8 +106,6 @@ export const FINDING_KINDS = {
   },
   zombie_renewal: {
     title: 'Renewed after its release',
-    meaning:
-      'The expiry of a key rises again and again after its owner’s release or goodbye: a watchdog runs on.',
     severity: 'loss',
     answer: 'unknown',
     statement: 'a lock was renewed after its release',
@@ -129,8 +113,6 @@ export const FINDING_KINDS = {
   },
   expired: {
     title: 'Expired without a release',
-    meaning:
-      'A lock that no client reports ended at its expiry, not by a release. Its holder died, or worked on without the lock: Redis cannot say which, unless `holderSeenAlive` is true. With `certain` false, the lease of an unusually long hold ended while it was not monitored, so it may also have been released. With a `cause`, it may have had no holder. Resources of the kind `cron` make none.',
     severity: 'expiry',
     log: { level: 'info', msg: 'expired: a lock ended without a release' },
     answer: 'unknown',
@@ -138,7 +120,7 @@ export const FINDING_KINDS = {
     advice: CHECK_WRITES,
     advisesByCause: true,
   },
-} as const satisfies Readonly<Record<string, KindRow & { readonly meaning: string }>>;
+} as const satisfies Readonly<Record<string, KindRow>>;
 
 export type FindingKind = keyof typeof FINDING_KINDS;
 

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { tableLines } from '../../exporter/text/table.js';
 import type { Need } from '../harness/scenario.js';
 import { loadScenarios } from './catalogue.js';
@@ -30,7 +30,8 @@ export async function main(
   console.log(options.json ? json : `\n${resultText(result)}`);
   if (options.writeDocs) {
     writeFileSync(new URL('../results.json', import.meta.url), `${json}\n`);
-    writeFileSync(new URL('../experiments.md', import.meta.url), experimentsPage(result));
+    const page = new URL('../experiments.md', import.meta.url);
+    writeFileSync(page, experimentsPage(readFileSync(page, 'utf8'), result));
   }
   return result.scenarios.every(({ passed }) => passed) ? 0 : 1;
 }

@@ -2,34 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
 import { lockId } from '../../contract/lock-id.js';
-import {
-  ENTRY_FIELDS,
-  FINDING_FIELDS,
-  FINDINGS_FIELDS,
-  HOLD_FIELDS,
-  HOT_FIELDS,
-  HOT_LOCK_FIELDS,
-  LOCK_FIELDS,
-  LOCKS_FIELDS,
-  LOSS_FIELDS,
-  PARTY_FIELDS,
-  TIMELINE_FIELDS,
-} from '../../docs/generator/http-fields.js';
-import { REASON_FIELDS, TROUBLE_FIELDS, VERDICT_FIELDS } from '../../docs/generator/http-resource-fields.js';
-import {
-  INGEST_FIELDS,
-  LEDGER_FIELDS,
-  LISTENERS_FIELDS,
-  SAMPLE_FIELDS,
-  SAMPLER_FIELDS,
-  STATUS_FIELDS,
-} from '../../docs/generator/http-status-fields.js';
 import type { StoreStatus } from '../../exporter/store/answers/status.js';
 import { judgeStore } from '../../exporter/store/answers/verdict.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
+import { documentedFields } from '../unit/docs/http-fields.js';
 import { acquired, BATCH } from '../unit/exporter/sources/client/events.js';
 import { makeStore } from '../unit/exporter/store/make-store.js';
 
@@ -71,7 +50,7 @@ describe('the fields of the JSON pages', () => {
   });
 
   it('findings', async () => {
-    expectFields([await get('findings')], FINDINGS_FIELDS);
+    expectFields([await get('findings')], documentedFields('findings'));
     const [shown, traced] = [await findings(), await tracedLoss()];
     const { expire, answers, store } = makeStore();
     for (const key of ['order:1', 'order:2']) await expire(key, HOLDER);
@@ -80,13 +59,18 @@ describe('the fields of the JSON pages', () => {
     // The second grant proves that the holder of the first lock was alive.
     const overruns = answers.findings().findings.map((finding) => ({ ...finding }));
     // These fields need servers or histories of their own, and have their own tests.
-    const { connections: _, failover: _failover, isLibraryGuessed: _guess, ...others } = FINDING_FIELDS;
+    const {
+      connections: _,
+      failover: _failover,
+      isLibraryGuessed: _guess,
+      ...others
+    } = documentedFields('A finding');
     const { usualHoldMs: _usual, shortenedToMs: _shortened, ...fields } = others;
-    const { isAfterMaxHold: _afterMaxHold, ...lossFields } = LOSS_FIELDS;
+    const { isAfterMaxHold: _afterMaxHold, ...lossFields } = documentedFields('A loss');
     expectFields([...shown, ...overruns, traced], fields);
     expectFields(
       [...shown, traced].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
-      PARTY_FIELDS,
+      documentedFields('A party'),
     );
     expectFields(
       shown.flatMap(({ loss }) => (loss === null ? [] : [loss as Json])),
@@ -94,18 +78,18 @@ describe('the fields of the JSON pages', () => {
     );
     expectFields(
       shown.flatMap(({ hold }) => (hold === null ? [] : [hold as Json])),
-      HOLD_FIELDS,
+      documentedFields('A hold'),
     );
   });
 
   it('timeline', async () => {
     const timelines = await Promise.all((await findings()).map(({ lock }) => get(`timeline?lock=${lock}`)));
-    expectFields(timelines, TIMELINE_FIELDS);
+    expectFields(timelines, documentedFields('timeline'));
     expectFields(
       [...timelines, { entries: (await tracedLoss('entries')).entries }].flatMap(
         ({ entries }) => entries as Json[],
       ),
-      ENTRY_FIELDS,
+      documentedFields('An entry'),
     );
   });
 
@@ -117,14 +101,14 @@ describe('the fields of the JSON pages', () => {
       },
       { what: 'a sample of both keys' },
     );
-    expectFields([whole], LOCKS_FIELDS);
-    expectFields(whole.locks as Json[], LOCK_FIELDS);
+    expectFields([whole], documentedFields('locks'));
+    expectFields(whole.locks as Json[], documentedFields('A held lock'));
   });
 
   it('hot', async () => {
     const first = await get('hot');
     const sidecar = makeStore({ argv: [redis.url, '--sample-mode', 'held'] });
-    expectFields([first, { ...sidecar.answers.hot(2) }], HOT_FIELDS);
+    expectFields([first, { ...sidecar.answers.hot(2) }], documentedFields('hot'));
     expect(first).not.toHaveProperty('isPartial');
     expect(first).toMatchObject({ windowComplete: false, endedAtMs: null, nextAtMs: expect.any(Number) });
     // A window lasts a minute: of its locks the part that makes them is asked.
@@ -138,7 +122,7 @@ describe('the fields of the JSON pages', () => {
       store.clientEvents.applyEvents([grant], BATCH);
     }
     await clock.advance(60_000);
-    expectFields(answers.hot(2).locks as unknown as Json[], HOT_LOCK_FIELDS);
+    expectFields(answers.hot(2).locks as unknown as Json[], documentedFields('A hot lock'));
   });
 
   it('verdict', async () => {
@@ -148,8 +132,11 @@ describe('the fields of the JSON pages', () => {
     });
     const verdict = await get('verdict');
     const [status] = (await get('status')).stores as [StoreStatus];
-    expectFields([verdict], VERDICT_FIELDS);
-    expectFields([...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)], REASON_FIELDS);
+    expectFields([verdict], documentedFields('verdict'));
+    expectFields(
+      [...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)],
+      documentedFields('A reason'),
+    );
     const {
       cycle: _cycle,
       free: _free,
@@ -157,7 +144,7 @@ describe('the fields of the JSON pages', () => {
       cause: _cause,
       others: _others,
       ...ofEveryKind
-    } = TROUBLE_FIELDS;
+    } = documentedFields('A trouble');
     expectFields(verdict.troubles as Json[], ofEveryKind);
     expect(verdict).toMatchObject({
       answer: 'unsafe',
@@ -167,13 +154,13 @@ describe('the fields of the JSON pages', () => {
 
   it('status', async () => {
     const status = await get('status');
-    expectFields([status], STATUS_FIELDS);
-    expectFields([status.ingest as Json], INGEST_FIELDS);
-    expectFields([status.ledger as Json], LEDGER_FIELDS);
-    expectFields([status.listeners as Json], LISTENERS_FIELDS);
+    expectFields([status], documentedFields('status'));
+    expectFields([status.ingest as Json], documentedFields('Ingest'));
+    expectFields([status.ledger as Json], documentedFields('The ledger'));
+    expectFields([status.listeners as Json], documentedFields('Listeners'));
     const sampler = status.sampler as Json;
-    expectFields([sampler.last as Json], SAMPLE_FIELDS);
-    expectFields([sampler, await samplerWithoutRedis()], SAMPLER_FIELDS);
+    expectFields([sampler.last as Json], documentedFields('A sample'));
+    expectFields([sampler, await samplerWithoutRedis()], documentedFields('The sampler'));
   });
 
   it('that are missing or made up are found out', () => {

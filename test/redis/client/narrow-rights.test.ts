@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { createLockConnection, type LockConnection } from '../../../client/index.js';
-import { CLIENT_RIGHTS } from '../../../docs/generator/rights-page.js';
+import { CLIENT_RIGHTS } from '../../support/client-rights.js';
 import { freePort } from '../../support/free-port.js';
 import { type RedisServer, type RedisServerOptions, startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createLockConnection } from '../../../client/index.js';
 import { checkClientLimits, planAcquire } from '../../../client/options/options.js';
-import { clientOptionsPage } from '../../../docs/generator/client-options-page.js';
+import { clientOptions } from '../../../docs/generator/client-options.js';
 import { fakeConnection } from '../client/fake-lock-server.js';
 import { readTables } from './option-tables.js';
 
 describe('the page of client options', () => {
-  const tables = readTables(clientOptionsPage());
+  const tables = readTables(clientOptions());
   const cell = (table: string, option: string) => tables.get(table)?.get(option);
 
   it('has the defaults that the code uses', () => {

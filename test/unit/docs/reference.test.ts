@@ -2,7 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../../contract/index.js';
+import { NOTE_FIELD, NOTES_KEY } from '../../../contract/loss-notes.js';
+import { BLOCKS } from '../../../docs/generator/blocks.js';
 import { referencePages } from '../../../docs/generator/pages.js';
+import { SOURCES } from '../../../exporter/model/events.js';
+import { COMMANDS, DISCOVER_RIGHTS } from '../../../exporter/redis/rights.js';
+import { channelsOf, evictionChannelOf } from '../../../exporter/redis/subscription.js';
 
 const REFERENCE = fileURLToPath(new URL('../../../docs/reference', import.meta.url));
 
@@ -11,10 +17,7 @@ function differences(pages: ReadonlyMap<string, string>, files: ReadonlyMap<stri
   const names = new Set([...pages.keys(), ...files.keys()]);
   return [...names]
     .filter((name) => pages.get(name) !== files.get(name))
-    .map(
-      (name) =>
-        `${name} (${pages.has(name) ? 'run: npm run docs' : 'delete it, or add it to WRITTEN_PAGES'})`,
-    );
+    .map((name) => `${name} (${pages.has(name) ? 'run: npm run docs' : 'delete it'})`);
 }
 
 function readFiles(): Map<string, string> {
@@ -27,6 +30,28 @@ function readFiles(): Map<string, string> {
 describe('the reference', () => {
   it('says what the code says', () => {
     expect(differences(referencePages(), readFiles())).toEqual([]);
+  });
+
+  it('shows each generated block once', () => {
+    const shown = [...readFiles().values()].join().match(/(?<=<!--generated:)[\w-]+(?=-->)/g);
+    expect(shown?.sort()).toEqual(Object.keys(BLOCKS).sort());
+  });
+
+  it.each([
+    ['events.md', [EVENTS_PATH, DEFAULT_INGEST_ADDRESS, NOTES_KEY, `field \`${NOTE_FIELD}\``]],
+    ['metrics.md', SOURCES.map((source) => `- **${source}**:`)],
+    [
+      'redis-rights.md',
+      [
+        ...Object.values(COMMANDS).map((rules) => `| \`${rules.replaceAll('|', '\\|')}\` |`),
+        `\`${DISCOVER_RIGHTS}\``,
+        `\`${COMMANDS.trace} ${COMMANDS.traceLease}\``,
+        `&${channelsOf(0, ['lock:'])} &${evictionChannelOf(0)}`,
+      ],
+    ],
+  ])('has the names of the code in the written text of %s', (name, texts) => {
+    const page = readFiles().get(name);
+    expect(texts.filter((text) => !page?.includes(text))).toEqual([]);
   });
 
   it('has a meaning for every field, option and metric', () => {

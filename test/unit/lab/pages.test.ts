@@ -21,7 +21,8 @@ it('the recorded run has every scenario, run to its end', () => {
 });
 
 it('lab/experiments.md shows the recorded run', () => {
-  expect(read('lab/experiments.md'), REMEDY).toBe(experimentsPage(recorded));
+  const page = read('lab/experiments.md');
+  expect(page, REMEDY).toBe(experimentsPage(page, recorded));
 });
 
 it('the guide teaches the fenced statements that the lab runs', () => {

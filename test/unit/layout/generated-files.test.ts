@@ -41,6 +41,5 @@ it('.gitattributes marks exactly the rules and dashboards that are generated', (
 });
 
 it('.gitattributes marks no page that is written by hand', () => {
-  const pages = marked.filter((path) => path.endsWith('.md'));
-  expect(pages.filter((path) => !read(path).includes('Generated from the code'))).toEqual([]);
+  expect(marked.filter((path) => path.endsWith('.md'))).toEqual([]);
 });

@@ -1,9 +1,9 @@
 import type { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { LeaseLostError, type LockClientOptions } from '../../../../client/index.js';
-import { CLIENT_RIGHTS, FORM_RIGHTS } from '../../../../docs/generator/rights-page.js';
 import { fenceKey } from '../../../../lua/fence-key.js';
 import { helperKey } from '../../../../lua/forms/helper-keys.js';
+import { CLIENT_RIGHTS, FORM_RIGHTS } from '../../../support/client-rights.js';
 import { startCluster } from '../../../support/redis-cluster.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { waitFor } from '../../../support/wait-for.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { readDocumentedCalls, readDocumentedOptions } from './documented-options.js';
-import { code, page, table } from './markdown.js';
+import { code, table } from './markdown.js';
 
 /** Each interface of options that a user fills in, and its file. */
 const CLIENT_OPTIONS = {
@@ -29,14 +29,12 @@ const CLASSES = {
   MultiLease: 'client/forms/multi-lease.ts',
 } as const;
 
-/** `docs/reference/client-options.md`: calls and options of the lock client, from their comments in the sources. */
-export function clientOptionsPage(): string {
-  return page(
-    'Calls and options of the lock client',
-    '[The lock client](../client.md) explains how to use them. `LockClient`, each of its lock types and `Redlock` have the calls of `Locks`.',
+/** Calls and options of the lock client, from their comments in the sources. */
+export function clientOptions(): string {
+  return [
     ...Object.entries(CLASSES).flatMap(([name, path]) => callSection(name, path)),
     ...Object.entries(CLIENT_OPTIONS).flatMap(([name, path]) => section(name, path)),
-  );
+  ].join('\n\n');
 }
 
 function callSection(name: string, path: string): string[] {
