@@ -233,6 +233,7 @@ function readingOf(
     room,
     // If the server shows no rate at all, only the measured size of the stream limits it.
     bytesPerS: traffic ? streamBytesOf(traffic) : 0,
+    // Requests are measured, not stored values: a large bitmap that is never sent would keep the trace off.
     noticedBytes: info.number('client_recent_max_input_buffer') ?? 0,
     inputBytes: info.number('total_net_input_bytes'),
     largestOutputBytes: info.number('client_recent_max_output_buffer') ?? 0,

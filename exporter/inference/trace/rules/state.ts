@@ -105,7 +105,7 @@ export interface KeyGroup extends Habits {
   unknownCalls?: Evidence | undefined;
   /** Time of the last `calls_unknown` event. */
   unknownCallsReportedUs?: number;
-  /** A token that several callers use, however random it looks. */
+  /** A token that several callers use, however random it looks. It never ages, or it could cause a false page. */
   sharedToken?: string;
   /** The last tokens whose hold or call has ended. */
   readonly endedTokens: Map<string, EndedToken>;
