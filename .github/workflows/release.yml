@@ -62,6 +62,14 @@ jobs:
           npm install --global --prefix "$RUNNER_TEMP/installed" "$RUNNER_TEMP/out/files/redis-lock-exporter-$VERSION.tgz"
           .github/smoke-test.sh "$RUNNER_TEMP/installed/bin/redis-lock-exporter"
 
+      - name: Build and test the client's package file
+        if: matrix.arch == 'x64'
+        run: |
+          npm run pack:client -- --pack-destination "$RUNNER_TEMP/out/files"
+          cp -r test/package/projects/client "$RUNNER_TEMP/client"
+          npm install --prefix "$RUNNER_TEMP/client" "$RUNNER_TEMP/out/files/redis-lock-exporter-client-$VERSION.tgz"
+          node "$RUNNER_TEMP/client/locks.mjs"
+
       - name: Build and test the executable
         run: |
           mkdir -p "$RUNNER_TEMP/out/files" "$RUNNER_TEMP/unpacked"

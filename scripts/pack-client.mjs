@@ -1,0 +1,57 @@
+// `npm run pack:client [-- --pack-destination FOLDER]`: packs the lock client alone, from the same build as the exporter.
+// Like `npm pack`, it prints the name of the file.
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { ensureBuilt, ensureDependencies, fail, ROOT, requireNode, run } from './setup.mjs';
+
+requireNode();
+const destination = namedDestination();
+await ensureDependencies();
+await ensureBuilt(['--noCheck']);
+// Imported only now, because a fresh clone lacks the packages that they use.
+const { writeCode } = await import('./client-package/code.mjs');
+const { writeTypes } = await import('./client-package/types.mjs');
+
+const folder = join(ROOT, '.cache', `client-${process.pid}`);
+process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+await writeCode(folder);
+writeTypes(folder);
+writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
+copyFileSync(join(ROOT, 'scripts', 'client-package', 'README.md'), join(folder, 'README.md'));
+copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
+await run('npm', ['pack', '--loglevel=error', '--pack-destination', destination, folder]);
+
+function namedDestination() {
+  try {
+    const { values } = parseArgs({ options: { 'pack-destination': { type: 'string', default: '.' } } });
+    const path = resolve(process.env.INIT_CWD ?? '.', values['pack-destination']);
+    mkdirSync(path, { recursive: true });
+    return path;
+  } catch (error) {
+    return fail(`${error.message}\nUsage: npm run pack:client [-- --pack-destination FOLDER]`);
+  }
+}
+
+function manifest() {
+  const { name, version, license, engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  return {
+    name: `${name}-client`,
+    version,
+    description: `A Redis lock client that reports lost locks to ${name}.`,
+    license,
+    engines,
+    type: 'commonjs',
+    main: './index.cjs',
+    types: './index.d.ts',
+    exports: {
+      '.': {
+        import: { types: './index.d.mts', default: './index.mjs' },
+        types: './index.d.ts',
+        default: './index.cjs',
+      },
+      './package.json': './package.json',
+    },
+    peerDependencies: { ioredis: '^5.0.0 || ^6.0.0' },
+  };
+}

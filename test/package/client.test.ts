@@ -1,0 +1,65 @@
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import * as client from '../../client/index.js';
+import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { makeTempDir, type TempDir } from '../support/temp-dir.js';
+import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
+import { npm, ROOT, run } from './install.js';
+
+const NAME = 'redis-lock-exporter-client';
+const TSC = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+
+let dir: TempDir;
+let redis: RedisServer;
+let packed: string;
+
+beforeAll(async () => {
+  dir = makeTempDir('client-package');
+  redis = await startRedis();
+  const args = ['run', '--silent', 'pack:client', '--', '--pack-destination', dir.path];
+  packed = join(dir.path, await run('npm', args, ROOT));
+});
+afterAll(async () => {
+  await redis.stop();
+  dir.remove();
+});
+
+describe.each([5, 6])('the client’s package beside ioredis %i', (major) => {
+  let application: string;
+  let added: string[];
+  const node = (...args: string[]) =>
+    run(process.execPath, args, application, { REDIS_URL: redis.url, NODE_PATH: undefined });
+  const installed = () =>
+    Object.keys(JSON.parse(readFileSync(join(application, 'package-lock.json'), 'utf8')).packages);
+
+  beforeAll(async () => {
+    application = join(dir.path, `ioredis-${major}`);
+    mkdirSync(application);
+    writeFileSync(join(application, 'package.json'), '{ "private": true }');
+    cpSync(join(ROOT, 'test', 'package', 'projects', 'client'), application, { recursive: true });
+    await npm(['install', `ioredis@${major}`, '@types/node@20'], application);
+    const before = installed();
+    await npm(['install', packed], application);
+    added = installed().filter((path) => !before.includes(path));
+  });
+
+  it('adds one package of at most 1 MB, with the README’s example', () => {
+    expect(added).toEqual([`node_modules/${NAME}`]);
+    const folder = join(application, 'node_modules', NAME);
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    expect(files).toContain('LICENSE');
+    expect(files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)).toBeLessThanOrEqual(1e6);
+    const example = (root: string) => codeBlocks(readMarkdown(root, 'README.md'), 'js');
+    expect(example(folder)).toEqual(example(ROOT));
+  });
+
+  it('takes locks, and has every export by import and by require()', async () => {
+    expect((await node('locks.mjs')).split(' ')).toEqual(Object.keys(client).toSorted());
+  });
+
+  it('has complete types for both kinds of module', async () => {
+    const options = ['--strict', '--noEmit', '--target', 'es2023', '--types', 'node', '--module', 'nodenext'];
+    expect(await node(TSC, ...options, 'app.mts')).toBe('');
+  });
+});
