@@ -29,13 +29,15 @@ A setting is taken from its flag, else from its variable, the YAML file (keys ar
 or its default. If a flag is given twice, the last one applies.
 `;
 
-const EXAMPLES = `Finds the locks in a Redis, and reports lost ones to Prometheus and a web UI:
+const EXAMPLES = `Reports lost Redis locks to Prometheus. As a sidecar of the lock client:
+  redis-lock-exporter redis://127.0.0.1:6379 --sample-mode held
+For other libraries' locks, once beside Redis:
   redis-lock-exporter redis://127.0.0.1:6379 --trace auto
-  redis-lock-exporter rules > lock-rules.yml
 `;
 
 /** The options that most people need, each with a summary of one line. Their full entries are in the sections. */
 const COMMON: readonly (readonly [option: OptionSpec, value: string, summary: string])[] = [
+  [OPTIONS.sampleMode, 'held', 'reads only the keys that its lock clients hold'],
   [OPTIONS.trace, 'auto', 'proves losses with MONITOR, within a CPU budget'],
   [OPTIONS.stateDir, 'FOLDER', 'keeps findings and found locks across restarts'],
   [ACTIONS.config, 'FILE', 'reads settings from a YAML file'],

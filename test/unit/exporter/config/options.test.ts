@@ -35,11 +35,13 @@ it('--help names every flag, variable and default', () => {
   expect(Math.max(...help.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
 });
 
-it('--help begins with the command of the README and the common options, within a small terminal', () => {
+it('--help begins with the README’s sidecar, its command for other libraries, and the common options, within a small terminal', () => {
   const screen = helpText([]).split('\nCommands, ')[0]?.split('\n') ?? [];
   const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
-  expect(screen[1]).toBe(`  ${readme.match(/^redis-lock-exporter redis:\S+( [\w-]+)*/m)?.[0]}`);
-  expect(screen.join('\n')).toContain('Common options:\n  --trace auto ');
+  const commands = readme.match(/redis-lock-exporter redis:\S+( [\w-]+)*/g);
+  expect([screen[1], screen[3]]).toEqual(commands?.map((command) => `  ${command}`));
+  expect(screen[1]).toContain('--sample-mode held');
+  expect(screen.join('\n')).toContain('Common options:\n  --sample-mode held ');
   expect(screen.length).toBeLessThan(24);
   expect(screen.filter((line) => line.length > 80)).toEqual([]);
 });
