@@ -64,7 +64,7 @@ const PROJECTS: readonly Project[] = [
   {
     name: 'alone',
     include: [
-      'test/e2e/{alerts-live,dashboards-live,failover-expiry,full-cache,late-or-dead,listed-resources,pages,sidecar,traced-libraries}.test.ts',
+      'test/e2e/{alerts-live,dashboards-live,failover-expiry,full-cache,late-or-dead,listed-resources,migration-guide,pages,sidecar,traced-libraries}.test.ts',
     ],
     maxWorkers: 1,
   },

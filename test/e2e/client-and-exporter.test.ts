@@ -8,7 +8,7 @@ import { type ExporterProcess, startExporterProcess } from '../support/exporter-
 import { spawnChild } from '../support/processes.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
-import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
+import { codeBlocks, readMarkdown, withBuiltClient } from '../unit/docs/examples.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LONG = { leaseMs: 600_000 };
@@ -115,7 +115,7 @@ it('runs the guide’s first script, with its own metrics, to a lost lock', asyn
     .replace('{ redis, ', '{ redis, commandTimeoutMs: 60_000, ');
   const folder = join(ROOT, '.cache', 'examples');
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'first.mjs'), script);
+  writeFileSync(join(folder, 'first.mjs'), withBuiltClient(script));
   const child = await spawnChild(process.execPath, { args: [join(folder, 'first.mjs'), '3000'] });
   await child.exited;
   expect(child.stdout.text()).toContain('LeaseLostError');

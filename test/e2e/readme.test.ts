@@ -5,21 +5,19 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { spawnChild } from '../support/processes.js';
 import { startRedis } from '../support/redis-server.js';
-import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
+import { codeBlocks, readMarkdown, withBuiltClient } from '../unit/docs/examples.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const ADDRESS = 'redis://127.0.0.1:6379';
 
-/** Follows the README's code: a hold that is renewed, refuses a caller, and is deleted before its release. */
+/** Runs before the README's code closes the client: a hold that is renewed, refuses a caller, and is deleted before its release. */
 const MORE = `
-function updateStock() {}
 const lease = await locks.acquire('lock:stock:42', { leaseMs: 600_000 });
 await lease.renew();
 await locks.tryAcquire('lock:stock:42', { leaseMs: 600_000 });
-await new (await import('ioredis')).Redis('${ADDRESS}').del('lock:stock:42');
+await redis.del('lock:stock:42');
 await lease.release();
-await locks.close({ timeoutMs: 60_000 });
-process.exit();`;
+await locks.close({ timeoutMs: 60_000 });`;
 
 it('the README’s client and sidecar give the four numbers', async () => {
   const readme = readMarkdown(ROOT, 'README.md');
@@ -30,7 +28,9 @@ it('the README’s client and sidecar give the four numbers', async () => {
   const sidecar = await startExporterProcess([...flags, '--first-increment-hold=0s', '--shutdown-grace=0s']);
   onTestFinished(async () => void (await sidecar.process.stop()));
 
-  const script = `${codeBlocks(readme, 'js')[0]}${MORE}`
+  const script = codeBlocks(readme, 'js')
+    .join('')
+    .replace('await locks.close();', MORE)
     // A busy machine must not reach any time limit.
     .replace(/(leaseMs|waitMs): \d+\b/g, '$1: 600_000')
     .replace(/(LockClient|createLockConnection)\(\{/g, '$& commandTimeoutMs: 60_000,')
@@ -38,7 +38,7 @@ it('the README’s client and sidecar give the four numbers', async () => {
     .replace('http://127.0.0.1:9723', sidecar.localUrl);
   const folder = join(ROOT, '.cache', 'examples');
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'readme.mjs'), script);
+  writeFileSync(join(folder, 'readme.mjs'), withBuiltClient(script));
   const app = await spawnChild(process.execPath, { args: [join(folder, 'readme.mjs')] });
   expect((await app.exited).code, app.stderr.text()).toBe(0);
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { makeTempDir, type TempDir } from '../support/temp-dir.js';
-import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
+import { codeBlocks, readMarkdown, withBuiltClient } from '../unit/docs/examples.js';
 import { makeApplication, makeGitAddress, packFile, ROOT, run } from './install.js';
 
 const TOOLS = join(ROOT, 'test', 'package', 'node_modules');
@@ -65,7 +65,7 @@ describe.each([
       text.includes('ioredis-mock'),
     );
     expect(examples).toHaveLength(1);
-    writeFileSync(join(application, 'jest', 'example.test.js'), examples.join(''));
+    writeFileSync(join(application, 'jest', 'example.test.js'), withBuiltClient(examples.join('')));
     const jest = [join(TOOLS, 'jest', 'bin', 'jest.js'), '--ci', '--json'];
     const cache = join(dir.path, 'jest');
     mkdirSync(cache);

@@ -10,7 +10,7 @@ const NAME = 'stock:1';
 const KEY = `mutex:${NAME}`;
 const LEASE_MS = 30_000;
 
-/** Both libraries exclude each other in a rolling deploy, as docs/reference/migration.md promises. */
+/** Both libraries exclude each other in a rolling deploy, as docs/migration.md promises. */
 describe('redis-semaphore and this client on the same key', () => {
   let redis: RedisServer;
 

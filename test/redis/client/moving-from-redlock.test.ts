@@ -1,4 +1,5 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { Redlock } from '../../../client/index.js';
 import { makeRedlock } from '../../peers/redlock.js';
 import { makeRedlock4 } from '../../peers/redlock4.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
@@ -33,7 +34,7 @@ async function makeVersion4(redis: RedisServer, retries: Retries): Promise<OldLi
   };
 }
 
-/** Both libraries exclude each other in a rolling deploy, as docs/reference/migration.md promises. */
+/** Both libraries exclude each other in a rolling deploy, as docs/migration.md promises. */
 describe.each([
   ['redlock 5', makeVersion5],
   ['redlock 4', makeVersion4],
@@ -113,6 +114,24 @@ describe.each([
 
     expect(section).toEqual({ passes: 60, inside: 0, most: 1 });
   });
+});
+
+it('redlock and Redlock exclude each other on three servers', async () => {
+  const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
+  const masters = servers.map((server) => server.client());
+  const ours = new Redlock({ masters, commandTimeoutMs: 60_000, onWarning: () => {} });
+  onTestFinished(async () => {
+    await ours.close();
+    await Promise.all(servers.map((server) => server.stop()));
+  });
+  const old = await makeRedlock(masters, { retryCount: 0 });
+
+  const lock = await old.acquire([KEY], LEASE_MS);
+  expect(await ours.tryAcquire(KEY, { leaseMs: LEASE_MS })).toMatchObject({ outcome: 'contended' });
+  await lock.release();
+  await ours.withLock(KEY, { leaseMs: LEASE_MS, waitMs: 60_000 }, () =>
+    expect(old.acquire([KEY], LEASE_MS)).rejects.toThrow(),
+  );
 });
 
 /** The rows of the table for version 4, each beside what this client does. */

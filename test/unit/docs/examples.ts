@@ -8,6 +8,11 @@ export function codeBlocks(markdown: string, language: string): string[] {
   return [...markdown.matchAll(fence)].map(([, text]) => text ?? '');
 }
 
+/** Points an example at the same client in the exporter's package, so that it runs without the client's own package. */
+export function withBuiltClient(example: string): string {
+  return example.replaceAll("'redis-lock-exporter-client'", "'redis-lock-exporter/client'");
+}
+
 /**
  * Compiles a TypeScript text as a user of the package would: with its public entries, strictly. Returns the faults.
  * The file is written inside the package, where its own name resolves to its exports.
@@ -16,7 +21,7 @@ export function compileExample(root: string, name: string, text: string): string
   const folder = join(root, '.cache', 'examples');
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}.ts`);
-  writeFileSync(file, text);
+  writeFileSync(file, withBuiltClient(text));
   const options: ts.CompilerOptions = {
     strict: true,
     noEmit: true,

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { readMarkdown } from './examples.js';
@@ -31,6 +32,17 @@ const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].m
 
 it('README.md has at most 700 words', () => {
   expect(english.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
+});
+
+it('no page runs npx redis-lock-exporter before installing it, because npx would ask the registry', () => {
+  const pages = readdirSync(`${ROOT}/docs`, { recursive: true, encoding: 'utf8' }).map(
+    (name) => `docs/${name}`,
+  );
+  for (const page of ['README.md', ...pages.filter((name) => name.endsWith('.md'))]) {
+    const [before, after] = readMarkdown(ROOT, page).split('npx redis-lock-exporter');
+    if (after !== undefined)
+      expect(before, page).toMatch(/npm install \.\/redis-lock-exporter|quick-start\.md#install/);
+  }
 });
 
 describe('README.zh.md has what README.md has:', () => {
