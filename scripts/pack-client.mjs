@@ -52,6 +52,7 @@ function manifest() {
       },
       './package.json': './package.json',
     },
-    peerDependencies: { ioredis: '^5.0.0 || ^6.0.0' },
+    // Older versions lack the named export `Redis`.
+    peerDependencies: { ioredis: '^5.2.5 || ^6.0.0' },
   };
 }

@@ -25,7 +25,7 @@ afterAll(async () => {
   dir.remove();
 });
 
-describe.each([5, 6])('the client’s package beside ioredis %i', (major) => {
+describe.each(['5.2.5', '5', '6'])('the client’s package beside ioredis %s', (version) => {
   let application: string;
   let added: string[];
   const node = (...args: string[]) =>
@@ -34,11 +34,11 @@ describe.each([5, 6])('the client’s package beside ioredis %i', (major) => {
     Object.keys(JSON.parse(readFileSync(join(application, 'package-lock.json'), 'utf8')).packages);
 
   beforeAll(async () => {
-    application = join(dir.path, `ioredis-${major}`);
+    application = join(dir.path, `ioredis-${version}`);
     mkdirSync(application);
     writeFileSync(join(application, 'package.json'), '{ "private": true }');
     cpSync(join(ROOT, 'test', 'package', 'projects', 'client'), application, { recursive: true });
-    await npm(['install', `ioredis@${major}`, '@types/node@20'], application);
+    await npm(['install', `ioredis@${version}`, '@types/node@20'], application);
     const before = installed();
     await npm(['install', packed], application);
     added = installed().filter((path) => !before.includes(path));
