@@ -1,5 +1,5 @@
 import type { Redis } from 'ioredis';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { waitFor } from '../../../support/wait-for.js';
@@ -67,11 +67,11 @@ describe('release', () => {
     await redis.hset('k', ONE, 1);
     await redis.pexpire('k', 30_000);
     const watchdog = setInterval(() => void redis.pexpire('k', 30_000), 400);
+    onTestFinished(() => clearInterval(watchdog));
     const { status, error } = await release('k', ONE);
     expect([status, error]).toEqual([1, expect.stringContaining('its holder is alive')]);
     expect(await redis.exists('k')).toBe(1);
     expect(await release('k', ONE, '--force')).toMatchObject({ status: 0 });
-    clearInterval(watchdog);
   });
 
   it('cannot be told to watch for less time than watchdogs take', async () => {
