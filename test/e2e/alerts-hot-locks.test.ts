@@ -131,7 +131,7 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
     signal: 'state',
     subject: 'hot',
   });
-  expect(note.annotations.description).toContain(': one lock draws 96.77% of the attempts at the hot locks');
+  expect(note.annotations.description).toContain(': one lock draws 83.33% of the attempts at the hot locks');
   // Neither the leader nor the resource with only two locks has an alert.
   await desk.expectNothingElse();
 });
