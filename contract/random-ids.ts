@@ -20,6 +20,8 @@ const TRAITS: readonly (readonly [RegExp, number])[] = [
   [/^(?=.{14}).*\d[A-Za-z]+\d/, 6],
   // Camel case, perhaps with abbreviations.
   [/^[A-Za-z][a-z]+(?:\d*[A-Z][a-z]+)+$/, -12],
+  // Chance does not repeat one letter so often. Zero bytes do in base64, as `A`.
+  [/([b-z])\1{7}/, -Infinity],
 ];
 const RANDOM_POINTS = 8;
 const NANOID_LENGTH = 21;

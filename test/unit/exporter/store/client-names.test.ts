@@ -91,6 +91,7 @@ describe('a name stays', () => {
     'mysql2bigquerysyncjob',
     'wxPayJsApiCfg',
     'k8sNodeDrain',
+    'x'.repeat(20),
     'i18n-cdn-sync-v2',
   ])('if it only looks like an id: %s', (name) => {
     expect(shapeOf(`job:${name}`)).toBe(`job:${name}`);
