@@ -8,6 +8,8 @@ import { startSite } from '../../harness/site.js';
 
 const CALLERS_PER_WORKER = 10;
 const WORK_MS = 200;
+/** Holds of each quiet key. With fewer, it would be a passing key, which has no series. */
+const QUIET_HOLDS = 6;
 const SATURATED = 'RedisLockHotLockSaturated sale';
 
 export const scenario: Scenario = {
@@ -19,9 +21,10 @@ export const scenario: Scenario = {
   async run(lab) {
     const { workers, monitor } = await startSite(lab);
     const clients = await workers.clients('shop', 4);
-    await Promise.all(
-      clients.map((client, index) => client.withLock(`lock:sale:quiet-${index}`, PATIENT, () => {})),
-    );
+    for (let hold = 0; hold < QUIET_HOLDS; hold += 1)
+      await Promise.all(
+        clients.map((client, index) => client.withLock(`lock:sale:quiet-${index}`, PATIENT, () => {})),
+      );
     const count = { calls: 0, served: 0, inside: 0, mostInside: 0 };
     let storming = true;
 
@@ -57,7 +60,7 @@ export const scenario: Scenario = {
     lab.measure('share of that minute in which the lock was held', 100 * busy, '%');
     await monitor.shows({
       metrics: {
-        acquire_total: count.calls + clients.length,
+        acquire_total: count.calls + QUIET_HOLDS * clients.length,
         acquire_failures_total: count.calls - count.served,
         overlaps_total: 0,
       },
