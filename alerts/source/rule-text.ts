@@ -38,6 +38,6 @@ function withAliases(file: Document): (node: Scalar | YAMLMap, anchor: string) =
 export const READING_HELP = `#
 # An alert with page: "true" wakes somebody, and the others are tickets. Each group first records its figures, and its
 # alerts then compare them with a threshold. The line that begins with \`* ignoring (team\` only adds the label team.
-# An alert about events stays open for its window and then for keep_firing_for. These times differ, because an alert
+# An alert about events stays open for its window and for a further time. These times differ, because an alert
 # must outlast those that it mutes by the inhibition rules of alerts/alertmanager.yml.
 `;
