@@ -6,7 +6,7 @@ import { RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
 import { buckets, counts, lookup, lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
-import { leaseUseShown, total, UNRECORDED } from './recorded-sums.js';
+import { total, UNRECORDED } from './recorded-sums.js';
 import { stat } from './stat-panel.js';
 import { LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
@@ -26,12 +26,14 @@ const USED = leaseUse(buckets(LEASE.metric, UNRECORDED), recorded(RECORDED.lease
 /** Older rules recorded no buckets, and a P99 cannot be computed from their P99s. */
 function leaseUse(scraped: string, recordedBuckets: string): string {
   const counted = sumBy(['job', ...ONE_RESOURCE, 'le'], increaseShown(scraped));
-  return `(histogram_quantile(${LEASE.quantile}, ${counted}) >= 0 or ${leaseUseShown(recordedBuckets)})`;
+  return `histogram_quantile(${LEASE.quantile}, ${counted} or sum_over_time(${recordedBuckets}[$__range]))`;
 }
 
 /** The leases that the table advises to lengthen. */
 export function leasesToLengthen(): PanelSource {
-  const short = everMutexesOfTeam(`${USED} > ${HALF}\nunless ${most(recorded(RECORDED.renewals))} > 0`);
+  const short = everMutexesOfTeam(
+    `${USED} >= ${HALF}\nunless ${ON} ${most(recorded(RECORDED.renewals))} > 0`,
+  );
   return stat({
     title: 'Leases to lengthen, and how much of them the holds use',
     description:
@@ -70,7 +72,7 @@ export function leases(): PanelSource {
     columns: [
       {
         title: 'Advice',
-        unit: 'none',
+        unit: 'locale',
         words: {
           '5': ['Lengthen the lease: it is too short for its holds', 'warn'],
           '4': ['Renew earlier: the lease nearly runs out', 'warn'],
@@ -85,7 +87,7 @@ export function leases(): PanelSource {
         unit: 'percentunit',
         decimals: 0,
         steps: LEASE_USE,
-        expr: maxBy(BY_RESOURCE, everMutexesOfTeam(USED)),
+        expr: maxBy(BY_RESOURCE, everMutexesOfTeam(`${USED} >= 0`)),
       },
       {
         title: 'Holds',
@@ -101,22 +103,23 @@ export function leases(): PanelSource {
 
 /** The first case that applies. A hold that expires is often not measured, so the other holds cannot show a fit. */
 function advice(): string {
-  // Three buckets decide as all of them would, and a week of them is much less to read.
-  const bounds = `le=~"${HALF}|${NEARLY_ALL}|.Inf"`;
-  const used = leaseUse(
-    `${lookup(LEASE.metric)}_bucket{${bounds},${UNRECORDED}}`,
-    lookupRecorded(RECORDED.leaseUse, bounds),
-  );
   // The rule also counts holds that were given up on purpose, and the verdict does not.
   const lost = `${most(RECORDED.lost)} > 0 and ${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
   const expired = `${maxBy(ONE_RESOURCE, increaseShown(lookup(COUNTS.expired.metrics[0])))} > 0`;
-  const each = (series: string) => `group without (job) (${series})`;
   const cases = anyOf(
-    `5 * ${each(`${used} > ${HALF} unless ${RENEWED}`)}`,
-    `4 * ${each(`${used} >= ${NEARLY_ALL}`)}`,
-    `3 * ${each(`${lost} or ${expired}`)}`,
-    `2 * ${each(RENEWED)}`,
-    each(`${most(RECORDED.leaseUseP99)} >= 0`),
+    `5 * sgn(${usesAtLeast(HALF)} unless ${ON} ${RENEWED})`,
+    `4 * sgn(${usesAtLeast(NEARLY_ALL)})`,
+    `3 * sgn(${lost} or ${expired})`,
+    `2 * sgn(${RENEWED})`,
+    `sgn(${most(RECORDED.leaseUseP99)} > 0)`,
   );
-  return maxBy(BY_RESOURCE, everMutexesOfTeam(`${each(most(recorded(VERDICT_RULE)))}\n* ${ON} (${cases})`));
+  const chosen = `group without (job) (${most(recorded(VERDICT_RULE))})`;
+  return maxBy(BY_RESOURCE, everMutexesOfTeam(`${chosen}\n* ${ON} group_right () (${cases})`));
+}
+
+/** Two buckets decide this as all of them would, and a week of them is much less to read. */
+function usesAtLeast(share: number): string {
+  const bounds = `le=~"${share}|.Inf"`;
+  const scraped = `${lookup(LEASE.metric)}_bucket{${bounds},${UNRECORDED}}`;
+  return `${leaseUse(scraped, lookupRecorded(RECORDED.leaseUse, bounds))} >= ${share}`;
 }

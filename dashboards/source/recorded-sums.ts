@@ -40,6 +40,6 @@ export function failureShare(reasons: string, range: '$__interval' | '$__range')
 }
 
 /** The P99 of each resource's lease use in the time shown. */
-export function leaseUseShown(buckets = recorded(RECORDED.leaseUse)): string {
-  return `histogram_quantile(${LEASE_USE.quantile}, sum_over_time(${buckets}[$__range])) >= 0`;
+export function leaseUseShown(): string {
+  return `histogram_quantile(${LEASE_USE.quantile}, sum_over_time(${recorded(RECORDED.leaseUse)}[$__range])) >= 0`;
 }
