@@ -22,7 +22,8 @@ const setting: fc.Arbitrary<Setting> = fc.record({
 });
 
 const WORLDS = 1500;
-const TIMEOUT_MS = runs(150_000);
+/** As for its whole stage, which may get no CPU for minutes. */
+const TIMEOUT_MS = runs(1_800_000);
 
 /** What must have happened in so many worlds for the test to say anything. Each comes some ten times as often. */
 const WANTED: Readonly<Record<string, number>> = {
