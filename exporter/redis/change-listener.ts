@@ -10,6 +10,7 @@ import { Info } from './info.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { PushReader } from './push-reader.js';
 import { SentinelMaster } from './sentinel.js';
+import { survivingTlsErrors } from './socket-errors.js';
 
 /** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
@@ -46,7 +47,7 @@ export class ChangeListener {
     this.#handlers = handlers;
     this.#sentinels = address.kind === 'sentinel' ? new SentinelMaster(settings, address) : undefined;
     const options = connectionOptions(settings, () => null);
-    this.#redis = new Redis({ ...options, autoResubscribe: false, lazyConnect: true });
+    this.#redis = survivingTlsErrors(new Redis({ ...options, autoResubscribe: false, lazyConnect: true }));
     // The sampling connection has already reported an ignored login.
     reportIgnoredLogin(this.#redis, () => {});
     this.#redis.on('error', (error: Error) => hideSecrets(error));

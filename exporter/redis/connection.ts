@@ -11,6 +11,7 @@ import {
 import { commandOf, isReply, redisReasonOf } from './errors.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { onSentinelError } from './sentinel.js';
+import { survivingTlsErrors } from './socket-errors.js';
 
 export type BatchCommand = readonly [name: string, ...args: (string | Buffer | number)[]];
 
@@ -74,7 +75,7 @@ export class SampleRedis {
       Object.assign(redis.options, accessOptions(settings));
       return pauses.nextMs();
     };
-    const redis: Redis = new Redis(connectionOptions(settings, retryStrategy));
+    const redis: Redis = survivingTlsErrors(new Redis(connectionOptions(settings, retryStrategy)));
     this.settings = settings;
     this.#redis = redis;
     this.#clock = settings.clock;

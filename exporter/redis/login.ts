@@ -6,6 +6,7 @@ import type { ReadFile } from '../model/read-file.js';
 import { askingFor, type RedisTls } from './certificate.js';
 import { type ConnectionSettings, connectionOptions, type IgnoredLogin } from './connection-options.js';
 import { isReply } from './errors.js';
+import { survivingTlsErrors } from './socket-errors.js';
 
 /** Login and TLS settings, shared by all servers of a deployment. */
 type RedisLogin = Pick<
@@ -132,7 +133,7 @@ export function renewLogin(
 async function probeLogin(settings: ConnectionSettings, login: string[]): Promise<void> {
   const noHandshake = { db: 0, readOnly: false, user: undefined, readPassword: () => undefined };
   const options = connectionOptions({ ...settings, ...noHandshake }, () => null);
-  const probe = new Redis({ ...options, lazyConnect: true }).on('error', () => {});
+  const probe = survivingTlsErrors(new Redis({ ...options, lazyConnect: true })).on('error', () => {});
   try {
     await probe.connect();
     await probe.call('auth', ...login);

@@ -7,6 +7,7 @@ import {
   type ServerAddress,
 } from './connection-options.js';
 import { reportIgnoredLogin } from './login.js';
+import { survivingTlsErrors } from './socket-errors.js';
 
 /**
  * Calls back with each error of the connections on which ioredis asks the Sentinels. ioredis drops these errors, and
@@ -17,7 +18,8 @@ export function onSentinelError(redis: Redis, callback: (error: Error) => void):
     connector: { connectToSentinel?: (...args: unknown[]) => Redis };
   };
   const connect = connector.connectToSentinel?.bind(connector);
-  if (connect) connector.connectToSentinel = (...args) => connect(...args).on('error', callback);
+  if (connect)
+    connector.connectToSentinel = (...args) => survivingTlsErrors(connect(...args)).on('error', callback);
 }
 
 /**
@@ -79,7 +81,7 @@ export class SentinelMaster {
     const readPassword = () => this.#settings.readSentinelPassword?.();
     const login = { address: { kind: 'tcp', ...host }, db: 0, user: undefined, readPassword } as const;
     const options = connectionOptions({ ...this.#settings, ...login }, () => null);
-    const sentinel = new Redis({ ...options, lazyConnect: true });
+    const sentinel = survivingTlsErrors(new Redis({ ...options, lazyConnect: true }));
     this.#sentinel = sentinel;
     reportIgnoredLogin(sentinel, () => {});
     sentinel.on('error', (error: Error) => hideSecrets(error));

@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import nodeTls from 'node:tls';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { QUEUED_STEPS } from '../../../../exporter/inference/trace/lease.js';
 import { openMonitor } from '../../../../exporter/inference/trace/monitor.js';
 import { freePort } from '../../../support/free-port.js';
@@ -68,4 +70,21 @@ it('a trace uses the current certificates, and verifies the server', async () =>
     reason: 'connection',
     message: expect.stringContaining('SELF_SIGNED_CERT'),
   });
+});
+
+it('a second error of one socket does not end the process', async () => {
+  const sockets: Socket[] = [];
+  const connect = nodeTls.connect;
+  const spy = vi.spyOn(nodeTls, 'connect').mockImplementation((...args) => {
+    const socket = connect(...args);
+    sockets.push(socket);
+    return socket;
+  });
+  const { sampler, stop } = makeSampler(tlsPort, { connection: { readTls: () => ({}) } });
+  await sampler.tick();
+  await waitFor(() => sockets[0]?.closed, { what: 'the refusal of the certificate' });
+  await stop();
+  spy.mockRestore();
+  // Redis sends a real one if the connection is closed during the handshake, but only a race delivers both.
+  expect(sockets[0]?.emit('error', new Error('tlsv1 alert decode error'))).toBe(true);
 });
