@@ -21,7 +21,10 @@ export type Layout = 'one exporter' | 'shards' | 'sidecars';
 export interface Scraped {
   /** Those of its last page. `perSecond` is the rise of a counter or a timestamp, and otherwise 0. */
   readonly series: readonly { labels: Record<string, string>; value: number; perSecond: number }[];
-  /** Series with a resource that first appeared after the warm-up. */
+  /**
+   * Series of the resources and locks that first appeared after the warm-up. A known resource also gains some when a sample
+   * first meets one of its holds, but only once, so those are no rate.
+   */
   readonly newPerHour: number;
 }
 
@@ -79,10 +82,10 @@ async function scrape(exporter: ExporterProcess): Promise<Scraped> {
     pages.push(new Map([...lines].map(([, name = '', value]) => [name, Number(value)])));
   }
   const seconds = SCRAPES * SCRAPE_S;
-  const seen = (count: number) =>
-    new Set(
-      pages.slice(0, count).flatMap((page) => [...page.keys()].filter((name) => name.includes('resource='))),
-    ).size;
+  const namesOf = (some: typeof pages) => [...new Set(some.flatMap((page) => [...page.keys()]))];
+  const subjectsOf = (name: string) => [...(name.match(/\b(resource|lock|key)="[^"]*"/g) ?? [])];
+  const known = new Set(namesOf(pages.slice(0, SCRAPES)).flatMap(subjectsOf));
+  const fresh = namesOf(pages).filter((name) => subjectsOf(name).some((subject) => !known.has(subject)));
   const series = [...(pages.at(-1) ?? [])].map(([name, value]) => {
     const pairs = [...name.matchAll(/(\w+)="([^"]*)"/g)].map(([, label, text]) => [label, text]);
     const labels = { __name__: name.split('{')[0], ...Object.fromEntries(pairs) };
@@ -93,5 +96,5 @@ async function scrape(exporter: ExporterProcess): Promise<Scraped> {
       perSecond: rises ? (value - (pages[SCRAPES - 1]?.get(name) ?? value)) / seconds : 0,
     };
   });
-  return { series, newPerHour: ((seen(2 * SCRAPES) - seen(SCRAPES)) * 3600) / seconds };
+  return { series, newPerHour: (fresh.length * 3600) / seconds };
 }

@@ -15,6 +15,9 @@ const HISTORY_S = 4 * 3600;
 const STARTER = starterGroups(THRESHOLDS, DEFAULT_OPTIONS);
 const ALL = [...ruleGroups(THRESHOLDS, DEFAULT_OPTIONS).values()].flat();
 const BARS: Readonly<Record<string, number>> = {
+  'one exporter: new': 0,
+  'shards: new': 0,
+  'sidecars: new': 0,
   'sidecars: rules': 1_500_000,
   'sidecars: redis-lock-overview': 25_000_000,
 };
