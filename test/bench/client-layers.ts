@@ -5,7 +5,7 @@ import { BINDINGS } from '../../lua/bindings.js';
 import { loadLockScripts } from '../../lua/scripts.js';
 import { startRedis } from '../support/redis-server.js';
 import { bareCandidate, ownCandidate } from './client-candidates.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import { type Candidate, measureInRounds, type RoundPlan } from './rounds.js';
 import { median, ratios } from './statistics.js';
 
@@ -31,7 +31,7 @@ export async function runClientLayersBench(plan: Omit<RoundPlan, 'callers'>): Pr
     const turns = await measureInRounds(candidates, { ...plan, callers: 1 });
     const bare = turns.get('bare')?.rates ?? [];
     return [...turns].map(([name, { rates, cpuUs }]) =>
-      judge('client-layers', `1 caller: ${name}, against bare`, ratios(rates, bare), null, {
+      judgeTime('client-layers', `1 caller: ${name}, against bare`, ratios(rates, bare), null, {
         microseconds: toTenths(1_000_000 / median(rates)),
         leastMicroseconds: toTenths(1_000_000 / Math.max(...rates)),
         cpuUs: toTenths(median(cpuUs)),

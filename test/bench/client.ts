@@ -9,7 +9,7 @@ import {
   redlockCandidate,
   redlockUniversalCandidate,
 } from './client-candidates.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import { type Candidate, measureInRounds, type RoundPlan, type Turns } from './rounds.js';
 import { median, ratios } from './statistics.js';
 import { type TelemetryFacts, TelemetryGauge } from './telemetry-gauge.js';
@@ -103,7 +103,7 @@ function against(
   const nothing: Turns = { rates: [], cpuUs: [] };
   const [ours, theirs] = [turns.get(own) ?? nothing, turns.get(other) ?? nothing];
   const name = `${callers === 1 ? '1 caller' : `${callers} callers`}: ${own}, against ${other}`;
-  const result = judge('client', name, ratios(ours.rates, theirs.rates), barOf(callers, own, other), {
+  const result = judgeTime('client', name, ratios(ours.rates, theirs.rates), barOf(callers, own, other), {
     locksPerSecond: Math.round(median(ours.rates)),
     otherPerSecond: Math.round(median(theirs.rates)),
     cpuUs: toTenths(median(ours.cpuUs)),
@@ -118,7 +118,7 @@ function cpuAgainst(turns: ReadonlyMap<string, Turns>, peer: string, gauges: Fie
   const own = 'fence+telemetry';
   const rounds = ratios(turns.get(own)?.cpuUs ?? [], turns.get(peer)?.cpuUs ?? []);
   const name = `${MANY_CALLERS} callers: CPU time per lock, ${own}, against ${peer}`;
-  const result = judge('client', name, rounds, BARS.cpuOfMany, {}, 'at_most');
+  const result = judgeTime('client', name, rounds, BARS.cpuOfMany, {}, 'at_most');
   return gauges.get(own)?.facts.lost === 0 ? result : { ...result, pass: false };
 }
 

@@ -12,3 +12,18 @@ export function cpuMsOf(pid: number): number {
   });
   return times.reduce((sum, ms) => sum + ms, 0);
 }
+
+/** Waits for a load, and returns each process's CPU time in each round of it. The last round lasts until the load ends. */
+export async function cpuMsInRounds(
+  pids: readonly number[],
+  { rounds, roundMs }: { readonly rounds: number; readonly roundMs: number },
+  load: Promise<unknown>,
+): Promise<number[][]> {
+  const readings = [pids.map(cpuMsOf)];
+  const timer = setInterval(() => readings.length < rounds && readings.push(pids.map(cpuMsOf)), roundMs);
+  await load.finally(() => clearInterval(timer));
+  readings.push(pids.map(cpuMsOf));
+  return pids.map((_, at) =>
+    readings.slice(1).map((reading, round) => Number(reading[at]) - Number(readings[round]?.[at])),
+  );
+}

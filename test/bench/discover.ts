@@ -2,14 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { startRedis } from '../support/redis-server.js';
-import { cpuMsOf } from './cpu-time.js';
-import { type BenchResult, judge } from './result.js';
+import { cpuMsInRounds } from './cpu-time.js';
+import { type BenchResult, judge, judgeTime } from './result.js';
 
 const KEYS = 1_000_000;
 const WRITES_PER_SECOND = 10_000;
 const TICK_MS = 2;
 /** Several bursts and rests, from the exporter's start. */
-const LOAD_MS = 180_000;
+const PLAN = { rounds: 3, roundMs: 60_000 };
+const LOAD_MS = PLAN.rounds * PLAN.roundMs;
 /** Share of one core. */
 const BAR = 0.02;
 const HOLDER = `${randomUUID()}:1`;
@@ -23,14 +24,12 @@ export async function runDiscoverBench(): Promise<BenchResult[]> {
     ),
   );
   try {
-    const before = sides.map(({ server }) => cpuMsOf(server.pid));
-    await write(sides);
-    const [plain = 0, discovering = 0] = sides.map(
-      ({ server }, at) => (cpuMsOf(server.pid) - (before[at] ?? 0)) / LOAD_MS,
-    );
+    const pids = sides.map(({ server }) => server.pid);
+    const [plainMs = [], discoveringMs = []] = await cpuMsInRounds(pids, PLAN, write(sides));
+    const added = discoveringMs.map((ms, round) => (ms - Number(plainMs[round])) / PLAN.roundMs);
     const found = (await exporters[1]?.value('redis_lock_resource_listed', { resource: 'order' })) ?? 0;
     return [
-      judge('discover', 'added share of a core in Redis', [discovering - plain], BAR, { plain }, 'at_most'),
+      judgeTime('discover', 'added share of a core in Redis', added, BAR, {}, 'at_most'),
       judge('discover', 'locks in use that were found', [found], 1, {}),
     ];
   } finally {

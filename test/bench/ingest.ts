@@ -2,7 +2,7 @@ import { startExporterProcess } from '../support/exporter-process.js';
 import { cpuMsOf } from './cpu-time.js';
 import { HoldText } from './hold-text.js';
 import { Poster } from './load.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import type { RoundPlan } from './rounds.js';
 import { median } from './statistics.js';
 
@@ -47,7 +47,7 @@ async function measure(one: Case, plan: Omit<RoundPlan, 'callers'>): Promise<Ben
       turns.push({ ...(await turn()), parsePerCpuSecond: parseRate(body, plan.turnMs) });
     }
     const usOf = (rates: readonly number[]) => Math.round(1e8 / median(rates)) / 100;
-    return judge(
+    return judgeTime(
       'ingest',
       `batches of ${EVENTS_PER_BATCH}, whole path against JSON.parse, ${one.name}`,
       turns.map(({ perCpuSecond, parsePerCpuSecond }) => perCpuSecond / parsePerCpuSecond),

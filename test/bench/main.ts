@@ -58,7 +58,7 @@ export async function main(args: readonly string[]): Promise<number> {
   const names = positionals.length === 0 ? Object.keys(BENCHES) : withParts(positionals);
   const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
   const plan = { rounds: Number(values.rounds), turnMs: Number(values['turn-ms']) };
-  if (unknown.length > 0 || !(plan.rounds >= 1) || !(plan.turnMs >= 1)) {
+  if (unknown.length > 0 || !(plan.rounds >= 2) || !(plan.turnMs >= 1)) {
     process.stderr.write(
       `usage: npm run bench -- [${Object.keys(BENCHES).join('|')}] [--rounds N] [--turn-ms N]\n`,
     );

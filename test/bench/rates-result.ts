@@ -1,4 +1,6 @@
-import { type BenchResult, judge } from './result.js';
+import { sumBy } from '../../exporter/model/basics.js';
+import { type BenchResult, judgeTime } from './result.js';
+import { ratios } from './statistics.js';
 import { tenths } from './value-result.js';
 
 /** Locks a second. */
@@ -17,7 +19,8 @@ export interface Guard {
 
 /** Usage of one observer and its Redis during one measurement. */
 export interface Usage {
-  readonly cpuMs: number;
+  /** In each round. */
+  readonly cpuMs: readonly number[];
   /** All commands of its Redis, also those inside scripts. */
   readonly commands: number;
   /** Holds that it counted. */
@@ -49,12 +52,16 @@ export const MIN_LOAD = 0.9;
 export function judgeRate(name: string, measured: Measurement, guard: Guard): BenchResult {
   const { rate, locks, loadMs, exporter, reader, off } = measured;
   const isCounted = ({ holds }: Usage) => Math.abs(holds / locks - 1) <= COUNT_TOLERANCE;
-  const ratio = exporter.cpuMs / reader.cpuMs;
+  const title = `${name}, ${rate} locks a second: CPU time against a minimal reader`;
+  const against = (other: Usage | undefined, bar: number | null = null) =>
+    judgeTime('rates', title, ratios(exporter.cpuMs, other?.cpuMs ?? []), bar, {}, 'at_most');
+  const [result, againstOff] = [against(reader, guard.againstReader), against(off, guard.againstOff)];
   const figures = {
     locksPerSecond: tenths((locks * 1000) / loadMs),
-    cpuPercent: hundredths((exporter.cpuMs * 100) / loadMs),
-    readerCpuPercent: hundredths((reader.cpuMs * 100) / loadMs),
-    againstOff: off && hundredths(exporter.cpuMs / off.cpuMs),
+    cpuPercent: hundredths((sumBy(exporter.cpuMs, Number) * 100) / loadMs),
+    readerCpuPercent: hundredths((sumBy(reader.cpuMs, Number) * 100) / loadMs),
+    againstOff: off && againstOff.ratio,
+    againstOffSpread: off && againstOff.spread,
     peakMb: Math.round(exporter.peakBytes / 1_000_000),
     addedCommandsPerLock: hundredths((exporter.commands - reader.commands) / locks),
     applicationCommandsPerLock: hundredths(reader.commands / locks),
@@ -62,8 +69,8 @@ export function judgeRate(name: string, measured: Measurement, guard: Guard): Be
     trace: exporter.trace,
   };
   const passes = {
-    ratio: ratio <= guard.againstReader,
-    againstOff: guard.againstOff === undefined || (figures.againstOff ?? Number.NaN) <= guard.againstOff,
+    ratio: result.pass,
+    againstOff: guard.againstOff === undefined || againstOff.pass,
     peakMb: figures.peakMb <= guard.peakMb,
     addedCommandsPerLock: figures.addedCommandsPerLock <= guard.commands,
     countedShare: isCounted(exporter),
@@ -71,9 +78,7 @@ export function judgeRate(name: string, measured: Measurement, guard: Guard): Be
     locksPerSecond: figures.locksPerSecond >= rate * MIN_LOAD,
   };
   const failed = Object.entries(passes).flatMap(([figure, passed]) => (passed ? [] : [figure]));
-  const title = `${name}, ${rate} locks a second: CPU time against a minimal reader`;
-  const result = judge('rates', title, [ratio], guard.againstReader, { ...figures, failed }, 'at_most');
-  return { ...result, pass: failed.length === 0 };
+  return { ...result, ...figures, failed, pass: failed.length === 0 };
 }
 
 function hundredths(value: number): number {

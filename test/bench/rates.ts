@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { startExporterProcess, sumOf } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
-import { cpuMsOf } from './cpu-time.js';
+import { cpuMsInRounds } from './cpu-time.js';
 import { type Observer, startMinimalReader } from './minimal-reader.js';
 import { peakRssBytesOf } from './peak-memory.js';
 import { clientLocker, type Locker, LockLoad, libraryLocker } from './rates-load.js';
@@ -48,6 +48,7 @@ const STEPS: readonly Step[] = [
   { rate: 1000, warmUpS: 15, measureS: 30 },
 ];
 
+const ROUNDS = 3;
 /** Pause after each load, so that work which an exporter defers counts for that load. */
 const SETTLE_MS = 3000;
 const SCRAPE_MS = 15_000;
@@ -133,9 +134,15 @@ async function measureStep(setup: Setup, load: LockLoad, step: Step): Promise<Be
   await play(sides, () => load.run(rate * warmUpS, rate));
   const before = await readAll();
   const locks = rate * measureS;
-  const loadMs = await play(sides, () => load.run(locks, rate));
+  const played = play(sides, () => load.run(locks, rate));
+  const pids = sides.map(({ observer }) => observer.process.pid);
+  const cpuMs = await cpuMsInRounds(pids, { rounds: ROUNDS, roundMs: (measureS * 1000) / ROUNDS }, played);
+  const loadMs = await played;
   const after = await readAll();
-  const usageOf = (side: Side) => increase(before.get(side), after.get(side));
+  const usageOf = (side: Side) => ({
+    ...increase(before.get(side), after.get(side)),
+    cpuMs: cpuMs[sides.indexOf(side)] ?? [],
+  });
   const shared = { rate, locks, loadMs, reader: usageOf(setup.reader), off: setup.off && usageOf(setup.off) };
   return setup.cases.map(([name, side]) =>
     judgeRate(name, { ...shared, exporter: usageOf(side) }, GUARDS[name][rate]),
@@ -160,13 +167,14 @@ export function scrape({ metricsUrl }: Observer): Promise<string | undefined> {
     .catch(() => undefined);
 }
 
+type Totals = Omit<Usage, 'cpuMs'>;
+
 /** Usage since the start. Without an answer to the scrape the count of holds is NaN, which fails the case. */
-async function readTotals({ observer, admin }: Side): Promise<Usage> {
+async function readTotals({ observer, admin }: Side): Promise<Totals> {
   const page = await scrape(observer);
   const stats = await admin.info('stats');
   const tracing = /^redis_lock_tracing\{.*mode="([\w-]+)".*reason="(\w+)"/m.exec(page ?? '');
   return {
-    cpuMs: cpuMsOf(observer.process.pid),
     commands: Number(/^total_commands_processed:(\d+)/m.exec(stats)?.[1]),
     holds: page === undefined ? Number.NaN : (sumOf(page, 'redis_lock_hold_seconds_count') ?? 0),
     peakBytes: peakRssBytesOf(observer.process.pid),
@@ -174,11 +182,10 @@ async function readTotals({ observer, admin }: Side): Promise<Usage> {
   };
 }
 
-function increase(before: Usage | undefined, after: Usage | undefined): Usage {
+function increase(before: Totals | undefined, after: Totals | undefined): Totals {
   if (before === undefined || after === undefined) throw new Error('a side of the bench was not read');
   return {
     ...after,
-    cpuMs: after.cpuMs - before.cpuMs,
     commands: after.commands - before.commands,
     holds: after.holds - before.holds,
   };

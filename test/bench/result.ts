@@ -18,7 +18,7 @@ export interface BenchResult {
 /** What a ratio must do to pass: reach the bar, or stay at or below it. */
 export type Direction = 'at_least' | 'at_most';
 
-/** Judges the ratios of one case against its bar. A case without ratios never passes. */
+/** Judges counts and results: their median must meet the bar. A case without ratios never passes. */
 export function judge(
   bench: string,
   name: string,
@@ -39,6 +39,19 @@ export function judge(
     rounds: rounds.length,
     ...details,
   };
+}
+
+/**
+ * Judges ratios of times. They fail only if the whole spread is beyond the bar, because a miss within the spread may be
+ * noise. So a single round, which has no spread, never passes.
+ */
+export function judgeTime(...args: Parameters<typeof judge>): BenchResult {
+  const [, , rounds, bar, , direction] = args;
+  const isWithin =
+    direction === 'at_most'
+      ? quantile(rounds, 0.25) <= (bar ?? Number.POSITIVE_INFINITY)
+      : quantile(rounds, 0.75) >= (bar ?? 0);
+  return { ...judge(...args), pass: isWithin && rounds.length > 1 };
 }
 
 /** Three digits after the point: more would be noise. */

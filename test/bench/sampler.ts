@@ -12,7 +12,7 @@ import { KeyspaceSource } from '../../exporter/sources/sweep/keyspace-source.js'
 import { loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { startRedisExporter } from './redis-exporter.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import { type Candidate, measureInRounds, type RoundPlan } from './rounds.js';
 import { median, quantile, ratios } from './statistics.js';
 
@@ -20,6 +20,8 @@ const KEYS = 1_000_000;
 const LOCKS = 100_000;
 /** Ratios to the bare SCAN and to our sweep, and µs of a step. */
 const BARS = { sweep: 1.6, stallUs: 1000, redisExporter: 15 } as const;
+const PEER_ROUNDS = 3;
+const STALL_ROUNDS = 5;
 /** One caller: a sweep is one chain of steps. */
 const CALLERS = 1;
 /** Default of --sample-schedule: how often a sweep costs what it costs. */
@@ -70,18 +72,12 @@ async function compareSweeps(server: RedisServer, plan: Omit<RoundPlan, 'callers
   };
   const sweepToBare = ratios(rates('bare'), rates('sweep'));
   const results = [
-    judge('sampler', 'sweep / bare SCAN', sweepToBare, BARS.sweep, details, 'at_most'),
+    judgeTime('sampler', 'sweep / bare SCAN', sweepToBare, BARS.sweep, details, 'at_most'),
     stallOf('1 in 10 keys is a lock', sweeper.costsUs),
   ];
-  const peerMs = await timePeer(server);
+  results.push(...(await compareWithPeer(server, sweeper.sweep)));
   sweeper.close();
-  if (peerMs === undefined) return results;
-  return [
-    ...results,
-    judge('sampler', 'redis_exporter check-keys / sweep', [peerMs / ownMs], BARS.redisExporter, {
-      peerMs: Math.round(peerMs),
-    }),
-  ];
+  return results;
 }
 
 async function measureStalls(
@@ -111,7 +107,7 @@ async function measureSteadyState(server: RedisServer): Promise<BenchResult[]> {
   sweeper.close();
   const details = { keys: KEYS, locks: LOCKS / 10, intervalMs: INTERVAL_MS };
   return [
-    judge(
+    judgeTime(
       'sampler',
       'share of the Redis server’s CPU without a duty budget',
       shares,
@@ -126,14 +122,12 @@ async function measureSteadyState(server: RedisServer): Promise<BenchResult[]> {
 function stallOf(name: string, costsUs: readonly number[]): BenchResult {
   const p99Us = quantile(costsUs, 0.99);
   const details = { p99Us, p50Us: median(costsUs), maxUs: Math.max(...costsUs), steps: costsUs.length };
-  return judge(
-    'sampler',
-    `server time of a step, p99 / 1 ms: ${name}`,
-    [p99Us / BARS.stallUs],
-    1,
-    details,
-    'at_most',
+  const size = costsUs.length / STALL_ROUNDS;
+  const rounds = Array.from(
+    { length: STALL_ROUNDS },
+    (_, at) => quantile(costsUs.slice(at * size, (at + 1) * size), 0.99) / BARS.stallUs,
   );
+  return judgeTime('sampler', `server time of a step, p99 / 1 ms: ${name}`, rounds, 1, details, 'at_most');
 }
 
 /** The exporter's own sweeps, and what each step of them cost the server. */
@@ -233,19 +227,24 @@ async function cpuMs(redis: Redis): Promise<number> {
   return (seconds('used_cpu_user') + seconds('used_cpu_sys')) * 1000;
 }
 
-/** One scrape with redis_exporter's key check for the same prefix; undefined where it is not installed. */
-async function timePeer(server: RedisServer): Promise<number | undefined> {
+/** Scrapes with redis_exporter's key check for the same prefix, in turn with sweeps. Empty if it is not installed. */
+async function compareWithPeer(server: RedisServer, sweep: () => Promise<void>): Promise<BenchResult[]> {
   const peer = await startRedisExporter(server, [
     '-check-keys',
     'db0=lock:*',
     '-check-keys-batch-size',
     '1000',
   ]);
-  if (!peer) return undefined;
-  try {
+  if (!peer) return [];
+  const msOf = async (run: () => Promise<unknown>) => {
     const startMs = performance.now();
-    await peer.metrics();
+    await run();
     return performance.now() - startMs;
+  };
+  try {
+    const rounds: number[] = [];
+    while (rounds.length < PEER_ROUNDS) rounds.push((await msOf(peer.metrics)) / (await msOf(sweep)));
+    return [judgeTime('sampler', 'redis_exporter check-keys / sweep', rounds, BARS.redisExporter)];
   } finally {
     await peer.process.kill('SIGKILL');
   }

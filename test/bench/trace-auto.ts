@@ -3,7 +3,7 @@ import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judge, judgeTime } from './result.js';
 import { repeatRequest } from './steady-load.js';
 
 const ROUNDS = 6;
@@ -46,7 +46,7 @@ export async function runAutoBench(): Promise<BenchResult[]> {
     }
   }
   return [
-    judge(
+    judgeTime(
       'trace',
       'auto, busy server: server time while closed, against no trace',
       ratios,

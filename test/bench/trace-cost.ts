@@ -4,7 +4,7 @@ import { type ExporterProcess, startExporterProcess } from '../support/exporter-
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import { repeatRequest } from './steady-load.js';
 
 const ROUNDS = 3;
@@ -59,7 +59,7 @@ async function measure(name: string, value: Buffer, writesPerS: number): Promise
     const estimate = Number((((await estimatedMs()) - startMs) / (ROUNDS * ROUND_MS)).toFixed(3));
     const title = `auto, ${name}: share of a core added ${isLasting ? 'all the time' : 'in a window'}`;
     const details = { estimate, writesPerS, valueBytes: value.length };
-    return judge('trace', title, shares, isLasting ? 0.05 : 0.4, details, 'at_most');
+    return judgeTime('trace', title, shares, isLasting ? 0.05 : 0.4, details, 'at_most');
   } finally {
     stopLoad();
     await Promise.all(exporters.map(({ process: child }) => child.kill('SIGKILL')));

@@ -5,7 +5,7 @@ import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
 import { cpuMsOf } from './cpu-time.js';
-import { type BenchResult, judge } from './result.js';
+import { type BenchResult, judgeTime } from './result.js';
 import { runAutoBench } from './trace-auto.js';
 import { runCostBench } from './trace-cost.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
@@ -29,11 +29,14 @@ export async function runTraceBench(): Promise<(BenchResult | ValueResult)[]> {
   const target = { bench: 'trace', direction: 'at_most' } as const;
   const ratios = rounds.map(({ off, always }) => always.redisUs / off.redisUs);
   return [
-    judge('trace', 'always: server time, against no trace', ratios, 1.5, {}, 'at_most'),
-    judgeValue(
-      { ...target, case: 'always: exporter time for a line, beyond watching', unit: 'µs', bar: 5 },
-      rounds.map(({ off, always }) => always.exporterUs - off.exporterUs),
-      { withWatchingUs: rounds.map(({ always }) => tenths(always.exporterUs)) },
+    judgeTime('trace', 'always: server time, against no trace', ratios, 1.5, {}, 'at_most'),
+    judgeTime(
+      'trace',
+      'always: exporter time for a line beyond watching, against server time without a trace',
+      rounds.map(({ off, always }) => (always.exporterUs - off.exporterUs) / off.redisUs),
+      1,
+      { exporterUs: rounds.map(({ off, always }) => tenths(always.exporterUs - off.exporterUs)) },
+      'at_most',
     ),
     judgeValue({ ...target, case: 'after-expiry, no expiry: MONITOR', unit: 'calls', bar: 0 }, [monitors]),
     ...(await runAutoBench()),

@@ -7,12 +7,13 @@ import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 import { busyLoad } from './busy-locks.js';
-import { cpuMsOf } from './cpu-time.js';
-import { type BenchResult, judge } from './result.js';
+import { cpuMsInRounds } from './cpu-time.js';
+import { type BenchResult, judge, judgeTime } from './result.js';
 import type { RoundPlan } from './rounds.js';
-import { quantile } from './statistics.js';
+import { quantile, ratios } from './statistics.js';
 
-const LOAD_MS = 15_000;
+const PLAN = { rounds: 5, roundMs: 3000 };
+const LOAD_MS = PLAN.rounds * PLAN.roundMs;
 const CALLERS = 40;
 const LEASE_MS = 400;
 /** Of ten holds, one is never released, and one is renewed. */
@@ -51,19 +52,18 @@ const CASES: readonly Case[] = [
     bars: { holds: 0.01, expired: 0.01, renewals: 0.01, heldMs: 0.05, holdP99Ms: 0.05 },
   },
 ];
-/** Server time with a watch, against the same load without one. */
+/** Server time with a watch, against a second server that has the same load at the same time. */
 const SERVER_TIME_BAR = 2.2;
 
 /** Compares what the exporter sees of locks that change about 300 times a second with what their callers know. */
 export async function runWatchBench(_plan: Omit<RoundPlan, 'callers'>): Promise<BenchResult[]> {
-  const redis = await startRedis();
+  const [redis, plain] = await Promise.all([startRedis(), startRedis()]);
   try {
-    const alone = await load(redis);
     const results = await measureBusy(redis);
-    for (const one of CASES) results.push(...(await measure(redis, one, alone.cpuMsPerChange)));
+    for (const one of CASES) results.push(...(await measure(redis, plain, one)));
     return results;
   } finally {
-    await redis.stop();
+    await Promise.all([redis.stop(), plain.stop()]);
   }
 }
 
@@ -105,7 +105,7 @@ async function measureBusy(redis: RedisServer): Promise<BenchResult[]> {
   return [
     judge('watch', `${name}: expiries, difference from the truth`, [wrong], 0, truths, 'at_most'),
     judge('watch', `${name}: share of the releases`, shares, 0.99, {}),
-    judge(
+    judgeTime(
       'watch',
       `${name}: server time, against no watch`,
       rounds.map(({ ratio }) => ratio),
@@ -116,7 +116,7 @@ async function measureBusy(redis: RedisServer): Promise<BenchResult[]> {
   ];
 }
 
-async function measure(redis: RedisServer, one: Case, aloneMs: number): Promise<BenchResult[]> {
+async function measure(redis: RedisServer, plain: RedisServer, one: Case): Promise<BenchResult[]> {
   const client = redis.client();
   await client.config('SET', 'notify-keyspace-events', one.notifications);
   if (one.notifications) await client.call('ACL', 'SETUSER', 'default', '-client|tracking');
@@ -126,7 +126,9 @@ async function measure(redis: RedisServer, one: Case, aloneMs: number): Promise<
   writeFileSync(settings, 'watch-connections: true\nresources: { bench: { kind: mutex } }\n');
   const exporter = await startWatching(redis, '--config', settings).finally(dir.remove);
   try {
-    const { truth, cpuMsPerChange } = await load(redis);
+    const loads = Promise.all([load(redis), load(plain)]);
+    const [watchedMs = [], plainMs = []] = await cpuMsInRounds([redis.pid, plain.pid], PLAN, loads);
+    const [truth] = await loads;
     await new Promise((resolve) => setTimeout(resolve, 2 * LEASE_MS + 1500));
     const value = async (family: string) => (await exporter.value(`redis_lock_${family}`)) ?? 0;
     const seen = {
@@ -148,14 +150,13 @@ async function measure(redis: RedisServer, one: Case, aloneMs: number): Promise<
         'at_most',
       );
     });
-    const ratio = cpuMsPerChange / aloneMs;
     const perSecond = Math.round((truth.changes * 1000) / LOAD_MS);
     return [
       ...differences,
-      judge(
+      judgeTime(
         'watch',
         `${one.name}: server time, against no watch`,
-        [ratio],
+        ratios(watchedMs, plainMs),
         SERVER_TIME_BAR,
         { perSecond },
         'at_most',
@@ -179,7 +180,7 @@ function holdP99MsOf(page: string): number {
   return (new CountedSeries(samples).quantile(0.99, 'ratio')?.value ?? 0) * LEASE_MS;
 }
 
-async function load(redis: RedisServer): Promise<{ truth: Truth; cpuMsPerChange: number }> {
+async function load(redis: RedisServer): Promise<Truth> {
   const client = redis.client();
   const truth: Truth = {
     holds: 0,
@@ -190,12 +191,10 @@ async function load(redis: RedisServer): Promise<{ truth: Truth; cpuMsPerChange:
     holdsMs: [],
     changes: 0,
   };
-  const cpuMs = cpuMsOf(redis.pid);
   const endMs = performance.now() + LOAD_MS;
   await Promise.all(Array.from({ length: CALLERS }, (_, caller) => use(client, caller, endMs, truth)));
-  const cpuMsPerChange = (cpuMsOf(redis.pid) - cpuMs) / truth.changes;
   truth.holdP99Ms = quantile(truth.holdsMs, 0.99);
-  return { truth, cpuMsPerChange };
+  return truth;
 }
 
 /** One caller with a lock of its own, so that each attempt succeeds. */

@@ -6,10 +6,10 @@ import { judgeRate, type Measurement, type Usage } from '../../bench/rates-resul
 import { sumOf } from '../../support/exporter-process.js';
 
 describe('the result of a rate', () => {
-  const reader: Usage = { cpuMs: 100, commands: 12_000, holds: 3000, peakBytes: 5e7, trace: 'none' };
-  const off: Usage = { ...reader, cpuMs: 500 };
+  const reader: Usage = { cpuMs: [50, 50], commands: 12_000, holds: 3000, peakBytes: 5e7, trace: 'none' };
+  const off: Usage = { ...reader, cpuMs: [250, 250] };
   const exporter: Usage = {
-    cpuMs: 1500,
+    cpuMs: [750, 750],
     commands: 13_500,
     holds: 3000,
     peakBytes: 15e7,
@@ -33,15 +33,15 @@ describe('the result of a rate', () => {
   });
 
   it.each<[string, string, Partial<Measurement>]>([
-    ['more CPU time than the reader allows', 'ratio', { reader: { ...reader, cpuMs: 99 } }],
-    ['more CPU time than events alone allow', 'againstOff', { off: { ...off, cpuMs: 490 } }],
+    ['more CPU time than the reader allows', 'ratio', { reader: { ...reader, cpuMs: [49.5, 49.5] } }],
+    ['more CPU time than events alone allow', 'againstOff', { off: { ...off, cpuMs: [245, 245] } }],
     ['a missing reference', 'againstOff', { off: undefined }],
     ['more memory', 'peakMb', { exporter: { ...exporter, peakBytes: 16e7 } }],
     ['more commands', 'addedCommandsPerLock', { exporter: { ...exporter, commands: 14_000 } }],
     [
       'a cheap exporter that misses holds',
       'countedShare',
-      { exporter: { ...exporter, cpuMs: 1, holds: 2900 } },
+      { exporter: { ...exporter, cpuMs: [0.5, 0.5], holds: 2900 } },
     ],
     ['holds that are counted twice', 'countedShare', { exporter: { ...exporter, holds: 6000 } }],
     ['an unanswered scrape', 'countedShare', { exporter: { ...exporter, holds: Number.NaN } }],

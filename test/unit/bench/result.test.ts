@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../bench/result.js';
+import { judge, judgeTime } from '../../bench/result.js';
 import { median, quantile, ratios } from '../../bench/statistics.js';
 
 describe('the result of a bench', () => {
@@ -25,6 +25,17 @@ describe('the result of a bench', () => {
   it('passes without a bar', () => {
     expect(judge('client', 'a', [0.1], null)).toMatchObject({ bar: null, pass: true });
   });
+});
+
+it.each([
+  ['passes within the noise', [1.8, 2.1, 2.4], 'at_most', true],
+  ['passes within the noise', [1.6, 1.9, 2.2], 'at_least', true],
+  ['fails beyond the noise', [2.05, 2.1, 2.15], 'at_most', false],
+  ['fails beyond the noise', [1.85, 1.9, 1.95], 'at_least', false],
+  ['fails in spite of one lucky round', [1, 3, 3, 3, 3], 'at_most', false],
+  ['fails without a spread', [1], 'at_most', false],
+] as const)('a time %s: %j, %s 2', (_, rounds, direction, pass) => {
+  expect(judgeTime('watch', 'a', rounds, 2, {}, direction).pass).toBe(pass);
 });
 
 describe('the statistics of a bench', () => {
