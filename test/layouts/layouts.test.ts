@@ -38,7 +38,7 @@ const KNOWN_OF_SIDECARS = readFileSync(new URL('known-differences.txt', import.m
   .trim()
   .split('\n');
 
-/** The mean of a few waits, just beyond the tolerance. */
+/** The shard is right. The one exporter has held back the first six calls, so they fall into this step's five minutes. */
 const KNOWN_OF_SHARDS = [
   'resource:redis_lock_acquire_wait_seconds:mean5m {"job":"redis-lock","namespace":"shop","resource":"report","store":"default"}: 1 steps, such as 0.809 for 0.704 at 0:06:00.000',
 ];

@@ -54,38 +54,44 @@ describe.each([40, 1000])('a key that 100 pods saturate with holds of %i ms', (h
   const PODS = 100;
 
   it.each(['at random', 'evenly'])('is found within ten points if callers come %s', (arrival) => {
-    // Half of the even callers do not wait. With long holds, most pods need some minutes to meet their first refusal.
-    const skipped = arrival === 'evenly' && holdMs === 1000 ? 5 : 0;
-    const minutes = skipped + 3;
+    // Half of the even callers do not wait, and with long holds a pod has one in two minutes. That is a passing key
+    // until the pod's first refusal. The manual states this limit.
+    const learning = arrival === 'evenly' && holdMs === 1000 ? 5 : 0;
+    const minutes = learning + 3;
     const random = seededRandom(3);
     const pods = Array.from({ length: PODS }, (): Timed[] => []);
-    /** Callers of any pod queue for a key. Returns its busy share. */
+    /** Callers of any pod queue for a key. Returns the times of their grants. */
     const share = (lock: string, busy: number, ms: number) => {
       const gapMs = () => (ms / busy) * (arrival === 'evenly' ? 0.5 + random() : -Math.log(1 - random()));
-      let heldMs = 0;
+      const grantsMs: number[] = [];
       for (let atMs = 0, freeMs = 0; freeMs < minutes * MINUTE; atMs += gapMs()) {
         const grantMs = Math.max(atMs, freeMs);
         pods[Math.floor(random() * PODS)]?.push(...hold(lock, grantMs, ms, grantMs > atMs ? 2 : 1));
         freeMs = grantMs + ms;
-        heldMs += ms;
+        grantsMs.push(grantMs);
       }
-      return heldMs / (minutes * MINUTE);
+      return grantsMs;
     };
-    const truth = share('sale', 0.9, holdMs);
+    const sale = share('sale', 0.9, holdMs);
     for (let n = 0; n < 20; n += 1) share(`warm ${n}`, 0.3, Math.max(200, holdMs));
-    const shown = pods.flatMap((events) => {
+    const shown = pods.map((events) => {
       const cold = times(20 * minutes, (n) => hold(`cold ${n}`, n * 3000, holdMs));
       // In each pod, these keys are held longer than the saturated one.
       const own = times(72 * minutes, (n) =>
         hold(`own ${n % 12}`, (n * MINUTE) / 72, 600, random() < 0.07 ? 2 : 1),
       );
-      return play([...events, ...cold, ...own], minutes)
-        .slice(skipped)
-        .flat();
+      return play([...events, ...cold, ...own], minutes);
     });
-    const found =
-      sumBy(shown, ({ lock, busyRatio }) => (lock === 'sale' ? busyRatio : 0)) / (minutes - skipped);
-    expect(Math.abs(found - truth)).toBeLessThan(0.1);
-    expect(shown.filter(({ lock }) => lock.startsWith('cold'))).toEqual([]);
+    const errorOf = (from: number, until: number) => {
+      const locks = shown.flatMap((pod) => pod.slice(from, until).flat());
+      const found = sumBy(locks, ({ lock, busyRatio }) => (lock === 'sale' ? busyRatio : 0));
+      const truth = sumBy(sale, (atMs) =>
+        Math.max(0, Math.min(atMs + holdMs, until * MINUTE) - Math.max(atMs, from * MINUTE)),
+      );
+      return Math.abs(found - truth / MINUTE) / (until - from);
+    };
+    expect(errorOf(learning, minutes)).toBeLessThan(0.1);
+    if (learning > 0) expect(errorOf(0, learning)).toBeLessThan(0.15);
+    expect(shown.flat(2).filter(({ lock }) => lock.startsWith('cold'))).toEqual([]);
   });
 });
