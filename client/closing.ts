@@ -49,6 +49,8 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     warnOfRunningWork(context, running);
     await withinTime(events.flush(timeoutMs), timeoutMs + EMITTER_GRACE_MS, clock);
     void endAfterWork(context, timeoutMs);
+    // Node prints a warning in the next tick, and the caller may exit at once.
+    await new Promise((resolve) => process.nextTick(resolve));
   } finally {
     clearInterval(alive);
   }

@@ -146,6 +146,14 @@ it('a leader takes over from redlock, and it and a job outlast ten leases and st
   }
 });
 
+it('a stop that cuts work off has printed its warning', async () => {
+  const service = await startService('new');
+  await service.hold('withInvoice(2, hold)');
+  service.send('locks.close({ workMs: 2000 }).then(() => process.exit())');
+  await service.child.exited;
+  expect(service.child.stderr.text()).toContain('closed_at_work');
+});
+
 it('a leader that has lost its lock leads again', async () => {
   const leader = await startService('new');
   await leader.hold('lead(hold)');
