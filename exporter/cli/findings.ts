@@ -4,7 +4,7 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import { NOT_SEEN } from '../model/verdict.js';
-import type { FindingAnswer, FindingsAnswer } from '../store/answers/answers.js';
+import type { FindingAnswer, FindingsAnswer, HotAnswer } from '../store/answers/answers.js';
 import { mergeFindings } from '../store/answers/merge-answers.js';
 import { byGravity, mergeVerdicts, type Verdict } from '../store/answers/verdict.js';
 import { countsText } from '../text/counts.js';
@@ -86,7 +86,9 @@ ${GROUP_HELP}`,
               ...trouble,
               '',
               ...nothingLines(all, { resource, verdict, nowMs }),
-              ...(verdict ? await countLines(exporters, resource) : []),
+              ...(verdict
+                ? [...(await partialLines(exporters)), ...(await countLines(exporters, resource))]
+                : []),
               ...savingLines(all),
             ];
       tools.writeOut(`${lines.join('\n').trimStart()}\n`);
@@ -135,6 +137,13 @@ async function askVerdict(
     if (error instanceof CommandError) return undefined;
     throw error;
   }
+}
+
+async function partialLines(exporters: ExporterGroup): Promise<string[]> {
+  const answers = await exporters.ask<HotAnswer>('/api/v1/hot?limit=1');
+  return answers.every(({ isPartial }) => isPartial)
+    ? ['A sidecar or shard knows only the losses that are reported to it. --exporter asks another.']
+    : [];
 }
 
 /** One line for each exporter, because two may count the same holds. */

@@ -114,3 +114,25 @@ it('says that its own figures are only a part', async () => {
   const { out } = await runCli(['report', '--exporter', sidecar.localUrl], { ask: askExporter });
   expect(out).toContain('these figures are lower bounds');
 });
+
+it('says that other exporters may know of a loss that it has not seen', async () => {
+  const hint = 'knows only the losses that are reported to it';
+  expect((await findings(sidecar.localUrl, '--resource', 'stock')).out).toContain(hint);
+  expect((await findings(central.localUrl, '--resource', 'stock')).out).not.toContain(hint);
+});
+
+it('counts no unknown end for another library that took a key just before a sample', async () => {
+  const [key, labels] = ['lock:order:1', { resource: 'order' }];
+  const { locks, stop } = startPod('pod-a', sidecar.localUrl);
+  onTestFinished(stop);
+  const admin = server.client();
+  const lease = await locks.acquire(key, { leaseMs: 600_000, waitMs: 60_000 });
+  // The sidecar reads the key until it hears of the release. The other lease ends before the next sample.
+  await waitFor(
+    () => admin.set(key, 'another-token', 'PX', 1000).then(() => sidecar.value('redis_lock_keys', labels)),
+    { what: 'a sample of the other holder' },
+  );
+  await lease.release();
+  await expect.poll(async () => (await sidecar.value('redis_lock_keys', labels)) ?? 0).toBe(0);
+  expect(await sidecar.value('redis_lock_observed_unknown_ends_total', labels)).toBe(0);
+});

@@ -47,8 +47,10 @@ export class RedisEvents {
     const isCounted = countingSource(event, coverage) === event.source;
     if (!(isCounted && mayHaveHadNoHolder(event))) metrics.recordObserved(event);
     // A sidecar reads a key only while its own clients hold it, so it cannot tell how the holds of others end.
-    if (event.reports === 'yes' && settings.sampleMode !== 'held') this.marked.apply(event);
-    else if (!isCounted) uses.observed(event, { isReported: true });
+    const isSidecar = settings.sampleMode === 'held';
+    if (event.reports === 'yes' && !isSidecar) this.marked.apply(event);
+    else if (!isCounted || (isSidecar && event.kind === 'unwatched'))
+      uses.observed(event, { isReported: true });
     else {
       const followed = this.#follow(event);
       followed.apply(event);
