@@ -17,6 +17,11 @@ import type { ReportNumbers } from './series.js';
 const MAX_ROWS = 15;
 /** Resources that are named before advice that asks for nothing. */
 const MAX_NAMED = 8;
+/** New counters show 0 for a minute, and hot locks need a whole minute of the clock. */
+const EARLY = {
+  belowMs: 180_000,
+  hint: 'With less than three minutes of data, losses may be missing, and locks may be busier than shown.',
+};
 
 const FIXED: readonly Column<FixedNames['locks'][number]>[] = [
   LOCK,
@@ -47,6 +52,7 @@ export function reportText(
   const lines = [
     `${head}\n${remarksText(numbers)}`.trimEnd(),
     ...(numbers.isPartial ? paragraph(PARTIAL_HINT, width) : []),
+    ...(form.isOfPeriod && periodMs < EARLY.belowMs ? paragraph(EARLY.hint, width) : []),
     ...(resource === undefined
       ? [...hotOverview(locks, form), ...overviewLines(reports, form), ...sharedNameLines(numbers, width)]
       : [

@@ -67,3 +67,19 @@ it('of 200 resources shows the most used, and those that need attention', () => 
   expect(lines).toContain('Not shown: 184 less used resources. --csv lists all.');
   expect(lines[lines.indexOf('Lease advice') + 1]).toMatch(/^ {2}r150: locks expired/);
 });
+
+it.each([
+  [36_000, new Map(), true],
+  [180_000, new Map(), false],
+  [36_000, undefined, false],
+])('warns only of a short history in Prometheus: %i ms, spans %o', (periodMs, spans, warns) => {
+  const numbers = {
+    source: 'a test',
+    periodMs,
+    samples: used('sale', 9),
+    hotLocks: [],
+    ...(spans && { spans }),
+  };
+  const text = reportText(resourceReports(numbers), numbers, { width: 80, resource: undefined });
+  expect(text.includes('losses may be missing')).toBe(warns);
+});
