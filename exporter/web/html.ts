@@ -78,15 +78,15 @@ nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .verdict .cycle{margin:.35rem 0 0;padding-left:.7rem;list-style:none;border-left:2px solid}.verdict li p{margin-top:.15rem}
 .verdict li::marker{color:var(--tone)}
 table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}
-th,td{padding:.4rem 1rem .4rem 0;text-align:left}
+th,td{padding:.4rem .8rem .4rem 0;text-align:left}
 th:last-child,td:last-child{padding-right:0}
 tr+tr,thead+tbody{border-top:1px solid var(--line)}
 th{color:var(--dim);font-size:.8rem;font-weight:600;overflow-wrap:normal}
 td small{display:block;font-size:.75rem;line-height:1.2}
 .number{text-align:right}td.number{white-space:nowrap}
-td.wide{min-width:13rem}td.wide:has(.named){min-width:18.5rem}td:not(.wide,.long){overflow-wrap:normal}td.long{font-size:.9rem}
+td.wide{min-width:13rem}td.wide:has(.named){min-width:17.5rem}td:not(.wide,.long){overflow-wrap:normal}td.long{font-size:.9rem}
 th a{color:inherit;text-decoration:underline dotted;text-underline-offset:3px}th[aria-sort] a{color:var(--text)}
-.why summary{margin:0;font-size:1em;font-weight:400;white-space:nowrap}.why summary.warn{font-weight:700}.why small{min-width:11rem;max-width:18rem}
+.why summary{margin:0;font-size:1em;font-weight:400;white-space:nowrap}.why summary.warn{font-weight:700}.why small{min-width:9rem;max-width:18rem}
 .past h2{font-size:.95rem;color:var(--dim)}.past .card{background:none;border-width:1px 0 0;border-radius:0;padding-inline:0;font-size:.92rem}
 .named{display:flex;gap:.6rem;align-items:center}
 .facts{columns:2 24rem;column-gap:2.5rem;padding:.6rem 1rem}
