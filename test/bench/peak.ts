@@ -3,10 +3,10 @@ import { type ExporterProcess, startExporterProcess } from '../support/exporter-
 import { startRedis } from '../support/redis-server.js';
 import { cpuMsOf } from './cpu-time.js';
 import { peakRssBytesOf } from './peak-memory.js';
-import { scrape } from './rates.js';
+import { SCRAPE_TIMEOUT_MS, scrape } from './rates.js';
 import { LockLoad, libraryLocker } from './rates-load.js';
 import { MIN_LOAD } from './rates-result.js';
-import { judgeValue, type ValueResult } from './value-result.js';
+import { type BenchResult, judgeTime } from './result.js';
 
 interface Peak {
   /** Locks a second. */
@@ -24,9 +24,10 @@ const PEAK_S = 30;
 /** Long enough to discover the locks. The peak then meets code that is not yet compiled, as a real one does. */
 const CALM = { rate: 10, seconds: 10 };
 const SCRAPE_EVERY_MS = 2000;
+const JUDGED_SCRAPES = 3;
 
 /** Measures how an exporter with `--trace auto` answers during a sudden peak, and which work it gives up. */
-export async function* runPeakBench(): AsyncGenerator<ValueResult> {
+export async function* runPeakBench(): AsyncGenerator<BenchResult> {
   for (const peak of PEAKS) {
     const server = await startRedis();
     let exporter: ExporterProcess | undefined;
@@ -40,7 +41,7 @@ export async function* runPeakBench(): AsyncGenerator<ValueResult> {
   }
 }
 
-async function measure(exporter: ExporterProcess, load: LockLoad, peak: Peak): Promise<ValueResult> {
+async function measure(exporter: ExporterProcess, load: LockLoad, peak: Peak): Promise<BenchResult> {
   const { rate, slowestScrapeMs } = peak;
   const { pid, stdout } = exporter.process;
   await load.run(CALM.rate * CALM.seconds, CALM.rate);
@@ -57,13 +58,17 @@ async function measure(exporter: ExporterProcess, load: LockLoad, peak: Peak): P
       stdout.text().includes(`gives up ${text}`) ? work : [],
     ),
   };
-  const name = `${rate} locks a second: the slowest scrape`;
-  const result = judgeValue(
-    { bench: 'peak', case: name, unit: 'ms', bar: slowestScrapeMs, direction: 'at_most' },
-    [Math.max(...(await Promise.all(scrapes)))],
-    figures,
+  const slowestMs = (await Promise.all(scrapes)).sort((a, b) => b - a).slice(0, JUDGED_SCRAPES);
+  const result = judgeTime(
+    'peak',
+    `${rate} locks a second: the slowest scrapes, against Prometheus’s time-out`,
+    slowestMs.map((ms) => ms / SCRAPE_TIMEOUT_MS),
+    slowestScrapeMs / SCRAPE_TIMEOUT_MS,
+    { ...figures, slowestMs: slowestMs.map(Math.round) },
+    'at_most',
   );
-  return { ...result, pass: result.pass && figures.locksPerSecond >= rate * MIN_LOAD };
+  const isWhole = slowestMs.every(Number.isFinite) && figures.locksPerSecond >= rate * MIN_LOAD;
+  return { ...result, pass: result.pass && isWhole };
 }
 
 /** Infinite without an answer. */

@@ -53,7 +53,7 @@ const ROUNDS = 3;
 const SETTLE_MS = 3000;
 const SCRAPE_MS = 15_000;
 /** As in Prometheus. */
-const SCRAPE_TIMEOUT_MS = 10_000;
+export const SCRAPE_TIMEOUT_MS = 10_000;
 
 /** An observer, and a connection to the Redis whose locks it counts. */
 interface Side {

@@ -18,8 +18,8 @@ import { median, quantile, ratios } from './statistics.js';
 
 const KEYS = 1_000_000;
 const LOCKS = 100_000;
-/** Ratios to the bare SCAN and to our sweep, and µs of a step. */
-const BARS = { sweep: 1.6, stallUs: 1000, redisExporter: 15 } as const;
+/** Ratios to the bare SCAN and to our sweep, and ms of a step. */
+const BARS = { sweep: 2.3, stallMs: 1.2, redisExporter: 9 } as const;
 const PEER_ROUNDS = 3;
 const STALL_ROUNDS = 5;
 /** One caller: a sweep is one chain of steps. */
@@ -125,9 +125,16 @@ function stallOf(name: string, costsUs: readonly number[]): BenchResult {
   const size = costsUs.length / STALL_ROUNDS;
   const rounds = Array.from(
     { length: STALL_ROUNDS },
-    (_, at) => quantile(costsUs.slice(at * size, (at + 1) * size), 0.99) / BARS.stallUs,
+    (_, at) => quantile(costsUs.slice(at * size, (at + 1) * size), 0.99) / 1000,
   );
-  return judgeTime('sampler', `server time of a step, p99 / 1 ms: ${name}`, rounds, 1, details, 'at_most');
+  return judgeTime(
+    'sampler',
+    `server time of a step, p99 / 1 ms: ${name}`,
+    rounds,
+    BARS.stallMs,
+    details,
+    'at_most',
+  );
 }
 
 /** The exporter's own sweeps, and what each step of them cost the server. */

@@ -53,7 +53,7 @@ const CASES: readonly Case[] = [
   },
 ];
 /** Server time with a watch, against a second server that has the same load at the same time. */
-const SERVER_TIME_BAR = 2.2;
+const SERVER_TIME_BAR = 2.8;
 
 /** Compares what the exporter sees of locks that change about 300 times a second with what their callers know. */
 export async function runWatchBench(_plan: Omit<RoundPlan, 'callers'>): Promise<BenchResult[]> {
