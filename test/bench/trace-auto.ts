@@ -8,7 +8,8 @@ import { repeatRequest } from './steady-load.js';
 
 const ROUNDS = 6;
 const ROUND_MS = 8000;
-const COMMANDS_PER_MS = 50;
+/** Too many for a lasting stream, and few enough that `auto` opens windows on a slow core too. */
+const COMMANDS_PER_MS = 14;
 /** A share whose saved time is spent within the bench: one window of 2 s, and 2 s more. */
 const SHARE = { flags: ['--trace-share', '0.1%', '--trace-window', '2s'], share: 0.001, savedMs: 4000 };
 const EXPIRIES = 20;
@@ -16,7 +17,7 @@ const BURST = Array.from({ length: COMMANDS_PER_MS }, (_, at) =>
   at % 2 === 0 ? `SET cache:${at} ${'x'.repeat(160)}\r\n` : `GET cache:${at - 1}\r\n`,
 ).join('');
 
-/** Costs of `--trace auto` at 50,000 commands and 5 MB a second. A second server has the same load at the same time, and no trace. */
+/** Costs of `--trace auto` at 14,000 commands and 1.5 MB a second. A second server has the same load at the same time, and no trace. */
 export async function runAutoBench(): Promise<BenchResult[]> {
   const ratios: number[] = [];
   let openShare = Number.NaN;

@@ -13,11 +13,11 @@ const ROUND_MS = 7000;
 const SETTLE_S = 60;
 const PAGE_BYTES = 50_000;
 
-/** A light and a heavy number of writes a second for each kind of value. */
+/** A light and a heavy number of writes a second for each kind of value. With more, `auto` may not trace on a slow core. */
 const LOADS = [
   { name: 'small commands', value: Buffer.from('a-small-value'), perS: [5000, 30_000] },
-  { name: 'text', value: Buffer.alloc(PAGE_BYTES, '<li class="item">A product</li>\n'), perS: [8, 50] },
-  { name: 'compressed values', value: randomBytes(PAGE_BYTES), perS: [8, 50] },
+  { name: 'text', value: Buffer.alloc(PAGE_BYTES, '<li class="item">A product</li>\n'), perS: [8, 25] },
+  { name: 'compressed values', value: randomBytes(PAGE_BYTES), perS: [8, 25] },
 ];
 
 /**
