@@ -6,7 +6,7 @@ import { peakRssBytesOf } from './peak-memory.js';
 import { SCRAPE_TIMEOUT_MS, scrape } from './rates.js';
 import { LockLoad, libraryLocker } from './rates-load.js';
 import { MIN_LOAD } from './rates-result.js';
-import { type BenchResult, judgeTime } from './result.js';
+import { type BenchResult, judge } from './result.js';
 
 interface Peak {
   /** Locks a second. */
@@ -24,7 +24,6 @@ const PEAK_S = 30;
 /** Long enough to discover the locks. The peak then meets code that is not yet compiled, as a real one does. */
 const CALM = { rate: 10, seconds: 10 };
 const SCRAPE_EVERY_MS = 2000;
-const JUDGED_SCRAPES = 3;
 
 /** Measures how an exporter with `--trace auto` answers during a sudden peak, and which work it gives up. */
 export async function* runPeakBench(): AsyncGenerator<BenchResult> {
@@ -58,17 +57,12 @@ async function measure(exporter: ExporterProcess, load: LockLoad, peak: Peak): P
       stdout.text().includes(`gives up ${text}`) ? work : [],
     ),
   };
-  const slowestMs = (await Promise.all(scrapes)).sort((a, b) => b - a).slice(0, JUDGED_SCRAPES);
-  const result = judgeTime(
-    'peak',
-    `${rate} locks a second: the slowest scrapes, against Prometheus’s time-out`,
-    slowestMs.map((ms) => ms / SCRAPE_TIMEOUT_MS),
-    slowestScrapeMs / SCRAPE_TIMEOUT_MS,
-    { ...figures, slowestMs: slowestMs.map(Math.round) },
-    'at_most',
-  );
-  const isWhole = slowestMs.every(Number.isFinite) && figures.locksPerSecond >= rate * MIN_LOAD;
-  return { ...result, pass: result.pass && isWhole };
+  const shares = (await Promise.all(scrapes)).map((ms) => ms / SCRAPE_TIMEOUT_MS);
+  const name = `${rate} locks a second: the slowest scrape, against Prometheus’s time-out`;
+  // A peak has only one slowest scrape, so the limit itself leaves room for the noise.
+  const bar = slowestScrapeMs / SCRAPE_TIMEOUT_MS;
+  const result = judge('peak', name, [Math.max(...shares)], bar, figures, 'at_most');
+  return { ...result, pass: result.pass && figures.locksPerSecond >= rate * MIN_LOAD };
 }
 
 /** Infinite without an answer. */

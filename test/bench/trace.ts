@@ -34,7 +34,7 @@ export async function runTraceBench(): Promise<(BenchResult | ValueResult)[]> {
       'trace',
       'always: exporter time for a line beyond watching, against server time without a trace',
       rounds.map(({ off, always }) => (always.exporterUs - off.exporterUs) / off.redisUs),
-      1,
+      0.25,
       { exporterUs: rounds.map(({ off, always }) => tenths(always.exporterUs - off.exporterUs)) },
       'at_most',
     ),
