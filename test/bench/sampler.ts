@@ -19,7 +19,7 @@ import { median, quantile, ratios } from './statistics.js';
 const KEYS = 1_000_000;
 const LOCKS = 100_000;
 /** Ratios to the bare SCAN and to our sweep, and ms of a step. */
-const BARS = { sweep: 2.3, stallMs: 1.2, redisExporter: 9 } as const;
+const BARS = { sweep: 2.3, stallMs: 1, redisExporter: 9 } as const;
 const PEER_ROUNDS = 3;
 const STALL_ROUNDS = 5;
 /** One caller: a sweep is one chain of steps. */
