@@ -21,7 +21,10 @@ const lateHolder: Cause = (hold, atMs) => loss(hold, atMs) && hold.outcome === '
 const expiry: Cause = (hold, atMs) =>
   ['late', 'killed', 'release failed'].includes(hold.outcome) && hold.leaseEndMs <= atMs;
 
-/** Nothing in the day is a reason for any other alert. */
+/** The runbook's meaning of a mass loss, with a minute more for the scrape and the notification. */
+const MASS_LOSS = { alert: 'RedisLockMassLost', resources: 5, withinMs: 6 * 60_000 };
+
+/** Apart from a mass loss, nothing in the day is a reason for any other alert. */
 const CAUSES: Readonly<Record<Alert['kind'], Readonly<Record<string, Cause>>>> = {
   page: {
     RedisLockLost: loss,
@@ -51,6 +54,23 @@ export function alertsOf({ notifications }: Pick<Day, 'notifications'>): Alert[]
     }
   }
   return [...first.values()];
+}
+
+/** Whether the truth has a reason for the alert. */
+export function hasCause(alert: Alert, holds: readonly Hold[]): boolean {
+  if (alert.name !== MASS_LOSS.alert) return holds.some((hold) => isCause(hold, alert));
+  const recent = holds
+    .filter(isLoss)
+    .filter(({ lostMs }) => lostMs <= alert.atMs && lostMs >= alert.atMs - MASS_LOSS.withinMs);
+  return new Set(recent.map(({ resource }) => resource)).size >= MASS_LOSS.resources;
+}
+
+/** The delivered page by which Alertmanager muted a page for this hold. */
+export function mutingPage(hold: Hold, day: Day): Alert | undefined {
+  const names = day.openAlerts.flatMap(({ labels: { alertname: name = '', resource }, inhibitedBy }) =>
+    isCause(hold, { kind: 'page', name, resource, atMs: day.endedMs }) ? inhibitedBy : [],
+  );
+  return alertsOf(day).find(({ kind, name }) => kind === 'page' && names.includes(name));
 }
 
 /** Whether the hold is a reason for the alert to be firing at `atMs`. */

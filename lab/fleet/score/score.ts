@@ -2,7 +2,7 @@
 import type { Day, Finding } from '../day.js';
 import { isHealthyUse, RESOURCES, resourceNamed } from '../locks.js';
 import { SCRIPTS } from '../play/scripts.js';
-import { type Alert, alertsOf, isCause } from './alerts.js';
+import { type Alert, alertsOf, hasCause, isCause, mutingPage } from './alerts.js';
 import { holdOfFinding } from './findings.js';
 import { type Hold, holdsOf, isLoss, type Loss } from './truth.js';
 
@@ -15,6 +15,8 @@ export type ScoredLoss = Loss & {
   readonly findings: readonly Finding[];
   /** The page that covers the loss. It is older than the loss if the loss joined it. */
   readonly page: Alert | undefined;
+  /** For a loss without a page: the page of an incident, which muted the one that fired for this loss. */
+  readonly mutedBy: Alert | undefined;
   readonly wasCalledSafe: boolean;
 };
 
@@ -45,14 +47,15 @@ export function scoreDay(day: Day): Score {
     const findings = matches.filter(({ hold }) => hold === loss).map(({ finding }) => finding);
     // An alert names no key, so only the finding shows that a page includes this loss.
     const page = findings.some(pages) ? pageFor(loss, alerts) : undefined;
-    return { ...loss, findings, page, wasCalledSafe: wasCalledSafe(loss, day) };
+    const mutedBy = findings.some(pages) && !page ? mutingPage(loss, day) : undefined;
+    return { ...loss, findings, page, mutedBy, wasCalledSafe: wasCalledSafe(loss, day) };
   });
   return {
     holds,
     scriptedLosses: scored.filter(isScripted),
     otherLosses: scored.filter((loss) => !isScripted(loss)),
     alerts,
-    falseAlerts: alerts.filter((alert) => !holds.some((hold) => isCause(hold, alert))),
+    falseAlerts: alerts.filter((alert) => !hasCause(alert, holds)),
     falseFindings: matches
       .filter(({ hold }) => !hold || !isLoss(hold))
       .map(({ finding }) => finding)
@@ -65,7 +68,7 @@ export function scoreDay(day: Day): Score {
 /** See the command's help. A late holder that never releases looks like a killed one, so it need not page. */
 export function exitStatus({ problems, scriptedLosses, otherLosses, falseAlerts }: Score): 0 | 1 | 2 {
   if (problems.length > 0) return 2;
-  const hasMiss = scriptedLosses.some(({ release, page }) => release && !page);
+  const hasMiss = scriptedLosses.some(({ release, page, mutedBy }) => release && !page && !mutedBy);
   const hasFalseSafe = [...scriptedLosses, ...otherLosses].some((loss) => loss.wasCalledSafe);
   return hasMiss || hasFalseSafe || falseAlerts.length > 0 ? 1 : 0;
 }

@@ -48,6 +48,7 @@ const PERFECT: Day = {
   ],
   problems: [],
   notifications: LATE.map((resource) => alert('/page', 'Lost', resource)),
+  openAlerts: [],
   findings: LATE.map(finding),
   verdicts: [],
   exporterCpuSeconds: 5,
@@ -101,6 +102,43 @@ describe('losses', () => {
   ])('Safe %s', (_name, sinceAtMs, atMs, status) => {
     const resources = [{ resource: 'lock:cart', answer: 'safe' }];
     expect(exitStatus(scoreWith({ verdicts: [{ sinceAtMs, atMs, resources }] }))).toBe(status);
+  });
+});
+
+describe('a mass loss', () => {
+  const massPage = alert('/page', 'MassLost');
+  const fifth = worker('seat', ['acquire', 30], ['release', 42, 'gone']);
+  const muted = (resource: string) => ({
+    labels: { alertname: 'RedisLockLost', resource },
+    inhibitedBy: ['RedisLockMassLost'],
+  });
+  const day: Day = {
+    ...PERFECT,
+    workers: [...PERFECT.workers, fifth],
+    notifications: [...otherPages, massPage],
+    openAlerts: [muted('order')],
+  };
+
+  it('has a cause only if five resources lost a lock shortly before', () => {
+    expect(scoreDay(day).falseAlerts).toEqual([]);
+    expect(withAlert(massPage).falseAlerts).toHaveLength(1);
+    const longAfter = alert('/page', 'MassLost', undefined, 600);
+    expect(scoreDay({ ...day, notifications: [longAfter] }).falseAlerts).toHaveLength(1);
+  });
+
+  it('does not count a muted loss as paged', () => {
+    const text = scoreText(day, scoreDay(day));
+    expect(text).toContain('muted by RedisLockMassLost');
+    expect(text).toContain('| scripted losses that paged | 3 of 5 |');
+    expect(text).toContain("| scripted and other losses that an incident's page muted | 1, 0 |");
+  });
+
+  it.each<[string, Partial<Day>]>([
+    ['whose page never fired', { openAlerts: [muted('sync')] }],
+    ['without a finding', { findings: PERFECT.findings.slice(1) }],
+    ['if its own page was not delivered', { notifications: otherPages }],
+  ])('mutes no loss %s', (_name, change) => {
+    expect(scoreDay({ ...day, ...change }).scriptedLosses.filter(({ mutedBy }) => mutedBy)).toEqual([]);
   });
 });
 
