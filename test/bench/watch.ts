@@ -19,6 +19,8 @@ const LEASE_MS = 400;
 /** Of ten holds, one is never released, and one is renewed. */
 const TURNS = 10;
 const BUSY_ROUNDS = 3;
+/** After the load. Redis gives idle times in whole seconds, and the exporter reads them once a second. */
+const ALIVE_MS = 5000;
 
 /** What callers did, by their own account. */
 interface Truth {
@@ -126,10 +128,13 @@ async function measure(redis: RedisServer, plain: RedisServer, one: Case): Promi
   writeFileSync(settings, 'watch-connections: true\nresources: { bench: { kind: mutex } }\n');
   const exporter = await startWatching(redis, '--config', settings).finally(dir.remove);
   try {
-    const loads = Promise.all([load(redis), load(plain)]);
+    await waitFor(() => exporter.process.stdout.text().includes('connections are watched'), {
+      what: 'the first list of connections',
+    });
+    const loads = Promise.all([load(client), load(plain.client())]);
     const [watchedMs = [], plainMs = []] = await cpuMsInRounds([redis.pid, plain.pid], PLAN, loads);
     const [truth] = await loads;
-    await new Promise((resolve) => setTimeout(resolve, 2 * LEASE_MS + 1500));
+    await stayAlive(client);
     const value = async (family: string) => (await exporter.value(`redis_lock_${family}`)) ?? 0;
     const seen = {
       holds: await value('hold_seconds_count'),
@@ -180,8 +185,13 @@ function holdP99MsOf(page: string): number {
   return (new CountedSeries(samples).quantile(0.99, 'ratio')?.value ?? 0) * LEASE_MS;
 }
 
-async function load(redis: RedisServer): Promise<Truth> {
-  const client = redis.client();
+/** A silent holder could be a dead host, so the last expiries count as holds only if their connection is used again. */
+async function stayAlive(client: Redis): Promise<void> {
+  const endMs = performance.now() + ALIVE_MS;
+  while (performance.now() < endMs) await Promise.all([client.ping(), sleep(100)]);
+}
+
+async function load(client: Redis): Promise<Truth> {
   const truth: Truth = {
     holds: 0,
     expired: 0,
