@@ -19,7 +19,7 @@ const STORES_ROUND_MS = 2000;
 const PRODUCERS = 50;
 const HOLDS_EACH = LOCKS / PRODUCERS;
 /** In MB. */
-const BARS = { idle: 125, full: 340, stores: 250 } as const;
+const BARS = { idle: 125, full: 290, stores: 250 } as const;
 const MB = 1_000_000;
 const LOOKS_EVERY_MS = 1000;
 
@@ -58,10 +58,13 @@ export async function runMemoryBench(plan: Omit<RoundPlan, 'callers'>): Promise<
   }
 }
 
-/** As the image and the systemd unit start the exporter. */
-export const AS_SHIPPED = {
+/**
+ * As the image starts the exporter, with the heap that Node.js chooses under the chart's memory limit. A larger heap is
+ * collected so late that the figure would show the timing of the garbage collector.
+ */
+export const IN_CONTAINER = {
   program: process.execPath,
-  args: [EXPORTER_BIN],
+  args: ['--max-old-space-size=256', EXPORTER_BIN],
   env: { NODE_OPTIONS: '--max-semi-space-size=4' },
 };
 
@@ -73,7 +76,7 @@ async function measure(
   const sampling = sampled
     ? ['--redis-url', redis.url, '--sample-schedule', '*/2 * * * * *', '--sample-duty', '100%']
     : ['--sample-mode', 'off'];
-  const exporter = await startExporterProcess(sampling, AS_SHIPPED);
+  const exporter = await startExporterProcess(sampling, IN_CONTAINER);
   const posters = Array.from(
     { length: reported ? PRODUCERS : 0 },
     (_, index) => new Poster(exporter.localUrl, `${index}`),
@@ -108,7 +111,7 @@ async function measureStores(rounds: number): Promise<ValueResult> {
     for (const server of servers) await fillRedis(server, LOCKS_EACH);
     const stores = servers.map(({ url }, at) => ({ store: `s${at}`, 'redis-url': url }));
     writeFileSync(join(dir, 'stores.yml'), JSON.stringify({ stores }));
-    const exporter = await startExporterProcess(['--config', join(dir, 'stores.yml')], AS_SHIPPED);
+    const exporter = await startExporterProcess(['--config', join(dir, 'stores.yml')], IN_CONTAINER);
     try {
       await untilSampled(exporter, STORES * LOCKS_EACH);
       const figures = [];

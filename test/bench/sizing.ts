@@ -2,15 +2,13 @@ import { startExporterProcess } from '../support/exporter-process.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 import { IN_USE, measureSide } from './footprint.js';
-import { AS_SHIPPED, fillRedis } from './memory.js';
+import { fillRedis, IN_CONTAINER } from './memory.js';
 import { judgeValue, type ValueResult } from './value-result.js';
 
 const MIB = 2 ** 20;
 const HELD_LOCKS = [0, 20_000, 100_000];
 /** Scans get 1 % of Redis's time, so the first whole one can take minutes. */
 const FIRST_SCAN = { what: 'a scan of all locks', timeoutMs: 900_000, everyMs: 15_000 };
-/** With the heap that Node.js chooses under the chart's memory limit. A larger heap is collected later. */
-const IN_CONTAINER = { ...AS_SHIPPED, args: ['--max-old-space-size=256', ...AS_SHIPPED.args] };
 
 /** Measures the CPU and memory to request for a container, by the number of locks that are held at a time. */
 export async function runSizingBench(): Promise<ValueResult[]> {
