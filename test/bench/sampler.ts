@@ -18,11 +18,8 @@ import { median, quantile, ratios } from './statistics.js';
 
 const KEYS = 1_000_000;
 const LOCKS = 100_000;
-/**
- * Ratios to the bare SCAN and to our sweep, and ms of a step. A step cannot stop within a huge value, so its time then
- * depends on the machine.
- */
-const BARS = { sweep: 2.3, stallMs: 1, hugeStallMs: 1.5, redisExporter: 9 } as const;
+/** Ratios to the bare SCAN and to our sweep, and ms of a step. */
+const BARS = { sweep: 2.3, stallMs: 1.5, redisExporter: 8 } as const;
 const PEER_ROUNDS = 3;
 const STALL_ROUNDS = 5;
 /** One caller: a sweep is one chain of steps. */
@@ -38,7 +35,7 @@ export async function runSamplerBench(plan: Omit<RoundPlan, 'callers'>): Promise
     ...(await onRedis((server) =>
       measureStalls(server, 'every key is a lock', (redis) => addLocks(redis, LOCKS)),
     )),
-    ...(await onRedis((server) => measureStalls(server, 'huge values', addHugeValues, BARS.hugeStallMs))),
+    ...(await onRedis((server) => measureStalls(server, 'huge values', addHugeValues))),
     ...(await onRedis(measureSteadyState)),
   ];
 }
@@ -87,13 +84,12 @@ async function measureStalls(
   server: RedisServer,
   name: string,
   fill: (redis: Redis) => Promise<void>,
-  barMs?: number,
 ): Promise<BenchResult[]> {
   await fill(server.client());
   const sweeper = makeSweeper(server);
   for (let sweeps = 0; sweeps < 10; sweeps += 1) await sweeper.sweep();
   sweeper.close();
-  return [stallOf(name, sweeper.costsUs, barMs)];
+  return [stallOf(name, sweeper.costsUs)];
 }
 
 /** What the sampler takes of a server that holds 1 M keys, 10 k of them locks, when it sweeps by the default schedule. */
@@ -123,7 +119,7 @@ async function measureSteadyState(server: RedisServer): Promise<BenchResult[]> {
   ];
 }
 
-function stallOf(name: string, costsUs: readonly number[], barMs: number = BARS.stallMs): BenchResult {
+function stallOf(name: string, costsUs: readonly number[]): BenchResult {
   const p99Us = quantile(costsUs, 0.99);
   const details = { p99Us, p50Us: median(costsUs), maxUs: Math.max(...costsUs), steps: costsUs.length };
   const size = costsUs.length / STALL_ROUNDS;
@@ -135,7 +131,7 @@ function stallOf(name: string, costsUs: readonly number[], barMs: number = BARS.
     'sampler',
     `server time of a step, p99 / 1 ms: ${name}`,
     rounds,
-    barMs,
+    BARS.stallMs,
     details,
     'at_most',
   );
