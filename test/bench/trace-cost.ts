@@ -13,9 +13,6 @@ const ROUND_MS = 7000;
 const SETTLE_S = 60;
 const PAGE_BYTES = 50_000;
 
-/** Shares of a core. A lasting stream aims at 0.05, and the cost of the same load differs by a quarter between runs. */
-const BARS = { lasting: 0.05 * 1.25, window: 0.4 };
-
 /** A light and a heavy number of writes a second for each kind of value. With more, `auto` may not trace on a slow core. */
 const LOADS = [
   { name: 'small commands', value: Buffer.from('a-small-value'), perS: [5000, 30_000] },
@@ -62,7 +59,7 @@ async function measure(name: string, value: Buffer, writesPerS: number): Promise
     const estimate = Number((((await estimatedMs()) - startMs) / (ROUNDS * ROUND_MS)).toFixed(3));
     const title = `auto, ${name}: share of a core added ${isLasting ? 'all the time' : 'in a window'}`;
     const details = { estimate, writesPerS, valueBytes: value.length };
-    return judgeTime('trace', title, shares, isLasting ? BARS.lasting : BARS.window, details, 'at_most');
+    return judgeTime('trace', title, shares, isLasting ? 0.05 : 0.4, details, 'at_most');
   } finally {
     stopLoad();
     await Promise.all(exporters.map(({ process: child }) => child.kill('SIGKILL')));
