@@ -15,7 +15,7 @@ interface Peak {
   readonly slowestScrapeMs: number;
 }
 
-/** What one exporter did in one peak. */
+/** Measurements from one round. Each round starts a new exporter. */
 interface Round {
   /** Infinite if a scrape got no answer. */
   readonly slowestScrapeMs: number;
