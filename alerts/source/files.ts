@@ -1,6 +1,4 @@
-import { alertSpecs } from './alert-rules.js';
 import { ruleGroups, starterAlertGroups, starterGroups } from './groups.js';
-import { proofFiles } from './proofs/proofs.js';
 import { DEFAULT_OPTIONS, type RuleGroup, type RuleOptions } from './rule.js';
 import { groupsText } from './rule-text.js';
 import { THRESHOLDS, type Thresholds } from './thresholds.js';
@@ -49,10 +47,4 @@ export function composeFile(): string {
 
 function toYaml(groups: readonly RuleGroup<object>[]): string {
   return HEADER + groupsText(groups);
-}
-
-/** The unit tests for promtool, by their names in `alerts/`; they prove the shipped values, no others. */
-export function testFiles(): Map<string, string> {
-  const specs = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS);
-  return new Map([...proofFiles(specs)].map(([name, text]) => [`tests/${name}`, text]));
 }

@@ -2,10 +2,10 @@
 //
 // For live tests, `--out DIR --faster 10` divides every time in the rules and in a copy of `alertmanager.yml` by ten, but
 // no limit. Divide `scrape_interval` as well. Never use it in production.
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chartFiles, composeFile, ruleFiles, starterFile, testFiles } from './files.js';
+import { chartFiles, composeFile, ruleFiles, starterFile } from './files.js';
 import { publishedPages } from './pages.js';
 import { scaleRouting } from './routing.js';
 import { DEFAULT_OPTIONS } from './rule.js';
@@ -52,13 +52,8 @@ if (values.runbooks !== undefined && values.out !== 'alerts') {
   process.stdout.write(`Publish ${folder} at ${links.runbooks}\n`);
 }
 
-// The tests belong to the shipped rules.
+// Compose and the Helm chart have their own forms of the shipped rules.
 if (values.out === 'alerts') {
-  const folder = join('alerts', 'tests');
-  // Near misses and field cases are written by hand and stay.
-  const generated = readdirSync(folder).filter((name) => name.startsWith('RedisLock'));
-  for (const name of generated) rmSync(join(folder, name));
-  for (const [name, text] of testFiles()) writeFileSync(join('alerts', name), text);
   writeFileSync(join('deploy', 'compose', 'alert-rules.yml'), composeFile());
   const chart = join('deploy', 'helm', 'redis-lock-exporter', 'rules');
   for (const [name, text] of chartFiles()) {

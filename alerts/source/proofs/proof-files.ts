@@ -60,7 +60,7 @@ const FINDINGS: Partial<Record<Proof['scope'], { command: string; findings_url: 
   store: { command: "redis-lock-exporter findings --store='main'", findings_url: `${EXPORTER}/?store=main` },
 };
 
-/** The file of one proof, relative to `alerts/tests/`. */
+/** The file name of one proof, under which a failure is reported. */
 export function proofFileName({ alert, variant }: Proof): string {
   return `RedisLock${alert}${variant === undefined ? '' : `-${variant}`}.yml`;
 }
@@ -90,7 +90,7 @@ export function testFile(why: string, tests: readonly object[], minutes = 1): st
     group_eval_order: GROUP_ORDER,
     tests,
   };
-  return `# Generated from alerts/source/proofs/ by \`npm run alerts\`; the tests compare. Do not edit.\n# ${why}\n${stringify(file, { lineWidth: 0, aliasDuplicateObjects: false })}`;
+  return `# ${why}\n${stringify(file, { lineWidth: 0, aliasDuplicateObjects: false })}`;
 }
 
 /** Series in promtool's notation. */

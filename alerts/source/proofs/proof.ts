@@ -1,6 +1,6 @@
 import type { Line } from './lines.js';
 
-/** How one alert is proven; the files in `alerts/tests/` are made from it. Minutes count from the start of the test. */
+/** How one alert is proven. The tests generate a file for promtool from it. Minutes count from the start of the test. */
 export interface Proof {
   /** Without the prefix RedisLock. */
   readonly alert: string;

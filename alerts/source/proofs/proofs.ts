@@ -29,7 +29,7 @@ export const PROOFS: readonly Proof[] = [
   ...LOSSES.flatMap(incidentProofs),
 ];
 
-/** Every proof's file by its name in `alerts/tests/`. */
+/** Generates a test file for promtool from each proof, and returns the texts by file name. */
 export function proofFiles(specs: readonly AlertSpec[]): Map<string, string> {
   return new Map(PROOFS.map((proof) => [proofFileName(proof), proofFile(proof, specs)]));
 }

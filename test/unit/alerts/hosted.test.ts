@@ -15,7 +15,8 @@ import { promtool } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { runCli } from '../exporter/cli/run-cli.js';
 import { failedCases } from './promtool-batch.js';
-import { alertOfTest, alertsOf, listAlertsFolder, readAlertsFile, shippedMemory } from './shipped.js';
+import { RULE_TESTS } from './rule-tests.js';
+import { alertOfTest, alertsOf, shippedMemory } from './shipped.js';
 
 const STORE = 'cluster="eu1", namespace="shop", job="redis-lock", store="main"';
 const FORMS = [[], ['--all'], ['--no-keep-firing-for'], ['--all', '--no-keep-firing-for']];
@@ -294,10 +295,10 @@ describe('promtool proves that the team', () => {
       .filter(({ scope }) => scope === 'resource' || scope === 'store')
       .map(({ name }) => `RedisLock${name}`);
     const alerts = alertsOf('alert-rules.yml');
-    const cases = listAlertsFolder('tests').flatMap((name) => {
+    const cases = [...RULE_TESTS].flatMap(([name, text]) => {
       const alert = alertOfTest(name) ?? '';
       if (!owned.includes(alert)) return [];
-      const file = parse(readAlertsFile(`tests/${name}`));
+      const file = parse(text);
       const [{ input_series: series, interval, alert_rule_test: checks }] = file.tests;
       const expected = checks.flatMap((check: { exp_alerts?: object[] }) => check.exp_alerts ?? []);
       for (const { exp_labels: labels } of expected) {

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { Mutant } from './mutations.js';
 import { failedCases, type PromtoolCase } from './promtool-batch.js';
-import { alertOfTest, listAlertsFolder, readAlertsFile } from './shipped.js';
+import { RULE_TESTS } from './rule-tests.js';
+import { alertOfTest } from './shipped.js';
 
 const RECORD = new URL('./mutant-killers.json', import.meta.url);
 const FIRING = 'fires, and not before its time';
@@ -62,7 +63,7 @@ export async function findKillers(
 
 /** A changed threshold is one mutant for each alert that it touches, all with one name. */
 function trialsByName(mutants: readonly Mutant[]): Map<string, Trial[]> {
-  const files = listAlertsFolder('tests');
+  const files = [...RULE_TESTS.keys()];
   const trials = new Map<string, Trial[]>();
   for (const { name, alert, rules, page, look } of mutants) {
     const own = files
@@ -84,7 +85,7 @@ const groupsByFile = new Map<string, { title: string; test: string }[]>();
 function groupsOf(file: string): { title: string; test: string }[] {
   const known = groupsByFile.get(file);
   if (known) return known;
-  const whole = parse(readAlertsFile(`tests/${file}`)) as { tests: { name: string }[] };
+  const whole = parse(RULE_TESTS.get(file) ?? '') as { tests: { name: string }[] };
   const groups = whole.tests.map((one) => ({
     title: one.name,
     test: JSON.stringify({ ...whole, tests: [one] }),

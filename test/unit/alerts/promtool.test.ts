@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ruleFiles, starterFile, testFiles } from '../../../alerts/source/files.js';
+import { ruleFiles, starterFile } from '../../../alerts/source/files.js';
 import { DEFAULT_OPTIONS } from '../../../alerts/source/rule.js';
 import { scaleDurations, THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { promtool } from '../../support/promtool.js';
 import { failedCases, type PromtoolCase } from './promtool-batch.js';
-import { ALERTS, alertOfTest, alertsOf, listAlertsFolder, readAlertsFile, shippedMemory } from './shipped.js';
+import { RULE_TESTS } from './rule-tests.js';
+import { ALERTS, alertOfTest, alertsOf, readAlertsFile, shippedMemory } from './shipped.js';
 
 const RULE_FILES = ['alert-rules.yml', 'recording-rules.yml', 'recording-rules-daily.yml'];
 
@@ -21,12 +22,6 @@ describe('the shipped files', () => {
     expect(rules).toEqual(alertsOf('alert-rules.yml').filter(({ alert }) => names.has(alert)));
   });
 
-  it('the tests of promtool are what the generator writes, and none is left over', () => {
-    const shipped = listAlertsFolder('tests').filter((name) => name.startsWith('RedisLock'));
-    expect(shipped).toEqual([...testFiles().keys()].map((name) => name.replace('tests/', '')).sort());
-    for (const [name, text] of testFiles()) expect(readAlertsFile(name)).toBe(text);
-  });
-
   it('promtool accepts the rules', async () => {
     const { ok, output } = await promtool([
       'check',
@@ -39,25 +34,25 @@ describe('the shipped files', () => {
 });
 
 describe('promtool proves', () => {
-  const tests = listAlertsFolder('tests');
+  const tests = [...RULE_TESTS];
   const alerts = alertsOf('alert-rules.yml');
   const memory = shippedMemory();
 
   /** An alert's tests see its own rules only: the others can't change its outcome, but cost time at every step. */
-  const toCase = (name: string): PromtoolCase => {
+  const toCase = ([name, test]: [string, string]): PromtoolCase => {
     const alert = alertOfTest(name);
     const rules = alerts.filter((rule) => alert === undefined || rule.alert === alert);
-    return { name, rules: [...memory, ...rules], test: readAlertsFile(`tests/${name}`) };
+    return { name, rules: [...memory, ...rules], test };
   };
 
   it('each alert: labels, texts, thresholds, waits, gaps, restarts', async () => {
-    const cases = tests.filter((name) => alertOfTest(name) !== undefined).map(toCase);
+    const cases = tests.filter(([name]) => alertOfTest(name) !== undefined).map(toCase);
     expect(cases.length).toBeGreaterThan(40);
     expect(await failedCases(cases)).toEqual([]);
   });
 
   it('near misses and field cases, with all rules at once', async () => {
-    const cases = tests.filter((name) => alertOfTest(name) === undefined).map(toCase);
+    const cases = tests.filter(([name]) => alertOfTest(name) === undefined).map(toCase);
     expect(cases.length).toBeGreaterThan(10);
     expect(await failedCases(cases)).toEqual([]);
   });

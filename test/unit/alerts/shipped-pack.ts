@@ -1,12 +1,7 @@
 import { knownFamilies } from './known-families.js';
 import type { Pack } from './lints/lint.js';
-import {
-  listAlertsFolder,
-  readAlertsFile,
-  shippedAlerts,
-  shippedMemory,
-  shippedRecordings,
-} from './shipped.js';
+import { RULE_TESTS } from './rule-tests.js';
+import { readAlertsFolder, shippedAlerts, shippedMemory, shippedRecordings } from './shipped.js';
 
 /** What is shipped, as the lints judge it. */
 export function shippedPack(): Pack {
@@ -15,11 +10,7 @@ export function shippedPack(): Pack {
     recordings: shippedRecordings(),
     memory: shippedMemory(),
     families: knownFamilies(),
-    runbooks: read('runbooks'),
-    tests: read('tests'),
+    runbooks: readAlertsFolder('runbooks'),
+    tests: RULE_TESTS,
   };
-}
-
-function read(folder: string): ReadonlyMap<string, string> {
-  return new Map(listAlertsFolder(folder).map((name) => [name, readAlertsFile(`${folder}/${name}`)]));
 }

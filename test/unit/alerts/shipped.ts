@@ -53,9 +53,10 @@ export function shippedRecordings(): readonly RecordingRule[] {
   return [...shippedMemory(), ...files.flatMap(recordingsOf)];
 }
 
-/** Names of the files in a folder below `alerts/`. */
-export function listAlertsFolder(name: string): string[] {
-  return readdirSync(join(ALERTS, name)).sort();
+/** The text of each file in a folder below `alerts/`, by file name. */
+export function readAlertsFolder(folder: string): Map<string, string> {
+  const names = readdirSync(join(ALERTS, folder)).sort();
+  return new Map(names.map((name) => [name, readAlertsFile(`${folder}/${name}`)]));
 }
 
 /** The alert that a test file proves, or undefined for one that looks at all of them. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { chartFiles, ruleFiles, testFiles } from '../../../alerts/source/files.js';
+import { chartFiles, ruleFiles } from '../../../alerts/source/files.js';
 import { dashboardFiles } from '../../../dashboards/source/outputs.js';
 
 const ROOT = new URL('../../../', import.meta.url);
@@ -31,7 +31,7 @@ it('each pattern of .gitattributes matches a file', () => {
 it('.gitattributes marks exactly the rules and dashboards that are generated', () => {
   const dashboards = inFolder('dashboards', dashboardFiles().keys());
   const generated = [
-    ...inFolder('alerts', [...ruleFiles().keys(), 'starter-rules.yml', ...testFiles().keys()]),
+    ...inFolder('alerts', [...ruleFiles().keys(), 'starter-rules.yml']),
     'deploy/compose/alert-rules.yml',
     ...inFolder(`${CHART}/rules`, chartFiles().keys()),
     ...dashboards,
