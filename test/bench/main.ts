@@ -39,11 +39,14 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   prometheus: runPrometheusBench,
 };
 
+/** The benches that run when none is named. Together they must take under ten minutes, also on a slow machine. */
+const DEFAULT_BENCHES = ['client', 'ingest', 'sampler'];
+
 /** A bar is a level that was reached, with a margin for noise, so a missed bar is a regression. */
 const EXIT = { passed: 0, missed: 1, unable: 2 } as const;
 
 /**
- * Runs the benches named, or all, and prints their results, one JSON line each.
+ * Runs the chosen benches and prints their results, one JSON line each.
  * @returns the exit code
  */
 export async function main(args: readonly string[]): Promise<number> {
@@ -51,16 +54,17 @@ export async function main(args: readonly string[]): Promise<number> {
     args: [...args],
     allowPositionals: true,
     options: {
+      all: { type: 'boolean', default: false },
       rounds: { type: 'string', default: '31' },
       'turn-ms': { type: 'string', default: '200' },
     },
   });
-  const names = positionals.length === 0 ? Object.keys(BENCHES) : withParts(positionals);
-  const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
+  const names = chooseBenches(positionals, values);
+  const unknown = positionals.filter((name) => !Object.hasOwn(BENCHES, name));
   const plan = { rounds: Number(values.rounds), turnMs: Number(values['turn-ms']) };
   if (unknown.length > 0 || !(plan.rounds >= 2) || !(plan.turnMs >= 1)) {
     process.stderr.write(
-      `usage: npm run bench -- [${Object.keys(BENCHES).join('|')}] [--rounds N] [--turn-ms N]\n`,
+      `usage: npm run bench -- [${Object.keys(BENCHES).join('|')}] [--all] [--rounds N] [--turn-ms N]\n`,
     );
     return EXIT.unable;
   }
@@ -73,6 +77,12 @@ export async function main(args: readonly string[]): Promise<number> {
     }
   }
   return passed ? EXIT.passed : EXIT.missed;
+}
+
+/** Returns the names of the benches to run: all with `--all`, or else the named ones, or else the default ones. */
+function chooseBenches(named: readonly string[], { all }: { all: boolean }): string[] {
+  if (all) return Object.keys(BENCHES);
+  return withParts(named.length > 0 ? named : DEFAULT_BENCHES);
 }
 
 /** `client` includes `client-contention`, which can also run alone. */
