@@ -13,7 +13,7 @@ Without names it runs all scenarios.
   --list        list the scenarios
   --json        print JSON; with "npm run --silent lab" the output has nothing else
   --jobs COUNT  scenarios that run at the same time (default: ${DEFAULT_JOBS})
-  --write-docs  write the results to lab/results.json and lab/experiments.md
+  --write-docs  write the results to lab/experiments.md, and to lab/results.json, which git ignores
   --help        print this text
 
 Exit status: 0 when all passed, 1 when one failed, 2 for a wrong command line.`;
