@@ -2,13 +2,16 @@
 // is installed from a git address: whatever is packed has its dist/.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBuilt, fail, ROOT, requireNode } from './setup.mjs';
+import { ensureBuilt, fail, ROOT, requireNode, run } from './setup.mjs';
 
 requireNode();
+const isNpmsClone = ROOT.includes('/_cacache/tmp/');
 // With --global npm links to its clone, and deletes the clone: it would end with status 0, and nothing installed.
-if (process.env.npm_config_global === 'true' && ROOT.includes('/_cacache/tmp/')) {
+if (process.env.npm_config_global === 'true' && isNpmsClone) {
   fail('npm cannot build for --global. Pack first: npm install --global "$(npm pack --silent GIT_ADDRESS)"');
 }
+// The chart gets its dashboards here, because npm packs a git address without running `prepack`.
+if (isNpmsClone) await run(process.execPath, [join(ROOT, 'scripts', 'chart-dashboards.mjs'), 'copy']);
 // Types are checked by `npm test`; whoever installs need not wait for that.
 if (existsSync(join(ROOT, 'node_modules', 'typescript'))) await ensureBuilt(['--noCheck']);
 else if (!existsSync(join(ROOT, 'dist'))) {

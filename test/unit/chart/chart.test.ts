@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -18,6 +18,12 @@ const ANNOTATIONS_LIMIT = 262_144;
 /** Helm keeps each release in a Secret, compressed. */
 const SECRET_LIMIT = 1_048_576;
 
+/** Lists the files below a folder. It follows symbolic links, as Helm does. */
+function filesIn(folder: string): string[] {
+  const paths = readdirSync(folder).map((name) => join(folder, name));
+  return paths.flatMap((path) => (statSync(path).isDirectory() ? filesIn(path) : path));
+}
+
 describe.each(Object.entries(CASES))('the chart with values: %s', (_, values) => {
   it('passes helm lint, and the schemas accept every object', async () => {
     const { ok, output } = await helm(['lint', '--strict'], values);
@@ -31,8 +37,7 @@ describe.each(Object.entries(CASES))('the chart with values: %s', (_, values) =>
     const objects = await render(values);
     const tooLarge = objects.filter((object) => JSON.stringify(object).length > ANNOTATIONS_LIMIT);
     expect(tooLarge.map(({ metadata }) => metadata.name)).toEqual([]);
-    const files = readdirSync(CHART, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
-    const chart = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'base64'));
+    const chart = filesIn(CHART).map((path) => readFileSync(path, 'base64'));
     const release = gzipSync(JSON.stringify({ chart, manifest: JSON.stringify(objects) }));
     expect(release.toString('base64').length).toBeLessThan(SECRET_LIMIT);
   });
@@ -167,10 +172,10 @@ describe('the exporter of the chart', () => {
 it('the chart has the rules and dashboards of the project; else run npm run alerts, npm run dashboards', () => {
   const read = (folder: string) =>
     new Map(
-      readdirSync(join(CHART, folder), { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => join(parentPath, name))
-        .map((path) => [relative(join(CHART, folder), path), readFileSync(path, 'utf8')]),
+      filesIn(join(CHART, folder)).map((path) => [
+        relative(join(CHART, folder), path),
+        readFileSync(path, 'utf8'),
+      ]),
     );
   expect(read('rules')).toEqual(chartFiles());
   const made = [...dashboardFiles()].filter(([path]) => path.startsWith('generated/'));

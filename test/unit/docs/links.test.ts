@@ -6,10 +6,10 @@ import { expect, it } from 'vitest';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
-/** The files below a folder, without installed packages. */
+/** The files below a folder, without installed packages and symbolic links. */
 function filesIn(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
-    if (entry.name === 'node_modules') return [];
+    if (entry.name === 'node_modules' || entry.isSymbolicLink()) return [];
     return entry.isDirectory() ? filesIn(join(folder, entry.name)) : join(folder, entry.name);
   });
 }

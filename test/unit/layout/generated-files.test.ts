@@ -29,13 +29,11 @@ it('each pattern of .gitattributes matches a file', () => {
 });
 
 it('.gitattributes marks exactly the rules and dashboards that are generated', () => {
-  const dashboards = inFolder('dashboards', dashboardFiles().keys());
   const generated = [
     ...inFolder('alerts', [...ruleFiles().keys(), 'starter-rules.yml']),
     'deploy/compose/alert-rules.yml',
     ...inFolder(`${CHART}/rules`, chartFiles().keys()),
-    ...dashboards,
-    ...dashboards.map((path) => path.replace('dashboards/generated', `${CHART}/dashboards`)),
+    ...inFolder('dashboards', dashboardFiles().keys()),
   ];
   expect(new Set(marked.filter((path) => !/^(docs|test)\//.test(path)))).toEqual(new Set(generated));
 });

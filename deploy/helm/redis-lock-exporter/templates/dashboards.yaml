@@ -1,6 +1,11 @@
 {{- if and .Values.dashboards.enabled (not (include "rle.dashboardsProvider" .)) }}
 {{- $webUi := get (.Values.links | default dict) "exporter" | default (include "rle.ingressAddress" .) | trimSuffix "/" }}
-{{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
+{{- /* The names are listed, so that a missing file is an error. */}}
+{{- range $name := list "capacity" "exporter" "overview" "resource" }}
+{{- $path := printf "dashboards/redis-lock-%s.json" $name }}
+{{- if not ($.Files.Get $path) }}
+{{- fail (printf "The chart lacks %s. Replace its link \"dashboards\" with a copy of the folder dashboards/generated, or set dashboards.enabled to false." $path) }}
+{{- end }}
 {{- $dashboard := $.Files.Get $path | mustFromJson }}
 {{- range $dashboard.templating.list }}
 {{- if and $webUi (eq .name "web_ui") }}
@@ -12,7 +17,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "rle.name" $ }}-{{ base $path | trimSuffix ".json" | trimPrefix "redis-lock-" }}
+  name: {{ include "rle.name" $ }}-{{ $name }}
   labels:
     {{- include "rle.labels" $ | nindent 4 }}
     {{- toYaml $.Values.dashboards.labels | nindent 4 }}
