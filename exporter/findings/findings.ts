@@ -1,11 +1,10 @@
 import type { Random } from '../../contract/clock.js';
 import type { LostEvent } from '../../contract/wire/event.js';
-import { US_PER_MS } from '../model/basics.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
 import { isDropCause } from './causes.js';
 import { Evidence, type LeaseOf } from './evidence.js';
-import type { Expiry, Finding, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
+import type { Expiry, Finding, GhostHolder, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
 import { type FindingKind, isGivenUp } from './kinds.js';
 import {
   DEFAULT_FINDING_LIMITS,
@@ -14,7 +13,7 @@ import {
   type KeptFinding,
   type WholeFinding,
 } from './list.js';
-import { fitsHold, isCountedAsLost, unseenLoss, withReport } from './loss-report.js';
+import { fitsHold, type HoldSpan, isCountedAsLost, unseenLoss, withReport } from './loss-report.js';
 import {
   type NewFinding,
   observedParty,
@@ -38,7 +37,7 @@ export interface FindingsOptions {
   readonly limits?: Partial<FindingLimits>;
 }
 
-interface ReportedLoss extends Pick<Loss, 'lock' | 'resource'> {
+export interface ReportedLoss extends Pick<Loss, 'lock' | 'resource'> {
   readonly facts: ReportFacts;
   readonly holder: string | undefined;
 }
@@ -99,11 +98,13 @@ export class Findings {
       case 'lost': {
         const givenUp = isGivenUp(finding) ? undefined : this.#givenUp(finding.lock, finding.holder.owner);
         if (givenUp) return this.#push(finding, wallMs, givenUp).shown;
-        const listed = this.complete(finding);
+        const listed = this.#complete(finding);
         return listed
           ? showFinding(finding, listed)
           : this.#push(finding, wallMs, this.#suspected(finding)).shown;
       }
+      case 'ghost_holder':
+        return this.#push(finding, wallMs, this.#suspected(finding)).shown;
       case 'abandoned': {
         if (this.#find('lost', finding.lock, finding.holder.owner)?.shown.provenBy) return undefined;
         const takeOver = (shown: ShownFinding) => ({ ...shown, takenOver: true, certain: true });
@@ -122,7 +123,7 @@ export class Findings {
   }
 
   /** Adds the client's measurements to a loss that is listed already, under whatever kind. Returns that finding. */
-  complete({ lock, holder, loss }: Loss): ShownFinding | undefined {
+  #complete({ lock, holder, loss }: Loss): ShownFinding | undefined {
     const { owner, traceId, app, instance } = holder;
     const withLoss = (shown: ShownFinding) => ({
       ...shown,
@@ -143,24 +144,16 @@ export class Findings {
   }
 
   /** The finding that already proves this loss of a lock client. */
-  provenLoss(event: LostEvent, grantUs: number | undefined): ShownFinding | undefined {
-    const { lock, owner, atMs, sinceGrantMs } = event;
-    const sinceUs = grantUs ?? (atMs - sinceGrantMs) * US_PER_MS;
-    const span = { sinceUs, endUs: sinceUs + sinceGrantMs * US_PER_MS };
-    const proven = this.list
-      .ofLock(lock)
-      .map(({ shown }) => shown)
-      .filter(isCountedAsLost);
-    return (
-      proven.findLast(({ holder }) => holder.owner === owner) ??
-      proven.find(({ source, report }) => source === 'report' && report && fitsHold(report, span))
-    );
+  provenLoss({ lock, owner }: Pick<LostEvent, 'lock' | 'owner'>, span: HoldSpan): ShownFinding | undefined {
+    const isProof = ({ shown }: KeptFinding) => isCountedAsLost(shown) && shown.holder.owner === owner;
+    return (this.list.ofLock(lock).findLast(isProof) ?? this.#reportedAlone(lock, span))?.shown;
   }
 
   /** Adds the client's facts to the finding of {@link provenLoss}. A report that was listed alone gets its holder. */
-  join(loss: Loss, proven: ShownFinding): ShownFinding {
-    if (proven.source !== 'report') return this.complete(loss) ?? proven;
-    return this.#push(loss, proven.foundAtMs, this.list.find(proven.id)).shown;
+  join(loss: Loss | GhostHolder, proven: ShownFinding | undefined): ShownFinding | undefined {
+    if (proven?.source === 'report')
+      return this.#push(loss, proven.foundAtMs, this.list.find(proven.id)).shown;
+    return loss.kind === 'lost' ? this.#complete(loss) : proven;
   }
 
   /** Lists a loss that only its note proves. Add its entry to the timeline first. */
@@ -245,10 +238,7 @@ export class Findings {
 
   /** Gives the hold's details to a report of its loss that was listed alone, and returns that finding. */
   claimReport(end: Expiry): ShownFinding | undefined {
-    const span = { sinceUs: end.sinceUs, endUs: end.serverUs };
-    const alone = this.list
-      .ofLock(end.lock)
-      .find(({ shown: { source, report } }) => source === 'report' && report && fitsHold(report, span));
+    const alone = this.#reportedAlone(end.lock, { sinceUs: end.sinceUs, endUs: end.serverUs });
     return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
   }
 
@@ -276,8 +266,14 @@ export class Findings {
     }
   }
 
+  #reportedAlone(lock: string, span: HoldSpan): KeptFinding | undefined {
+    return this.list
+      .ofLock(lock)
+      .find(({ shown: { source, report } }) => source === 'report' && report && fitsHold(report, span));
+  }
+
   /** The finding that Redis gave for a hold before its client reported the loss. */
-  #suspected({ lock, holder: { owner } }: Loss): KeptFinding | undefined {
+  #suspected({ lock, holder: { owner } }: Pick<Loss, 'lock' | 'holder'>): KeptFinding | undefined {
     return this.#find('expired', lock, owner) ?? this.#find('likely_lost', lock, owner);
   }
 

@@ -1,3 +1,4 @@
+import type { LostEvent } from '../../contract/wire/event.js';
 import { US_PER_MS } from '../model/basics.js';
 import { RECENT_MS } from '../model/figures.js';
 import type { Cause } from './causes.js';
@@ -18,6 +19,11 @@ const MAX_DELAY_MS = 60_000;
 export interface HoldSpan {
   readonly sinceUs: number;
   readonly endUs: number;
+}
+
+export function spanOfLoss({ atMs, sinceGrantMs }: LostEvent, grantUs: number | undefined): HoldSpan {
+  const sinceUs = grantUs ?? (atMs - sinceGrantMs) * US_PER_MS;
+  return { sinceUs, endUs: sinceUs + sinceGrantMs * US_PER_MS };
 }
 
 /** Whether the finding's hold is already counted in `lost_total`. */

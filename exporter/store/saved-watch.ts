@@ -10,6 +10,9 @@ import type { Inference } from './inference-port.js';
 import type { StoreState } from './state.js';
 import { savedHabitsSchema } from './uses/resource-habits.js';
 
+/** Most owners of locks that a person has freed, of which the latest are saved. */
+const MAX_SAVED_FREED = 100;
+
 const count = z.number().finite().min(0);
 const resourceSchema = z.object({
   resource: z.string(),
@@ -54,7 +57,7 @@ export class SavedWatch implements SavedWatchPort {
       resources: saveResources(state),
       holds: [],
       omittedHolds: 0,
-      ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()] }),
+      ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()].slice(-MAX_SAVED_FREED) }),
       largeValue: this.#largeValue,
       ...state.inference?.save(),
     };

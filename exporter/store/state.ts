@@ -1,10 +1,11 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import { lockId } from '../../contract/lock-id.js';
 import type { Settings } from '../config/settings.js';
+import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
 import type { KeptFinding } from '../findings/list.js';
 import { FindingLog } from '../findings/log.js';
-import { type TimelineEntry, Timelines } from '../findings/timeline.js';
+import { amendEntries, entryOfFinding, type TimelineEntry, Timelines } from '../findings/timeline.js';
 import { type FoundSelection, NOTHING_FOUND } from '../libraries/live-selection.js';
 import type { StoreMetrics } from '../metrics/recorder.js';
 import { cached } from '../model/cached.js';
@@ -15,6 +16,7 @@ import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
 import { Incidents } from './events/incidents.js';
+import { Losses } from './events/losses.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
 import { CountHistory } from './records/count-history.js';
@@ -49,6 +51,7 @@ export class StoreState {
   /** Wall time at which the store was created. */
   readonly sinceAtMs: number;
   readonly incidents: Incidents;
+  readonly losses: Losses = new Losses(this);
 
   // The holds that lock clients report.
   readonly ledger: Ledger;
@@ -123,6 +126,24 @@ export class StoreState {
   /** The key of a recently used lock, as a latin1 string. */
   keyOf(lock: string): string | undefined {
     return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock) ?? this.hotKeys.keyOf(lock);
+  }
+
+  /** Counts, lists and logs a finding of the ledger. A loss got its count and its timeline entry with its event. */
+  addFinding(finding: Finding | Loss): void {
+    const { kind, lock } = finding;
+    const wallMs = this.clock.wallMs();
+    if (kind !== 'lost') {
+      this.metrics.recordFinding(finding);
+      const copies = [
+        this.timelines.read(lock),
+        ...this.findings.followed(lock).map(({ evidence }) => evidence),
+      ];
+      const isAmended = copies.some(({ entries }) => amendEntries(entries, finding, wallMs));
+      if (kind !== 'overlap_other' && !(isAmended && kind === 'split_brain'))
+        this.note(lock, entryOfFinding(finding, wallMs));
+    }
+    const news = this.findings.add(finding, wallMs);
+    if (news) this.findingLog.write(news, this.clock.monoMs());
   }
 
   /** Adds an entry to a lock's timeline, and to the evidence of its findings. */

@@ -62,7 +62,7 @@ export class Store {
     this.redisEvents = new RedisEvents(state, this.reportedLosses);
     this.clientEvents = new ClientEvents(state, this.redisEvents.unreleased);
     const { startedMs = state.clock.monoMs() } = context;
-    this.#notes = new NoteIntake(state, new NotedLosses(state, this.redisEvents.unreleased, startedMs));
+    this.#notes = new NoteIntake(state, new NotedLosses(state, startedMs));
     this.#gauges = new StateGauges(state);
     this.#saved = new SavedWatch(state);
     this.stateFile = stateFileOf(state, this.#saved);

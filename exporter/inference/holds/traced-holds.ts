@@ -104,7 +104,7 @@ export class TracedHolds {
   /** Whether this end is known already. Only the watch can tell an expiry from the end of `holdAtLeastMs`. */
   #isWatched({ key, owner }: UnreleasedEvent): boolean {
     const { state, events } = this.#context;
-    return events.unreleased.countedOf(state.lockOf(key), owner) !== undefined;
+    return events.unreleased.has(state.lockOf(key), owner);
   }
 
   #countCall(call: CallEvent): void {

@@ -274,11 +274,6 @@ export class Ledger {
     return this.#table.find(owner)?.resource;
   }
 
-  /** A sample has already shown the loss of this hold. */
-  hasReportedLoss(owner: string): boolean {
-    return this.#table.find(owner)?.is('loss') ?? false;
-  }
-
   /** Describes the loss that an event reports. Apply the event first. */
   describeLoss(event: LostEvent, batch: BatchFacts): Loss | undefined {
     const hold = this.#table.find(event.owner);

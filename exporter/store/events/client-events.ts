@@ -1,7 +1,6 @@
 import type { Wishes } from '../../../contract/wire/batch.js';
 import type { Finding, Loss } from '../../findings/finding.js';
-import type { ShownFinding } from '../../findings/shown-finding.js';
-import { amendEntries, entryOfEvent, entryOfFinding } from '../../findings/timeline.js';
+import { entryOfEvent } from '../../findings/timeline.js';
 import type { ClientEvent } from '../../model/events.js';
 import type { ReportPort } from '../../sources/client/ingest.js';
 import type { BatchFacts, HoldsPart } from '../../sources/client/read-batch.js';
@@ -13,13 +12,13 @@ import { mayLeaveGrant } from './client-reports.js';
 /** Turns the events of lock clients into metrics, hot locks, timelines and findings. */
 export class ClientEvents implements ReportPort {
   readonly #state: StoreState;
-  /** Knows the losses that Redis has shown before their reports came. */
-  readonly #unreleased: Pick<UnreleasedHolds, 'countedOf'>;
+  /** Knows the late releases that Redis has shown before their reports came. */
+  readonly #unreleased: Pick<UnreleasedHolds, 'hasLateRelease'>;
   readonly #keyRequests = new KeyRequests((lock) => this.#state.hotKeys.lacksKeyOf(lock));
   /** For the answer to the batch that was applied last. */
   #asksForKeys = false;
 
-  constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'countedOf'>) {
+  constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'hasLateRelease'>) {
     this.#state = state;
     this.#unreleased = unreleased;
   }
@@ -32,7 +31,8 @@ export class ClientEvents implements ReportPort {
     const state = this.#state;
     const wallMs = state.clock.wallMs();
     const events = state.clientNames.ofEvents(reported, batch);
-    const found = new Map<number, readonly (Finding | Loss)[]>();
+    const found = new Map<number, readonly Finding[]>();
+    const lost = new Map<number, Loss | undefined>();
     this.#forEach(events, (event) => {
       this.#noteHeard(event, wallMs, batch.receivedMonoMs);
       this.#count(event, wallMs);
@@ -42,13 +42,15 @@ export class ClientEvents implements ReportPort {
     if (state.inference)
       this.#forEach(events, (event) => state.inference?.reported(event, batch.sentAtMs - event.atMs));
     this.#forEach(events, (event, index) => {
-      const findings = this.#detect(event, batch);
+      const findings = state.ledger.applyEvent(event, batch);
+      if (event.kind === 'lost') lost.set(index, state.ledger.describeLoss(event, batch));
       if (findings.length > 0) found.set(index, findings);
     });
     this.#forEach(events, (event, index) => {
       state.note(event.lock, entryOfEvent(event, batch));
       if (event.kind === 'release' && event.lost && event.settledUs !== undefined)
         state.findings.settled(event.lock, event.owner, event.settledUs, event.serverId ?? batch.serverId);
+      if (event.kind === 'lost') state.losses.addPost(event, lost.get(index));
       const findings = found.get(index);
       if (findings) this.publish(findings);
     });
@@ -74,22 +76,13 @@ export class ClientEvents implements ReportPort {
     return this.#asksForKeys || hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
   }
 
-  /** Counts, lists and logs findings of the ledger. A loss was already counted and noted with its event. */
-  publish(found: readonly (Finding | Loss)[]): void {
-    const { clock, metrics, findings, findingLog, incidents, ledger } = this.#state;
+  /** Counts, lists and logs findings of the ledger. A client that has stated its loss has not abandoned the lock. */
+  publish(found: readonly Finding[]): void {
+    const { losses } = this.#state;
     for (const finding of found) {
-      if (this.#isExplained(finding)) continue;
-      const wallMs = clock.wallMs();
-      if (finding.kind !== 'lost') {
-        metrics.recordFinding(finding);
-        this.#noteFinding(finding, wallMs);
-      }
-      if (finding.kind === 'ghost_holder')
-        incidents.classify({ ...finding, leaseMs: ledger.leaseOf(finding.holder.owner ?? '') });
-      else if (finding.kind === 'lost' && finding.loss.by !== 'max_hold')
-        incidents.classify({ ...finding, leaseMs: finding.loss.leaseMs });
-      const news = findings.add(finding, wallMs);
-      if (news) findingLog.write(news, clock.monoMs());
+      if (finding.kind === 'ghost_holder') losses.addSample(finding);
+      else if (finding.kind !== 'abandoned' || !losses.isConfirmed(finding.holder.owner))
+        this.#state.addFinding(finding);
     }
   }
 
@@ -107,14 +100,6 @@ export class ClientEvents implements ReportPort {
     }
   }
 
-  /** Whether Redis or a note has already shown the loss that the ledger only suspects. */
-  #isExplained(finding: Finding | Loss): boolean {
-    if (finding.kind !== 'ghost_holder' && finding.kind !== 'abandoned') return false;
-    const { kind, lock, holder } = finding;
-    if (this.#state.reports.noteOf(holder.owner)) return true;
-    return kind === 'ghost_holder' && this.#unreleased.countedOf(lock, holder.owner)?.loss === true;
-  }
-
   /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
   #noteHeard(event: ClientEvent, wallMs: number, monoMs: number): void {
     const { coverage, reports, uses } = this.#state;
@@ -130,58 +115,17 @@ export class ClientEvents implements ReportPort {
     }
   }
 
-  /** Counts an event in the metrics, except for what Redis has shown first. */
+  /** Counts an event in the metrics, except for a loss, and for what Redis has shown first. */
   #count(event: ClientEvent, wallMs: number): void {
     const { metrics, coverage, leaseUse } = this.#state;
     const wasUnheard = coverage.of(event.resource).delivery.stoodInAt(event.atMs);
     if (wasUnheard && isShownByRedis(event)) return;
     if (event.kind === 'release') {
-      const isCounted = event.lost && this.#unreleased.countedOf(event.lock, event.owner)?.lateRelease;
+      const isCounted = event.lost && this.#unreleased.hasLateRelease(event.lock, event.owner);
       if (isCounted && wasUnheard) return;
       metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
       leaseUse.add(event, wallMs);
-    } else if (!this.#isCountedLoss(event)) metrics.recordEvent(event);
-  }
-
-  /** Whether the lock client reports a loss that the exporter has already found in Redis and counted. */
-  #isCountedLoss(event: ClientEvent): boolean {
-    if (event.kind !== 'lost') return false;
-    const { lock, owner } = event;
-    return (
-      this.#state.reports.noteOf(owner) === 'counted' ||
-      this.#state.ledger.hasReportedLoss(owner) ||
-      this.#reportOf(event) !== undefined ||
-      this.#unreleased.countedOf(lock, owner)?.loss === true
-    );
-  }
-
-  /** The finding of this loss, if its application has posted it to `/v1/losses` before. */
-  #reportOf(event: ClientEvent): ShownFinding | undefined {
-    if (event.kind !== 'lost' || event.by === 'max_hold') return undefined;
-    const { findings, ledger } = this.#state;
-    const proven = findings.provenLoss(event, ledger.holderOf(event.owner)?.grantUs);
-    return proven?.report && proven;
-  }
-
-  #detect(event: ClientEvent, batch: BatchFacts): readonly (Finding | Loss)[] {
-    const { ledger, findings } = this.#state;
-    const found = ledger.applyEvent(event, batch);
-    const loss = event.kind === 'lost' ? ledger.describeLoss(event, batch) : undefined;
-    if (loss === undefined) return found;
-    if (!this.#isCountedLoss(event)) return [loss, ...found];
-    const reported = this.#reportOf(event);
-    if (reported) findings.join(loss, reported);
-    else findings.complete(loss);
-    return found;
-  }
-
-  #noteFinding(finding: Finding, wallMs: number): void {
-    const { timelines, findings } = this.#state;
-    const { lock } = finding;
-    const copies = [timelines.read(lock), ...findings.followed(lock).map(({ evidence }) => evidence)];
-    const isAmended = copies.some(({ entries }) => amendEntries(entries, finding, wallMs));
-    if (finding.kind !== 'overlap_other' && !(isAmended && finding.kind === 'split_brain'))
-      this.#state.note(lock, entryOfFinding(finding, wallMs));
+    } else if (event.kind !== 'lost') metrics.recordEvent(event);
   }
 
   /** Calls `apply` for each event and catches its errors, so that the rest of the batch is still applied. */

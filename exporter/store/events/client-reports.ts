@@ -2,11 +2,10 @@ import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { ReportDelivery } from '../records/delivery.js';
+import type { LossRecord } from './losses.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;
-/** Owners whose locks a person has freed. */
-const MAX_FREED = 100;
 /** Allowed difference between the clocks of a client and of Redis. */
 const CLOCKS_MS = 1000;
 
@@ -29,25 +28,10 @@ export class ClientReports {
   /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
   readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
   readonly #awaited = new BoundedMap<string, ReportDelivery>(MAX_ENDS);
-  /** Losses that a post or a note has shown. One that is only `listed` was not counted, so its post still counts. */
-  readonly #losses = new BoundedMap<string, 'posted' | 'counted' | 'listed'>(MAX_ENDS);
-  /** The losses of these owners are expected. */
-  readonly freed = new BoundedMap<string, true>(MAX_FREED);
-
-  /** Whether a note of this owner's loss would be news. */
-  needsNote(owner: string): boolean {
-    return !this.#losses.has(owner) && !this.freed.has(owner);
-  }
-
-  noted(owner: string, how: 'counted' | 'listed'): void {
-    this.#losses.set(owner, how);
-  }
-
-  /** Undefined unless this owner's note came before its post. A note is no sign that the client's reports arrive. */
-  noteOf(owner = ''): 'counted' | 'listed' | undefined {
-    const how = this.#losses.get(owner);
-    return how === 'posted' ? undefined : how;
-  }
+  /** The lost holds by owner. Only `Losses` reads and writes it. */
+  readonly losses = new BoundedMap<string, LossRecord>(MAX_ENDS);
+  /** Owners whose locks a person has freed, so that their losses are expected. */
+  readonly freed = new BoundedMap<string, true>(MAX_ENDS);
 
   of(owner: string | undefined): Reported {
     if (owner === undefined) return 'nothing';
@@ -61,12 +45,10 @@ export class ClientReports {
       if (mayLeaveGrant(event)) this.#gaveUp(event);
       return;
     }
-    if (event.kind === 'lost' && event.by !== 'max_hold' && !this.#losses.has(event.owner))
-      this.#losses.set(event.owner, 'posted');
-    if (event.kind === 'lost') this.#ended(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
+    if (event.kind === 'lost') this.#ends.set(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
     else if (event.kind !== 'release') return;
     // If the event of its loss was dropped, only Redis can still show that loss.
-    else if (event.outcome !== 'released' && !event.lost) this.#ended(event.owner, 'end');
+    else if (event.outcome !== 'released' && !event.lost) this.#ends.set(event.owner, 'end');
     this.heard(event.owner, wallMs);
   }
 
@@ -92,12 +74,8 @@ export class ClientReports {
 
   #gaveUp(call: ClientEvent & { readonly kind: 'acquire' }): void {
     const { lock, atMs, waitMs } = call;
-    if ('owner' in call && call.owner !== undefined) this.#ended(call.owner, 'end');
+    if ('owner' in call && call.owner !== undefined) this.#ends.set(call.owner, 'end');
     else this.#unused.set(lock, { fromMs: atMs - waitMs - CLOCKS_MS, untilMs: atMs + CLOCKS_MS });
-  }
-
-  #ended(owner: string, how: 'given_up' | 'end'): void {
-    this.#ends.set(owner, how);
   }
 }
 

@@ -2,15 +2,12 @@ import { ResourceCap } from '../../../contract/resource.js';
 import type { Note } from '../../../contract/wire/note.js';
 import { discovers } from '../../config/settings.js';
 import type { Loss } from '../../findings/finding.js';
-import type { ShownFinding } from '../../findings/shown-finding.js';
-import { entryOfEvent } from '../../findings/timeline.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import type { FailoverEffect } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { describeNote } from '../../sources/client/detectors/losses.js';
 import { INTERRUPTED_MS } from '../../sources/keys/interruption.js';
 import type { StoreState } from '../state.js';
-import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 
 /**
  * Resources that only notes have named, so that a writer cannot use up the series of the others. Notes that are too old
@@ -24,10 +21,9 @@ export interface DatedNote {
   readonly writtenMs: number;
 }
 
-/** Counts and lists the losses that lock clients have noted in Redis, unless other evidence of the hold came first. */
+/** Selects, names and dates the losses that lock clients have noted in Redis, and hands them to `Losses`. */
 export class NotedLosses {
   readonly #state: StoreState;
-  readonly #unreleased: Pick<UnreleasedHolds, 'countedOf'>;
   readonly #startedMs: number;
   readonly #newResources = {
     recent: new ResourceCap(MAX_NEW_RESOURCES.recent),
@@ -35,9 +31,8 @@ export class NotedLosses {
   };
 
   /** @param startedMs monotonic time of the exporter's start. An earlier run may have counted the notes from before it */
-  constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'countedOf'>, startedMs: number) {
+  constructor(state: StoreState, startedMs: number) {
     this.#state = state;
-    this.#unreleased = unreleased;
     this.#startedMs = startedMs;
   }
 
@@ -53,34 +48,18 @@ export class NotedLosses {
 
   apply({ note, writtenMs }: DatedNote): void {
     const state = this.#state;
-    const { clock, reports, findings, metrics, ledger } = state;
-    const { lock, owner, isAfterMaxHold } = note.event;
+    const { clock, reports, losses } = state;
+    const { lock, owner } = note.event;
     const key = note.keyBase64 ? Buffer.from(note.keyBase64, 'base64').toString('latin1') : state.keyOf(lock);
     const lostMs = writtenMs - note.delayMs;
     const age = clock.monoMs() - lostMs < RECENT_MS ? 'recent' : 'old';
-    if (!reports.needsNote(owner) || !this.#takes(note, key, age)) return;
+    if (losses.isConfirmed(owner) || reports.freed.has(owner) || !this.#takes(note, key, age)) return;
 
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);
-    const proven = findings.provenLoss({ ...note.event, lock: loss.lock }, note.grantUs);
-    const isCounted =
-      (proven !== undefined && proven.kind !== 'overlap') ||
-      ledger.hasReportedLoss(owner) ||
-      this.#unreleased.countedOf(loss.lock, owner)?.loss === true;
     const isNew = writtenMs >= this.#startedMs && clock.monoMs() - writtenMs < RECENT_MS;
-    const counts = isNew && !isCounted && !isAfterMaxHold;
-    reports.noted(owner, isNew && !isAfterMaxHold ? 'counted' : 'listed');
-
-    // A restored finding has this entry already.
-    if (!proven?.loss) state.note(loss.lock, entryOfEvent(note.event, loss.holder), key);
     const failover = this.#failoverOf(note, key, lostMs);
-    const finding = proven
-      ? findings.join(loss, proven)
-      : findings.addNote(loss, atMs, failover && { failover, cause: 'failover' });
-    if (counts) metrics.countLost(metrics.names.admit(finding.resource), labelOf(finding), 1, atMs);
-    else metrics.markEvent(finding.resource, finding.failover ? 'failover' : 'lost', atMs);
-    state.incidents.classify({ ...finding, leaseMs: note.event.leaseMs, atMs });
-    if (!proven && age === 'recent') state.findingLog.write(finding, clock.monoMs());
+    losses.addNote(note.event, loss, { key, atMs, isNew, isRecent: age === 'recent', failover });
     const record = key && state.coverage.all.get(state.sampling?.resourceOf(key) ?? '');
     if (record) record.hasNote = true;
   }
@@ -111,8 +90,4 @@ export class NotedLosses {
     if (lostMs < endedMs - INTERRUPTED_MS || lostMs > endedMs + event.leaseMs) return undefined;
     return event.by === 'deadline' ? 'expired' : 'missing';
   }
-}
-
-function labelOf({ failover }: ShownFinding): 'failover' | 'note' {
-  return failover ? 'failover' : 'note';
 }

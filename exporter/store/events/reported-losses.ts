@@ -1,7 +1,7 @@
 import { lockId, ownerDigest } from '../../../contract/lock-id.js';
 import { ResourceCap } from '../../../contract/resource.js';
 import { type Settings, selectionOf } from '../../config/settings.js';
-import { isCountedAsLost, matchReport } from '../../findings/loss-report.js';
+import { matchReport } from '../../findings/loss-report.js';
 import type { ReportFacts, ShownFinding } from '../../findings/shown-finding.js';
 import type { TimelineEntry } from '../../findings/timeline.js';
 import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
@@ -34,7 +34,7 @@ interface PendingReport extends Pick<LossReport, 'key' | 'holder'> {
 }
 
 /**
- * Counts the losses that applications report, and joins each to the finding of its hold. Only the findings remember
+ * Matches each loss that an application reports with the finding of its hold, for `Losses`. Only the findings remember
  * earlier reports, so repeats are recognised after a restart too.
  */
 export class ReportedLosses {
@@ -99,7 +99,7 @@ export class ReportedLosses {
   }
 
   #apply(report: PendingReport): void {
-    const { clock, metrics, findingLog, findings, coverage } = this.#state;
+    const { losses, findings, coverage } = this.#state;
     const { key, lock, facts, holder } = report;
     const known = this.#match(lock, facts);
     if (known?.report) {
@@ -107,14 +107,8 @@ export class ReportedLosses {
       return;
     }
     this.#state.note(lock, entryOfReport(facts, holder, known), key);
-    const finding = findings.addReport(report, known?.id);
-    const record = coverage.all.get(finding.resource);
+    const record = coverage.all.get(losses.addReport(report, known).resource);
     if (record) record.hasReportedLoss = true;
-    if (known && isCountedAsLost(known)) return;
-    // Admitting the name publishes its policy and team, which the alert reads.
-    metrics.countLost(metrics.names.admit(finding.resource), finding.failover ? 'failover' : 'report');
-    this.#state.incidents.classify({ ...finding, leaseMs: facts.leaseMs });
-    findingLog.write(finding, clock.monoMs());
   }
 
   #match(lock: string, facts: ReportFacts): ShownFinding | undefined {

@@ -36,11 +36,10 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
   if (end && endedByLease && isFirst(hold, 'timeline'))
     state.note(hold.lock, entryOfObserved(end, state.clock.wallMs()), end.key);
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
-  // The note of its lock client has counted and listed the loss, perhaps under a resource that the client chose.
-  const isNoted = state.reports.noteOf(hold.owner) !== undefined;
-  if (!isNoted) countOutcome(state, hold, outcome, evidence);
+  const isListed = state.losses.isListed(hold.owner);
+  if (!isListed) countOutcome(state, hold, outcome, evidence);
   countLength(state, hold, evidence);
-  if (isNoted) state.findings.amendNote(hold.lock, hold.owner, beyondNote(hold, evidence));
+  if (isListed) state.findings.amendNote(hold.lock, hold.owner, beyondNote(hold, evidence));
   else updateFinding(state, hold, outcome, evidence);
 }
 
@@ -71,16 +70,11 @@ function countOutcome(
   state: StoreState,
   hold: UnreleasedHold,
   outcome: Outcome,
-  { late }: HoldEvidence,
+  evidence: HoldEvidence,
 ): void {
   const { metrics, policies } = state;
-  const { facts, resource, lostAs } = hold;
-  if (outcome === 'lost' && isFirst(hold, 'lost')) {
-    if (failoverOf(facts)) metrics.countLost(lostAs, 'failover');
-    else if (late) metrics.tracedLosses.record({ ...late, resource: lostAs });
-    else metrics.countLost(lostAs, 'watch');
-    state.incidents.classify({ resource: lostAs, cause: causeOf(facts) });
-  }
+  const { facts, resource } = hold;
+  if (outcome === 'lost' && isFirst(hold, 'lost')) state.losses.addSeen(hold, evidence);
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !policies.mayBeData(resource));
   if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
   if (outcome === 'dropped' || outcome === 'removed') countUnknownEnd(state, hold);

@@ -50,7 +50,7 @@ export class UnreleasedHolds {
 
   add(hold: UnreleasedHold, evidence: HoldEvidence): void {
     const { facts = {}, details, end } = evidence;
-    if (!this.#state.reports.noteOf(hold.owner)) this.#joinReport(hold, end);
+    if (!this.#state.losses.isListed(hold.owner)) this.#joinReport(hold, end);
     hold.facts = withFacts(hold.facts, facts);
     hold.details = { ...hold.details, ...details };
     if (evidence.isWaitOver) {
@@ -89,15 +89,15 @@ export class UnreleasedHolds {
     hold.counted.add('timeline').add('length');
   }
 
-  /** The counts that have this owner's latest hold. Undefined if it is not known to have ended without a release. */
-  countedOf(lock: string, owner: string | undefined): { loss: boolean; lateRelease: boolean } | undefined {
+  /** Whether a hold of this owner is known to have ended without a release. */
+  has(lock: string, owner: string | undefined): boolean {
+    return this.#byOwner.has(`${lock} ${owner}`);
+  }
+
+  /** Whether the trace has counted the release of this owner's latest hold, which found the lock gone. */
+  hasLateRelease(lock: string, owner: string): boolean {
     const hold = this.#byOwner.get(`${lock} ${owner}`)?.at(-1);
-    return (
-      hold && {
-        loss: hold.counted.has('lost'),
-        lateRelease: isProvenByCommand(hold.facts) && hold.details.trace?.releasedUs !== undefined,
-      }
-    );
+    return hold?.details.trace?.releasedUs !== undefined && isProvenByCommand(hold.facts);
   }
 
   #create(lock: string, end: ExpiredEvent): UnreleasedHold {
@@ -116,7 +116,7 @@ export class UnreleasedHolds {
     };
   }
 
-  /** A loss that an application has posted is counted already, and may have come before Redis showed the hold. */
+  /** Links the hold to an application's report of its loss, which may have come before Redis showed the hold. */
   #joinReport(hold: UnreleasedHold, end: ExpiredEvent | undefined): void {
     const { findings } = this.#state;
     const own = findings.list.find(hold.finding?.id ?? '')?.shown;
@@ -125,7 +125,6 @@ export class UnreleasedHolds {
     if (!finding?.report) return;
     hold.facts = withFacts(hold.facts, { isReported: true });
     hold.finding = withoutNames(finding);
-    hold.counted.add('lost');
   }
 }
 

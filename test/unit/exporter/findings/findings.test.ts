@@ -138,7 +138,7 @@ const ghost: GhostHolder = {
 it('a lost lock has its window as soon as the work has settled, and a ghost holder what its client measured', () => {
   const findings = makeFindings();
   findings.add(ghost, 1);
-  findings.complete(loss());
+  findings.join(loss(), undefined);
   findings.add(loss('bbbbbbbbbbbbbbbb'), 2);
   for (const owner of [A, 'bbbbbbbbbbbbbbbb']) findings.settled(LOCK.lock, owner, 9_500, 's1');
   findings.settled(LOCK.lock, A, 1, 's2');

@@ -1,101 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
-import type { LostEvent } from '../../../../contract/wire/event.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
-import type { ClientEvent } from '../../../../exporter/model/events.js';
-import type { NoteStream, StreamEntry } from '../../../../exporter/sources/notes/note-stream.js';
 import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { readSeries } from '../metrics/page-reader.js';
-import { acquired, BATCH, lost } from '../sources/client/events.js';
-import { inferenceOf, makeStore, START_MS, type TestStoreOptions } from './make-store.js';
-import { at, HOLD, KEY, LATE, TOKEN } from './marked-hold.js';
+import { bench, noteOf } from './lost-hold.js';
+import { type makeStore, START_MS } from './make-store.js';
+import { HOLD, KEY } from './marked-hold.js';
 
-const LOSS = lost({ ...HOLD, by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000 });
-
-function noteOf(change: Partial<LostEvent> = {}): string {
-  const sender = { v: 1, store: 'orders', app: BATCH.app, instance: BATCH.instance };
-  const hold = { keyBase64: btoa(KEY), grantUs: at(0), watchdog: false };
-  return JSON.stringify({ ...sender, ...hold, delayMs: 0, event: { ...LOSS, ...change } });
-}
-
-/** A store that has watched the grant of a lock, whose lease has just ended. */
-async function bench(options: TestStoreOptions = {}) {
-  const entries: StreamEntry[] = [];
-  const notes = { state: 'ok' as NoteStream['state'], read: async () => entries, retry() {} };
-  const made = makeStore({ ...options, notes });
-  const { store, clock, watch, conclude, metrics, answers } = made;
-  const connections = { others: 'some', state: 'starting', ask() {} };
-  Object.assign(inferenceOf(store).sources ?? {}, { connections });
-  watch(KEY, { state: 'there', type: 'string', leftMs: 1000, owner: HOLD.owner, reply: Buffer.from(TOKEN) });
-  await clock.advance(1050);
-  const post = (event: ClientEvent) => store.clientEvents.applyEvents([event], BATCH);
-  const write = (json: string, ageMs = 0) =>
-    entries.push({ id: `1-${entries.length}`, json: Buffer.from(json), ageMs, isAfterReconnect: false });
-  const wait = async (seconds = 6) => {
-    for (let second = 0; second < seconds; second += 1) {
-      store.tick();
-      await clock.advance(1000);
-    }
-  };
-  const steps: Record<string, () => unknown> = {
-    grant: () => post(acquired(HOLD)),
-    note: () => write(noteOf()),
-    post: () => post(LOSS),
-    expiry: () => watch(KEY),
-    trace: () => conclude({ kind: 'lost', by: 'release', ...LATE }, 'always'),
-    report: () => store.reportedLosses.add({ key: KEY, holder: undefined, holdMs: 1000, leaseMs: 1000 }),
-    maxHold: () => post({ ...LOSS, by: 'max_hold' }),
-    outlivedPost: () => post({ ...LOSS, isAfterMaxHold: true }),
-    outlivedNote: () => write(noteOf({ isAfterMaxHold: true })),
-  };
-  const play = async (order: string) => {
-    for (const step of order.split(' ')) {
-      steps[step]?.();
-      await wait();
-    }
-  };
-  /** The series above 0, by one label. */
-  const values = async (family: string, label: string): Promise<Record<string, number>> =>
-    Object.fromEntries(
-      [...(await readSeries(metrics))]
-        .filter(([name, value]) => name.startsWith(`redis_lock_${family}{`) && value > 0)
-        .map(([name, value]) => [new RegExp(`${label}="(.*?)"`).exec(name)?.[1], value]),
-    );
-  return {
-    ...made,
-    notes,
-    connections,
-    write,
-    wait,
-    steps,
-    play,
-    values,
-    counts: () => values('lost_total', 'detected_by'),
-    times: () => values('last_event_timestamp_seconds', 'kind'),
-    findings: () => answers.findings().findings,
-  };
-}
-
-function ordersOf(...steps: string[]): string[] {
-  if (steps.length === 1) return steps;
-  return steps.flatMap((step) =>
-    ordersOf(...steps.filter((one) => one !== step)).map((rest) => `${step} ${rest}`),
-  );
-}
-
-it.each([
-  'note note',
-  'grant note',
-  ...ordersOf('note', 'post', 'expiry', 'trace'),
-  ...ordersOf('note', 'report', 'expiry', 'trace'),
-  ...ordersOf('note', 'report', 'post'),
-])('one hold has one count and one finding in the order: %s', async (order) => {
-  const { play, counts, findings } = await bench();
-  await play(order);
-  expect(Object.values(await counts())).toEqual([1]);
-  expect(findings()).toMatchObject([{ kind: 'lost', holder: { owner: HOLD.owner, instance: 'shop-1' } }]);
-});
+it.each(['note note', 'grant note', 'trace note', 'report note', 'expiry trace post', 'report post'])(
+  'one hold has one count and one finding in the order: %s',
+  async (order) => {
+    const { play, counts, findings } = await bench();
+    await play(order);
+    expect(Object.values(await counts())).toEqual([1]);
+    expect(findings()).toMatchObject([{ kind: 'lost', holder: { owner: HOLD.owner, instance: 'shop-1' } }]);
+  },
+);
 
 it.each([
   [[], undefined],

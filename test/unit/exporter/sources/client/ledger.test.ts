@@ -638,7 +638,7 @@ describe('a ghost holder', () => {
     expect(hear(bench, 1)).toMatchObject([
       { kind: 'ghost_holder', found: undefined, seenUs: 2_000_000, serverId: 's1', cause: 'deleted' },
     ]);
-    expect(bench.ledger.hasReportedLoss(HOLD.owner)).toBe(true);
+    expect(bench.ledger.explainsEnd(HOLD.owner)).toBe(true);
     expect(hear(bench, 9)).toEqual([]);
     expect(bench.holders().holders).toBe(0);
   });

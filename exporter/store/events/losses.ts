@@ -1,0 +1,142 @@
+import type { LostEvent } from '../../../contract/wire/event.js';
+import type { GhostHolder, Loss } from '../../findings/finding.js';
+import type { ReportedLoss } from '../../findings/findings.js';
+import { isCountedAsLost, spanOfLoss } from '../../findings/loss-report.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import { entryOfEvent } from '../../findings/timeline.js';
+import type { FailoverEffect } from '../../model/events.js';
+import type { StoreState } from '../state.js';
+import type { HoldEvidence, UnreleasedHold } from '../unreleased/hold.js';
+import { causeOf, failoverOf } from '../unreleased/outcome.js';
+
+type LossSource = 'post' | 'note' | 'sample' | 'report' | 'redis';
+
+export interface LossRecord {
+  readonly countedBy?: LossSource;
+  /** The lock client itself has stated the loss, in a post or a note. */
+  readonly isConfirmed?: true;
+  readonly isSampled?: true;
+}
+
+interface NoteFacts {
+  readonly key: string | undefined;
+  /** Wall time of the loss. */
+  readonly atMs: number;
+  /** The loss is recent enough to page. */
+  readonly isRecent: boolean;
+  /** No earlier run of the exporter can have counted this note. */
+  readonly isNew: boolean;
+  readonly failover: FailoverEffect | undefined;
+}
+
+/**
+ * Counts, lists and logs each lost hold once. Five sources can prove a loss, in any order, and each has a method here.
+ * The first source counts the loss, and the later ones only add their details to its finding.
+ */
+export class Losses {
+  readonly #state: StoreState;
+
+  constructor(state: StoreState) {
+    this.#state = state;
+  }
+
+  /** Whether the lock client has stated this owner's loss, so that weaker evidence adds nothing. */
+  isConfirmed(owner = ''): boolean {
+    return this.#state.reports.losses.get(owner)?.isConfirmed === true;
+  }
+
+  /** Whether this owner's loss is listed with its client's details, which evidence from Redis must not replace. */
+  isListed(owner = ''): boolean {
+    return this.isConfirmed(owner) || this.#state.reports.losses.get(owner)?.isSampled === true;
+  }
+
+  /** Adds the `lost` event that a lock client has posted. @param loss undefined if the ledger is full */
+  addPost(event: LostEvent, loss: Loss | undefined): void {
+    const { findings, metrics } = this.#state;
+    // A hold that reached `maxHoldMs` was given up on purpose. Another source may still prove that its work went on.
+    const isLoss = event.by !== 'max_hold';
+    const proven = isLoss ? findings.provenLoss(event, spanOfLoss(event, loss?.holder.grantUs)) : undefined;
+    const counts = !this.#isCounted('post', event.owner, proven);
+    if (isLoss) this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'post' }) });
+    if (counts) metrics.recordEvent(event);
+    if (loss === undefined) return;
+    if (counts && isLoss) this.#state.incidents.classify({ ...loss, leaseMs: event.leaseMs });
+    if (counts) this.#state.addFinding(loss);
+    else findings.join(loss, proven);
+  }
+
+  /** Adds the note that a lock client has left in Redis. A note that is not counted still sets the time that pages. */
+  addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew, failover }: NoteFacts): void {
+    const { clock, findings, findingLog, incidents, metrics } = this.#state;
+    const proven = findings.provenLoss({ ...event, lock: loss.lock }, spanOfLoss(event, loss.holder.grantUs));
+    const counts = isNew && !event.isAfterMaxHold && !this.#isCounted('note', event.owner, proven);
+    this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'note' }) });
+    // A finding that was restored from the state file has this entry already.
+    if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
+    const finding = proven
+      ? (findings.join(loss, proven) ?? proven)
+      : findings.addNote(loss, atMs, failover && { failover, cause: 'failover' });
+    if (counts) this.#countFinding(finding, 'note', atMs);
+    else metrics.markEvent(finding.resource, finding.failover ? 'failover' : 'lost', atMs);
+    incidents.classify({ ...finding, leaseMs: event.leaseMs, atMs });
+    if (!proven && isRecent) findingLog.write(finding, clock.monoMs());
+  }
+
+  /** Adds a hold whose key a sample found gone, while its client still reports it as held. */
+  addSample(ghost: GhostHolder): void {
+    const { findings, incidents, ledger } = this.#state;
+    const { owner = '', grantUs: sinceUs = ghost.seenUs } = ghost.holder;
+    const proven = findings.provenLoss({ lock: ghost.lock, owner }, { sinceUs, endUs: ghost.seenUs });
+    const counts = !this.isConfirmed(owner) && !this.#isCounted('sample', owner, proven);
+    this.#record(owner, { isSampled: true, ...(counts && { countedBy: 'sample' }) });
+    if (!counts) findings.join(ghost, proven);
+    else {
+      this.#state.addFinding(ghost);
+      incidents.classify({ ...ghost, leaseMs: ledger.leaseOf(owner) });
+    }
+  }
+
+  /** Adds what an application has posted to `/v1/losses`. @param known the finding that matches it by time */
+  addReport(report: ReportedLoss, known: ShownFinding | undefined): ShownFinding {
+    const { clock, findings, findingLog, incidents } = this.#state;
+    const finding = findings.addReport(report, known?.id);
+    if (this.#isCounted('report', undefined, known)) return finding;
+    this.#countFinding(finding, 'report');
+    incidents.classify({ ...finding, leaseMs: report.facts.leaseMs });
+    findingLog.write(finding, clock.monoMs());
+    return finding;
+  }
+
+  /** Adds a loss that the watch or the trace has proven. `publish.ts` lists it, like every other end without a release. */
+  addSeen({ owner, facts, finding, lostAs: resource }: UnreleasedHold, { late }: HoldEvidence): void {
+    const { incidents, metrics } = this.#state;
+    if (this.#isCounted('redis', owner, finding)) return;
+    if (owner !== undefined) this.#record(owner, { countedBy: 'redis' });
+    if (late && !failoverOf(facts)) metrics.tracedLosses.record({ ...late, resource });
+    else metrics.countLost(resource, failoverOf(facts) ? 'failover' : 'watch');
+    incidents.classify({ resource, cause: causeOf(facts) });
+  }
+
+  /** Whether another source has counted this loss. A source drops its own repeats, because some libraries reuse tokens. */
+  #isCounted(source: LossSource, owner: string | undefined, finding: ShownFinding | undefined): boolean {
+    const { losses, freed } = this.#state.reports;
+    // A report has no token, so only the finding remembers it.
+    if (finding?.report) return true;
+    // Notes and reports may be about a loss that an earlier run has counted, of which only the finding is left.
+    if ((source === 'note' || source === 'report') && finding && isCountedAsLost(finding))
+      if (finding.kind !== 'overlap' || finding.loss) return true;
+    if (owner === undefined) return false;
+    return (source !== 'redis' && freed.has(owner)) || (losses.get(owner)?.countedBy ?? source) !== source;
+  }
+
+  #record(owner: string, news: LossRecord): void {
+    const { losses } = this.#state.reports;
+    losses.set(owner, { ...losses.get(owner), ...news });
+  }
+
+  #countFinding({ resource, failover }: ShownFinding, by: 'note' | 'report', atMs?: number): void {
+    const { metrics } = this.#state;
+    // Admitting the name publishes its policy and team, which the alert reads.
+    metrics.countLost(metrics.names.admit(resource), failover ? 'failover' : by, 1, atMs);
+  }
+}
