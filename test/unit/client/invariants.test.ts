@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Lease } from '../../../client/index.js';
-import type { Fate } from './fake-lock-server.js';
+import type { Fate } from './bench-server.js';
 import { type EventLog, makeBench } from './lock-bench.js';
 
 // Whatever Redis does and whenever the caller acts: what the client promises always holds.

@@ -9,7 +9,8 @@ import {
 import { EVENT_SCHEMAS, type LockEvent } from '../../../contract/wire/event.js';
 import type { LockScripts } from '../../../lua/scripts.js';
 import { FakeClock, seededRandom } from '../../support/clocks.js';
-import { FakeLockServer, fakeConnection } from './fake-lock-server.js';
+import { BenchServer } from './bench-server.js';
+import { fakeConnection } from './fake-connection.js';
 
 /** Keeps every event, encoded when it was emitted and held against the contract. */
 export class EventLog {
@@ -70,7 +71,7 @@ export interface BenchOptions extends Partial<LockClientOptions> {
 /** A lock client on a fake clock and a fake server. */
 export function makeBench({ wrapScripts = (scripts) => scripts, ...options }: BenchOptions = {}) {
   const clock = new FakeClock();
-  const server = new FakeLockServer(clock);
+  const server = new BenchServer(clock);
   const log = new EventLog();
   const warnings: LockWarning[] = [];
   const redis = fakeConnection();

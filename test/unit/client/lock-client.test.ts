@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { DIAGNOSTICS_CHANNEL, type DiagnosticsMessage, LockClient } from '../../../client/index.js';
 import { MAX_CLEAN_UPS } from '../../../client/redis/clean-up.js';
 import { lockId } from '../../../contract/lock-id.js';
-import { fakeConnection } from './fake-lock-server.js';
+import { fakeConnection } from './fake-connection.js';
 import { makeBench } from './lock-bench.js';
 
 const heard: DiagnosticsMessage[] = [];

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { LockClient } from '../../../client/index.js';
-import { fakeConnection } from './fake-lock-server.js';
+import { fakeConnection } from './fake-connection.js';
 import { EventLog, makeBench } from './lock-bench.js';
 
 test('any number of acquires under one signal has one listener, and all end with it', async () => {

@@ -12,6 +12,9 @@ test('a lock with a minimum time keeps others out after the work, and is free wh
   expect(server.leftMs('lock:cron')).toBe(2980);
   expect(await client.tryAcquire('lock:cron', CRON)).toEqual({ outcome: 'contended', leftMs: 2980 });
   await clock.advance(2980);
+  // Redis keeps a key through the last millisecond of its life.
+  expect(await client.tryAcquire('lock:cron', CRON)).toEqual({ outcome: 'contended', leftMs: 0 });
+  await clock.advance(1);
   expect((await client.tryAcquire('lock:cron', CRON)).outcome).toBe('acquired');
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createLockConnection } from '../../../client/index.js';
 import { checkClientLimits, planAcquire } from '../../../client/options/options.js';
 import { clientOptions } from '../../../docs/generator/client-options.js';
-import { fakeConnection } from '../client/fake-lock-server.js';
+import { fakeConnection } from '../client/fake-connection.js';
 import { readTables } from './option-tables.js';
 
 describe('the page of client options', () => {

@@ -2,12 +2,17 @@ import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { isQueued } from '../../../../contract/forms.js';
+import type { FormArgs } from '../../../../lua/arguments.js';
+import { BINDINGS, keysOf } from '../../../../lua/bindings.js';
+import { nameScript, runScript, type ScriptConnection } from '../../../../lua/connection.js';
 import { fenceKey } from '../../../../lua/fence-key.js';
 import { FORM_SCRIPTS } from '../../../../lua/forms/form-scripts.js';
 import { helperKey, helperKeys } from '../../../../lua/forms/helper-keys.js';
 import { runs } from '../../../support/properties.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
-import { formOf, ModelServer } from '../../../unit/client/forms/model-server.js';
+import { formOf } from '../../../unit/client/model/model-queue.js';
+import { ModelRedis } from '../../../unit/client/model/model-redis.js';
+import { type Request, readRequest, replyTo } from '../../../unit/client/model/model-wire.js';
 
 const KEY = 'lock:a';
 /** Time passes in whole units and everything ends at half ones, so that the real time of the test does not matter. */
@@ -57,21 +62,37 @@ function comparable(reply: object) {
   return { ...rest, left: leftMs && Math.round((2 * leftMs) / UNIT_MS) };
 }
 
+function connectTo(model: ModelRedis): ScriptConnection {
+  return {
+    evalsha: async (sha, keyCount, ...rest) => replyTo(model, readRequest(sha, keyCount, rest)),
+    eval: () => Promise.reject(new Error('the model knows every script')),
+  };
+}
+
+/** Calls the script of the lock type that the token names. */
+function send(connection: ScriptConnection, { name, args }: Request, form: FormArgs): Promise<object> {
+  if (formOf(args.token) !== 'plain' || name === 'confirm') return FORM_SCRIPTS[name](connection, args, form);
+  const { source, argv, decode } = BINDINGS[name];
+  return runScript<object>(connection, nameScript(source), keysOf(args), argv(args), decode);
+}
+
 it.each([
   [['fair']],
   [['read', 'write']],
   [['reentrant.1', 'reentrant.2']],
   [['redlock']],
   [['read', 'fair', 'reentrant.1']],
+  [['plain', 'read', 'fair']],
 ])('the script answers as the model does: %j', async (suffixes) => {
   const steps = fc.array(anyStep(suffixes), { minLength: 30, maxLength: 60 });
   const timed = [KEY, helperKey(fenceKey(KEY), 'timeouts'), helperKey(fenceKey(KEY), 'queue')];
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       let nowMs = Date.now();
-      const model = new ModelServer(() => nowMs);
-      model.lock(KEY).latest = { fence: FIRST_FENCE, grantUs: 1, form: '' };
-      await redis.multi().flushall().set(fenceKey(KEY), `${FIRST_FENCE} 0000000000000001`).exec();
+      const model = new ModelRedis('model', () => nowMs * 1000);
+      const firstGrant = `${FIRST_FENCE} 0000000000000001`;
+      model.set(fenceKey(KEY), firstGrant);
+      await redis.multi().flushall().set(fenceKey(KEY), firstGrant).exec();
       for (const [at, { operation, token, leaseMs, waits }] of all.entries()) {
         if (operation === 'confirm' && formOf(token) !== 'redlock') continue;
         if (operation === 'wait') {
@@ -86,10 +107,10 @@ it.each([
           waiterTimeoutMs,
           maxWaiters: 3,
         };
-        const args = { ...form, key: KEY, fenceKey: null, token, leaseMs, fence: FIRST_FENCE + at };
-        const answer = async () => model.run({ ...args, operation });
-        const expected = await FORM_SCRIPTS[operation]({ evalsha: answer, eval: answer }, args, form);
-        expect(comparable(await FORM_SCRIPTS[operation](redis, args, form))).toEqual(comparable(expected));
+        const args = { ...form, key: KEY, fenceKey: fenceKey(KEY), token, leaseMs, fence: FIRST_FENCE + at };
+        const request = { name: operation, args };
+        const expected = await send(connectTo(model), request, form);
+        expect(comparable(await send(redis, request, form))).toEqual(comparable(expected));
       }
     }),
     { numRuns: runs(200) },

@@ -3,7 +3,8 @@ import { firstWaiterCapMs } from '../../../../client/acquire/retry.js';
 import { COOLDOWN_MS, MAX_HANDOVER_MS, MAX_TURNS, Turns } from '../../../../client/acquire/turns.js';
 import { AcquireTimeoutError, LockClient, noEmitter } from '../../../../client/index.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
-import { FakeLockServer, fakeConnection } from '../fake-lock-server.js';
+import { BenchServer } from '../bench-server.js';
+import { fakeConnection } from '../fake-connection.js';
 import { makeBench } from '../lock-bench.js';
 
 const KEY = 'lock:a';
@@ -13,7 +14,7 @@ const WAITING = { leaseMs: 10_000, waitMs: 2000 } as const;
 /** Clients on one fake server, whose callers ask for one key again and again. */
 function makePods(holdMs: number, waitMs: number) {
   const clock = new FakeClock();
-  const server = new FakeLockServer(clock);
+  const server = new BenchServer(clock);
   server.fate = { kind: 'answer', replyMs: REPLY_MS };
   const random = seededRandom(1);
   const sleep = (ms: number) => new Promise<void>((resolve) => clock.setTimer(resolve, ms));

@@ -8,7 +8,8 @@ import {
   Redlock,
 } from '../../../../client/index.js';
 import { seededRandom } from '../../../support/clocks.js';
-import { ModelServer, type Request } from './model-server.js';
+import { ModelRedis } from '../model/model-redis.js';
+import { type Request, replyTo } from '../model/model-wire.js';
 import { Referee } from './referee.js';
 import { type Fate, SimulatedConnection, SimulatedProcess, START_MS, Timeline } from './simulation.js';
 
@@ -69,7 +70,7 @@ export class History {
     // The clocks of the masters are minutes apart.
     const servers = Array.from(
       { length: form === 'redlock' ? plan.masters : 1 },
-      (_, at) => new ModelServer(() => START_MS + at * 60_000 + this.#time.nowMs),
+      (_, at) => new ModelRedis(`master ${at}`, () => (START_MS + at * 60_000 + this.#time.nowMs) * 1000),
     );
     this.#referee = new Referee(servers, seen);
   }
@@ -99,7 +100,7 @@ export class History {
     const random = this.#random;
     const masters = this.#referee.servers.map((server, at) => {
       const serve = (request: Request) => {
-        const reply = server.run(request);
+        const reply = replyTo(server, request);
         this.#referee.answered(request, reply, this.#time.nowMs);
         return reply;
       };

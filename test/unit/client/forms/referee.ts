@@ -1,5 +1,7 @@
 import type { Lease } from '../../../../client/index.js';
-import { type ModelServer, mayShare, type Request } from './model-server.js';
+import { mayShare } from '../model/model-queue.js';
+import type { ModelRedis } from '../model/model-redis.js';
+import type { Request } from '../model/model-wire.js';
 
 interface Work {
   readonly lease: Lease;
@@ -16,7 +18,7 @@ export class Referee {
   readonly #waiting = new Map<string, number>();
 
   constructor(
-    readonly servers: readonly ModelServer[],
+    readonly servers: readonly ModelRedis[],
     readonly seen: Set<string>,
   ) {}
 
@@ -39,9 +41,7 @@ export class Referee {
     this.#valid = this.#valid.filter(({ lease }) => lease.isValid());
     for (const { lease } of this.#valid) {
       const backing = this.servers.filter(
-        (server) =>
-          Math.max(...server.lock(String(lease.key)).holders.values()) >=
-          server.nowMs() + lease.remainingMs(),
+        (server) => (server.endMsOf(String(lease.key)) ?? 0) >= server.nowMs() + lease.remainingMs(),
       );
       if (backing.length * 2 <= this.servers.length)
         this.faults.add('a lease seems longer than it is in Redis');
@@ -49,7 +49,8 @@ export class Referee {
   }
 
   /** Judges the order of grants by requests and replies alone. */
-  answered({ operation, token, waiterTimeoutMs, maxWaiters }: Request, reply: string, nowMs: number): void {
+  answered({ name, args: { token, form } }: Request, reply: string, nowMs: number): void {
+    const { waiterTimeoutMs = 0, maxWaiters = 0 } = form ?? {};
     for (const [waiter, untilMs] of this.#waiting) {
       if (untilMs < nowMs && this.#waiting.delete(waiter)) this.seen.add('dead waiter');
     }
@@ -61,12 +62,12 @@ export class Referee {
       if (waiter === token) break;
       if (!mayShare(waiter, token)) this.faults.add('a waiter was passed over');
     }
-    if (isGrant || operation === 'release') this.#waiting.delete(token);
+    if (isGrant || name === 'release') this.#waiting.delete(token);
   }
 
   checkNothingLeft(keys: readonly string[]): void {
-    const locks = this.servers.flatMap((server) => keys.map((key) => server.lock(key)));
-    if (locks.some(({ holders, waiters }) => holders.size + waiters.length > 0))
-      this.faults.add('a lock or a waiter was left behind');
+    const isInUse = (server: ModelRedis) =>
+      keys.some((key) => server.valueOf(key) !== undefined || server.queueOf(key).size > 0);
+    if (this.servers.some(isInUse)) this.faults.add('a lock or a waiter was left behind');
   }
 }

@@ -1,14 +1,10 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock, LockConnection } from '../../../../client/index.js';
-import { BINDINGS } from '../../../../lua/bindings.js';
-import { nameScript, type ScriptArgument } from '../../../../lua/connection.js';
-import type { Request } from './model-server.js';
+import type { ScriptArgument } from '../../../../lua/connection.js';
+import { type Request, readRequest } from '../model/model-wire.js';
 
 export const START_MS = Date.UTC(2024, 0, 1);
-const PLAIN_SCRIPTS = new Map(
-  Object.entries(BINDINGS).map(([name, { source }]) => [nameScript(source).sha, name]),
-);
 
 /** The one true time, in whole ms, and everything that is due in it. */
 export class Timeline {
@@ -91,12 +87,7 @@ export class SimulatedConnection extends EventEmitter implements LockConnection 
   eval = () => Promise.reject(new Error('the model knows every script'));
 
   evalsha(sha: string, keys: number, ...args: ScriptArgument[]): Promise<unknown> {
-    const plain = PLAIN_SCRIPTS.get(sha);
-    const [operation = '', token = '', ...numbers] = [...(plain ? [plain] : []), ...args.slice(keys)].map(
-      String,
-    );
-    const [leaseMs = 0, , waiterTimeoutMs = 0, maxWaiters = 0, fence = 0] = numbers.map(Number);
-    const request = { operation, key: String(args[0]), token, leaseMs, waiterTimeoutMs, maxWaiters, fence };
+    const request = readRequest(sha, keys, args);
     const { fate, delayMs } = this.draw();
     const { time } = this.owner;
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, time.nowMs + delayMs * (fate === 'slow' ? 60 : 1));
@@ -104,9 +95,7 @@ export class SimulatedConnection extends EventEmitter implements LockConnection 
       time.at(this.#lastArrivalMs, () => {
         if (fate === 'request lost') return;
         if (fate === 'sent twice') this.serve(request);
-        const full = this.serve(request);
-        // The scripts of the plain lock do not count the holders.
-        const reply = plain && /^(granted|own)/.test(full) ? full.replace(/ \d+$/, '') : full;
+        const reply = this.serve(request);
         if (fate === 'applied, then an error')
           this.owner.setTimer(() => reject(new Error('Connection is closed.')), delayMs);
         else if (fate !== 'answer lost') this.owner.setTimer(() => resolve(reply), delayMs);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { expect, test, vi } from 'vitest';
-import { fakeConnection } from '../fake-lock-server.js';
+import { fakeConnection } from '../fake-connection.js';
 import { EventLog, makeBench } from '../lock-bench.js';
 
 const KEY = 'lock:import:1';

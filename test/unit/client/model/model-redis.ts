@@ -1,12 +1,16 @@
+import { isQueued, isShared } from '../../../../contract/forms.js';
 import type { AcquireArgs, LockArgs, RenewArgs } from '../../../../lua/arguments.js';
+import { helperKey } from '../../../../lua/forms/helper-keys.js';
 import type {
   AcquireReply,
   CheckReply,
+  Held,
   NotOwned,
   ReleaseReply,
   RenewReply,
   WrongType,
 } from '../../../../lua/replies.js';
+import { formOf, ModelQueue, mayShare, suffixOf } from './model-queue.js';
 
 /** One lock script and its arguments. */
 export type ScriptCall =
@@ -17,23 +21,25 @@ export type ScriptCall =
 
 export type ScriptReply = AcquireReply | RenewReply | ReleaseReply | CheckReply;
 
-interface Entry {
-  /** Undefined: another type than a string. */
-  readonly value: string | undefined;
-  /** On the server's clock; undefined: never expires. */
-  endMs: number | undefined;
-}
+type Key = string | Buffer;
 
 const LARGEST_INTEGER = Number.MAX_SAFE_INTEGER;
+/** The value of a key whose type no lock script writes, such as a hash. */
+const OTHER_TYPE = '\0other type';
 
 /**
- * What the lock scripts do, without Redis and on a clock of its own, so that histories are exact and fast. That it
- * answers as the real scripts do is tested against a real server.
+ * The hand-written twin of the lock scripts in `lua/`, for every lock type. It needs no Redis and has its own clock, so
+ * that tests are exact and fast. `model-redis.test.ts` and `test/redis/client/forms/script-model.test.ts` compare it with
+ * the scripts on a real server.
+ *
+ * It leaves out `joinedToken` and the changing life of a fence key, which here always follows `fenceTtlMs`.
  */
 export class ModelRedis {
   readonly runId: string;
   readonly #nowUs: () => number;
-  readonly #keys = new Map<string, Entry>();
+  /** The values of each key, with the time in ms at which each ends. Only a shared lock has several. */
+  readonly #keys = new Map<string, Map<string, number>>();
+  readonly #queues = new Map<string, ModelQueue>();
 
   /** @param nowUs the server's own clock in whole µs */
   constructor(runId: string, nowUs: () => number) {
@@ -57,59 +63,44 @@ export class ModelRedis {
   }
 
   acquire(args: AcquireArgs): AcquireReply {
-    const serverUs = this.#nowUs();
-    const entry = this.#live(String(args.key));
-    if (entry !== undefined) {
-      if (entry.value === undefined) return { word: 'wrong_type', of: 'lock' };
-      const leftMs = this.#leftMs(entry);
-      if (entry.value !== args.token) return { word: 'held', serverUs, leftMs };
-      const { fence, grantUs } = this.latest(args.fenceKey, LARGEST_INTEGER - 1);
-      return { word: 'own', serverUs, fence, grantUs, leftMs };
-    }
-    if (args.fenceKey !== null && this.#isOtherType(args.fenceKey))
-      return { word: 'wrong_type', of: 'fence' };
-    return this.grant(args, serverUs);
-  }
-
-  /** The lock is free. Apart, so that a broken server can be made of this one. */
-  protected grant(args: AcquireArgs, serverUs: number): AcquireReply {
-    const fence = args.fenceKey === null ? null : this.nextFence(args.fenceKey, serverUs);
-    if (fence !== null) {
-      const aheadMs = Math.max(0, Math.ceil((fence - serverUs) / 1000));
-      this.set(String(args.fenceKey), `${digits(fence)} ${digits(serverUs)}`, args.fenceTtlMs + aheadMs);
-    }
-    this.set(String(args.key), args.token, args.leaseMs);
-    return { word: 'granted', serverUs, fence };
-  }
-
-  protected nextFence(fenceKey: string | Buffer, serverUs: number): number {
-    const latest = this.latest(fenceKey, LARGEST_INTEGER - 1).fence;
-    return latest !== null && latest >= serverUs ? latest + 1 : serverUs;
+    const { key, token, fenceKey } = args;
+    if (this.#live(key).has(OTHER_TYPE)) return { word: 'wrong_type', of: 'lock' };
+    if (this.#live(key).has(token)) return this.#grantedBefore(args);
+    const isNext = !isQueued(formOf(token)) || this.queueOf(key).isNext(token);
+    if (!this.#isOpenTo(args) || !isNext) return this.#refuse(args);
+    if (fenceKey !== null && this.#live(fenceKey).has(OTHER_TYPE)) return { word: 'wrong_type', of: 'fence' };
+    const fence = this.#grantFence(args);
+    this.#setLease(args);
+    this.queueOf(key).leave(token);
+    return { word: 'granted', serverUs: this.#nowUs(), fence, ...this.#holderCount(args) };
   }
 
   renew(args: RenewArgs): RenewReply {
-    const entry = this.#live(String(args.key));
-    if (entry === undefined || entry.value !== args.token) return this.#notOwned(args, entry);
-    entry.endMs = this.#nowMs() + args.leaseMs;
+    if (!this.#live(args.key).has(args.token)) return this.#notOwned(args);
+    this.#setLease(args);
     return { word: 'renewed', serverUs: this.#nowUs() };
   }
 
   release(args: LockArgs): ReleaseReply {
-    const entry = this.#live(String(args.key));
-    if (entry === undefined || entry.value !== args.token) return this.#notOwned(args, entry);
-    this.delete(String(args.key));
+    this.queueOf(args.key).leave(args.token);
+    if (!this.#live(args.key).delete(args.token)) return this.#notOwned(args);
     return { word: 'released', serverUs: this.#nowUs() };
   }
 
   check(args: LockArgs): CheckReply {
-    const entry = this.#live(String(args.key));
-    if (entry === undefined || entry.value !== args.token) return this.#notOwned(args, entry);
-    return { word: 'held', serverUs: this.#nowUs(), leftMs: this.#leftMs(entry) };
+    return this.#live(args.key).has(args.token) ? this.#held(args) : this.#notOwned(args);
   }
 
-  /** SET by somebody who is none of ours; undefined as value: a hash. */
-  set(key: string, value: string | undefined, lifeMs?: number): void {
-    this.#keys.set(key, { value, endMs: lifeMs === undefined ? undefined : this.#nowMs() + lifeMs });
+  /** Stores the fence on which a majority of Redlock's masters agreed. */
+  confirm(args: AcquireArgs & { fence: number }): CheckReply {
+    const reply = this.check(args);
+    if (reply.word === 'held') this.#storeFence(args, args.fence);
+    return reply;
+  }
+
+  /** Writes a key as another program would. The value undefined makes it a hash. */
+  set(key: Key, value: string | undefined, lifeMs = Infinity): void {
+    this.#keys.set(String(key), new Map([[value ?? OTHER_TYPE, this.nowMs() + lifeMs]]));
   }
 
   delete(key: string): void {
@@ -117,60 +108,126 @@ export class ModelRedis {
   }
 
   persist(key: string): void {
-    const entry = this.#live(key);
-    if (entry !== undefined) entry.endMs = undefined;
+    const values = this.#live(key);
+    for (const value of values.keys()) values.set(value, Infinity);
   }
 
   flush(): void {
     this.#keys.clear();
+    this.#queues.clear();
   }
 
-  /** The value of a key that lives; undefined without one. */
-  valueOf(key: string): string | undefined {
-    return this.#live(key)?.value;
+  /** Returns the value of a key, or the first token of a shared lock. A missing key and a hash have none. */
+  valueOf(key: Key): string | undefined {
+    const [value] = this.#live(key).keys();
+    return value === OTHER_TYPE ? undefined : value;
   }
 
-  /** Until when a key lives, on the server's clock. */
+  /** Returns the time at which a key expires on the server's clock, or undefined if it is missing or never expires. */
   endMsOf(key: string): number | undefined {
-    return this.#live(key)?.endMs;
+    const endMs = Math.max(...this.#live(key).values());
+    return Number.isFinite(endMs) ? endMs : undefined;
   }
 
-  /** What the fence key tells of the latest grant. */
-  latest(
-    fenceKey: string | Buffer | null,
-    largest = LARGEST_INTEGER,
-  ): { fence: number | null; grantUs: number | null } {
-    const stored = fenceKey === null ? undefined : this.#live(String(fenceKey))?.value;
+  /** Returns the queue of a lock, without the waiters whose time is over. */
+  queueOf(key: Key): ModelQueue {
+    const queue = this.#queues.get(String(key)) ?? new ModelQueue();
+    this.#queues.set(String(key), queue);
+    queue.removeDead(this.nowMs());
+    return queue;
+  }
+
+  nowMs(): number {
+    return Math.floor(this.#nowUs() / 1000);
+  }
+
+  protected nextFence(fenceKey: Key): number {
+    return Math.max(this.#nowUs(), (this.#latest(fenceKey, LARGEST_INTEGER - 1).fence ?? 0) + 1);
+  }
+
+  /** Replies to an acquire that arrives for the second time. */
+  #grantedBefore(args: AcquireArgs): AcquireReply {
+    const { serverUs, leftMs } = this.#held(args);
+    const count = this.#holderCount(args);
+    if (formOf(args.token) === 'redlock')
+      return { word: 'granted', serverUs, fence: this.#grantFence(args), ...count };
+    const { fence, grantUs } = this.#latest(args.fenceKey, LARGEST_INTEGER - 1);
+    return { word: 'own', serverUs, fence, grantUs, leftMs, ...count };
+  }
+
+  #refuse(args: LockArgs): Held {
+    const { key, token, form } = args;
+    if (!form?.waiterTimeoutMs) return this.#held(args);
+    const position = this.queueOf(key).wait(token, this.nowMs() + form.waiterTimeoutMs, form.maxWaiters);
+    return { ...this.#held(args), position };
+  }
+
+  /** Reports the rest of the caller's lease, or the rest of the lock if others hold it. */
+  #held({ key, token }: LockArgs): Held {
+    const holders = this.#live(key);
+    const leftMs = (holders.get(token) ?? Math.max(this.nowMs(), ...holders.values())) - this.nowMs();
+    return { word: 'held', serverUs: this.#nowUs(), leftMs: leftMs === Infinity ? null : leftMs };
+  }
+
+  #notOwned(args: LockArgs): NotOwned | WrongType {
+    const [holder = ''] = this.#live(args.key).keys();
+    // A shared lock is a sorted set, which the scripts of the plain lock cannot read.
+    if (holder === OTHER_TYPE || (!args.form && isShared(formOf(holder))))
+      return { word: 'wrong_type', of: 'lock' };
+    const { fence, grantUs } = this.#latest(args.fenceKey, LARGEST_INTEGER);
+    const word = this.#isOpenTo(args) ? 'expired' : 'stolen';
+    return { word, serverUs: this.#nowUs(), latestFence: fence, latestGrantUs: grantUs };
+  }
+
+  /** Counts the holders for a reply. The scripts of the plain lock do not report them. */
+  #holderCount({ key, form }: LockArgs): { holders?: number } {
+    return form ? { holders: this.#live(key).size } : {};
+  }
+
+  #isOpenTo({ key, token }: LockArgs): boolean {
+    return [...this.#live(key).keys()].every((holder) => mayShare(holder, token));
+  }
+
+  #setLease({ key, token, leaseMs }: RenewArgs): void {
+    this.#keys.set(String(key), this.#live(key).set(token, this.nowMs() + leaseMs));
+  }
+
+  /** Chooses the fence of a grant. All readers between two writers share one, and so do the entries of one owner. */
+  #grantFence(args: AcquireArgs): number | null {
+    const { key, token, fenceKey } = args;
+    if (fenceKey === null) return null;
+    if (formOf(token) === 'read' || this.#live(key).size > 0) {
+      const { fence } = this.#latest(fenceKey, LARGEST_INTEGER - 1);
+      if (this.valueOf(helperKey(fenceKey, 'sharers')) === `${fence}${suffixOf(token)}`) return fence;
+    }
+    const fence = this.nextFence(fenceKey);
+    // Redlock's fence is only a proposal until it is confirmed.
+    if (formOf(token) !== 'redlock') this.#storeFence(args, fence);
+    return fence;
+  }
+
+  #storeFence({ token, fenceKey, fenceTtlMs }: AcquireArgs, fence: number): void {
+    if (fenceKey === null) return;
+    const serverUs = this.#nowUs();
+    const lifeMs = fenceTtlMs + Math.max(0, Math.ceil((fence - serverUs) / 1000));
+    this.set(fenceKey, `${digits(fence)} ${digits(serverUs)}`, lifeMs);
+    if (isShared(formOf(token)))
+      this.set(helperKey(fenceKey, 'sharers'), `${fence}${suffixOf(token)}`, lifeMs);
+  }
+
+  /** Reads the latest grant from the fence key. A fence above `largest` counts as absent. */
+  #latest(fenceKey: Key | null, largest: number): { fence: number | null; grantUs: number | null } {
+    const stored = fenceKey === null ? undefined : this.valueOf(fenceKey);
     const [, fence = 0, grantUs = 0] = /^(\d{16}) (\d{16})$/.exec(stored ?? '')?.map(Number) ?? [];
     const isReadable = fence >= 1 && fence <= largest && grantUs <= LARGEST_INTEGER;
     return isReadable ? { fence, grantUs } : { fence: null, grantUs: null };
   }
 
-  #notOwned(args: LockArgs, entry: Entry | undefined): NotOwned | WrongType {
-    if (entry !== undefined && entry.value === undefined) return { word: 'wrong_type', of: 'lock' };
-    const { fence, grantUs } = this.latest(args.fenceKey);
-    const word = entry === undefined ? 'expired' : 'stolen';
-    return { word, serverUs: this.#nowUs(), latestFence: fence, latestGrantUs: grantUs };
-  }
-
-  #isOtherType(key: string | Buffer): boolean {
-    const entry = this.#live(String(key));
-    return entry !== undefined && entry.value === undefined;
-  }
-
-  #nowMs(): number {
-    return Math.floor(this.#nowUs() / 1000);
-  }
-
-  /** A key still lives in the very millisecond of its end, as in Redis; and who looks at it later, deletes it. */
-  #live(key: string): Entry | undefined {
-    const entry = this.#keys.get(key);
-    if (entry?.endMs !== undefined && this.#nowMs() > entry.endMs) this.#keys.delete(key);
-    return this.#keys.get(key);
-  }
-
-  #leftMs({ endMs }: Entry): number | null {
-    return endMs === undefined ? null : Math.max(0, endMs - this.#nowMs());
+  /** Returns the values of a key, and deletes the expired ones. As in Redis, a value lives through its last millisecond. */
+  #live(key: Key): Map<string, number> {
+    const values = this.#keys.get(String(key)) ?? new Map<string, number>();
+    for (const [value, endMs] of values) if (endMs < this.nowMs()) values.delete(value);
+    return values;
   }
 }
 
