@@ -8,6 +8,9 @@ import { TRACKING_CHANNEL } from './rights.js';
 /** How Redis names changed keys. `redirect` and `push` are CLIENT TRACKING, over RESP2 and RESP3. */
 export type WatchMethod = 'redirect' | 'push' | 'notifications';
 
+/** Two connections to one address have reached different servers. */
+export class OtherServerError extends Error {}
+
 type AddPrefixes = (prefixes: readonly string[]) => Promise<void>;
 
 export type OnRefused = (channels: readonly string[]) => void;
@@ -64,7 +67,7 @@ export async function subscribe(
       if (method === 'notifications' && isRefusal(error)) options.onRefused?.(options.channels);
       else if (/NOPERM.*channel/.test(String(error))) options.onRefused?.([TRACKING_CHANNEL]);
       // A server without RESP3 may hang up instead of refusing.
-      if (!isRefusal(error) && method !== 'push') throw error;
+      if (error instanceof OtherServerError || (!isRefusal(error) && method !== 'push')) throw error;
     }
   }
   return undefined;
@@ -119,10 +122,11 @@ async function start(
   { prefixes, channels }: SubscriptionOptions,
 ): Promise<AddPrefixes> {
   const serverId = await listener.connect(method === 'push' ? 3 : 2);
-  if (serverId !== (await node.readServerInfo()).id) {
+  const { id } = await node.readServerInfo();
+  if (serverId !== id) {
     // The newer connection has the newer address.
     node.redis.reconnect();
-    throw new Error('another server');
+    throw id && serverId ? new OtherServerError() : new Error('the server is not known');
   }
   if (method === 'notifications') {
     await listener.subscribeToEvents(channels);

@@ -10,6 +10,7 @@ import {
   areNotificationsOn,
   channelsOf,
   type OnRefused,
+  OtherServerError,
   type Subscription,
   subscribe,
   unsubscribe,
@@ -101,7 +102,7 @@ export class ChangeStream {
   }
 
   /** `failed`: the server cannot be asked now. */
-  async join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed'> {
+  async join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed' | 'other_server'> {
     this.#requests.add(request);
     this.#membersChanged();
     try {
@@ -179,12 +180,11 @@ export class ChangeStream {
     return outcome;
   }
 
-  async #join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed'> {
-    const method = await this.#cover(request).catch(
-      (error: unknown) => rethrowBug(error) ?? ('failed' as const),
-    );
+  async #join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed' | 'other_server'> {
+    const method = await this.#cover(request).catch((error: Error) => rethrowBug(error) ?? error);
     if (method === undefined) return 'refused';
-    if (method === 'failed' || this.#isEnded) return 'failed';
+    if (method instanceof OtherServerError) return 'other_server';
+    if (typeof method !== 'string' || this.#isEnded) return 'failed';
     const follower = request.follow(method);
     if (follower) this.#followers.add(follower);
     return 'joined';

@@ -25,6 +25,8 @@ export interface NodeWatchOptions extends FollowerOptions {
   readonly onInterrupted: (heardMs: number, unread: Iterable<UnreadGrant>) => void;
   /** Called when the state may have changed. */
   readonly onChange: () => void;
+  /** Called when the address has led to different servers twice in a row. A failover explains only one such change. */
+  readonly onSeveralServers?: (() => void) | undefined;
   /** Shared by the nodes of one store. Without it, no failover is noticed. */
   readonly formerMasters?: FormerMasters | undefined;
   /** Called when Sentinels have replaced a master that may still be running, before its holds are read on the new one. */
@@ -75,6 +77,8 @@ export class NodeWatch {
   #handOver: (() => void) | undefined;
   #retryMs = 0;
   #connection = -1;
+  /** Attempts since the last stream in which two connections reached different servers. Each causes a reconnect. */
+  #otherServers = 0;
   #isClosed = false;
 
   constructor(node: SampledNode, options: NodeWatchOptions) {
@@ -168,7 +172,8 @@ export class NodeWatch {
     if (isOtherConnection) this.#stop('starting');
     if (this.#following === undefined && this.#handOver === undefined) {
       const isWaitOver = this.#whyNot !== 'refused' && clock.monoMs() >= this.#retryMs;
-      if (isWaitOver || (isOtherConnection && this.#whyNot !== 'too_many_changes')) await this.#start();
+      const keepsPause = this.#whyNot === 'too_many_changes' || this.#otherServers > 1;
+      if (isWaitOver || (isOtherConnection && !keepsPause)) await this.#start();
     }
     // A new stream is checked at once, because a failover or a flush is recognised only against an earlier check.
     if (this.#following) {
@@ -203,6 +208,8 @@ export class NodeWatch {
         : this.#follow(stream, { method, prefixes, serverId: id }, server);
     const { onRefused } = this.#options;
     const outcome = await stream.join({ node, prefixes, areNotificationsOn, onRefused, follow });
+    if (outcome !== 'failed') this.#otherServers = outcome === 'other_server' ? this.#otherServers + 1 : 0;
+    if (this.#otherServers === 2) this.#options.onSeveralServers?.();
     if (outcome !== 'joined') this.#whyNot = outcome === 'refused' ? 'refused' : 'starting';
     else if (prefixes !== this.#options.prefixes) await this.setPrefixes(this.#options.prefixes);
     else if (this.#following) sweepSoon();

@@ -37,6 +37,10 @@ export function makeWatch(settings: Settings, context: WatchContext): LiveWatch 
     onSetAside: (resource) =>
       log.warn('a resource changes too often to be watched; it is swept until it calms down', { resource }),
     onUnwatched: (prefixes) => logUnwatched(log, prefixes),
+    onSeveralServers: () =>
+      log.warn('the address leads to several servers, so locks cannot be watched', {
+        hint: 'give --redis-url the address of the master or of its Sentinels, not of a load balancer',
+      }),
     onRefused: logRefusals(log),
     port: logWatching(context),
   });
