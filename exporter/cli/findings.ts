@@ -150,7 +150,7 @@ async function partialLines(exporters: ExporterGroup): Promise<string[]> {
 async function countLines(exporters: ExporterGroup, resource: string | undefined): Promise<string[]> {
   const answers = await exporters.ask<{ resources: ResourceFigures[] }>('/api/v1/resources');
   const each = answers.map((one) => one.resources.filter((row) => !resource || row.resource === resource));
-  return [...each.map((rows) => `Last 15 minutes: ${countsText(rows).join(' ')}`), NOT_SEEN];
+  return [...each.map((rows) => `Last 15 minutes: ${countsText(rows)}`), NOT_SEEN];
 }
 
 interface NothingForm {

@@ -26,6 +26,7 @@ export interface HoldTotals extends Pick<Counts, 'renewals'> {
 
 /** The counters of one resource. */
 export interface ResourceTotals extends Counts, HoldTotals {
+  releasedInTime?: number;
   /** Of lock clients that report to another exporter. */
   unpublished?: HoldTotals | undefined;
   /** `calls` and `failedCalls` of each mode. */

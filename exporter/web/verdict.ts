@@ -4,7 +4,7 @@ import { RECENT_MS } from '../model/figures.js';
 import { blocksWork, NOT_SEEN, UNJUDGED } from '../model/verdict.js';
 import type { Reason } from '../store/answers/verdict.js';
 import type { Trouble } from '../store/troubles/troubles.js';
-import { countsText } from '../text/counts.js';
+import { type Figure, verdictFigures } from '../text/counts.js';
 import { libraryText, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
@@ -16,7 +16,7 @@ const SHOWN_PLACES = 3;
 /** Reasons, troubles or warnings with one statement. */
 type Group = readonly [Line, ...Line[]];
 type Line = Omit<Reason, 'answer' | 'code'> &
-  Partial<Pick<Reason, 'answer'> & Pick<Trouble, 'kind' | 'held' | 'cycle' | 'free'>>;
+  Partial<Pick<Reason, 'answer' | 'code'> & Pick<Trouble, 'kind' | 'held' | 'cycle' | 'free'>>;
 
 /** The answer that a page shows first. Work that hangs now matters more than a doubt about the past. */
 export function leadingAnswer({ answer, troubles }: Scene['verdict']): Scene['verdict']['answer'] {
@@ -36,6 +36,9 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
   const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings, ...unseen];
   const others = [...groupBy(lines, ({ statement }) => statement).values()];
   const first = answer === 'safe' || answer === 'unjudged' ? undefined : others.shift();
+  // An outage that is going on now must not hide below an earlier loss.
+  const down = others.filter(([{ code }]) => code === 'not_read');
+  const { counts, times } = verdictFigures(scene.resources);
   const period = periodText(Math.min(scene.nowMs - sinceAtMs, RECENT_MS));
   const head = first
     ? html`<h1>${capital(first[0].statement)}.</h1>
@@ -43,16 +46,22 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
 ${latestText(first[0], scene)}${lockDetails(first)}
 <p><b>Next step:</b> ${withCode(first[0].advice)}</p>${releaseHint(first[0], scene)}`
     : html`<h1>${answer === 'safe' ? `No loss seen in the last ${period}` : `Every resource ${UNJUDGED}`}.</h1>`;
-  const items = others.map(
-    (group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`,
-  );
+  const items = others
+    .filter((group) => !down.includes(group))
+    .map((group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`);
   return html`<section class="verdict ${answer}">
 ${badge(leadingAnswer(scene.verdict))}
-${head}${unmonitored}
-<p class="counts">${countsText(scene.resources).map((text) => html`<b>${text}</b> `)}</p>
+${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${unmonitored}
+<div class="counts">${counts.map((one) => tile(one, 'count'))}${times.map((one) => tile(one, 'time'))}</div>
 <p class="dim">Counted over the last 15 minutes, or since the start. ${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
+}
+
+/** The style sheet puts the label on top. Without it, a count reads "3 expired", and a time "Last grant 4s ago". */
+function tile({ label, value, notes }: Figure, kind: 'count' | 'time'): Html {
+  const parts = [html`<span>${label}</span> `, value ? html`<b>${value}</b> ` : html`<i>not measured</i> `];
+  return html`<p>${value && kind === 'count' ? parts.reverse() : parts}<small>${notes.join(', ')}</small></p>\n`;
 }
 
 /** Among several resources, a further trouble takes one line. The pages of its locks have the rest. */

@@ -83,7 +83,7 @@ export const REAL_TIME: Required<Mask> = {
       .replace(/(&lt;|<)?(?<![\w:-])(?![0-9a-f]{12}\b)(\d+(\.\d+)? ?(ms|s|min|m|h|d))+\b/g, '<duration>')
       .replace(/((&gt;|≤) \d+%|all of it)(?= +\d+ hold)|\d+% of|[\d.]+ a minute/g, '<rate>')
       // Resources are named in the order of measured times.
-      .replace(/(?<=(now: <duration>|<duration> ago) in )\w+/g, '<resource>')
+      .replace(/(?<=(now:? <duration>|<duration> ago)\s+\(?in )\w+/g, '<resource>')
       .replace(/\|[#!> ]+\|/g, '|<bar>|')
       // Columns are as wide as their widest measured value.
       .replace(/(?<=\S) +/g, ' ')

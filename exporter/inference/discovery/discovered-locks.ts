@@ -100,6 +100,8 @@ export class DiscoveredLocks {
   /** Discovered resources by name, except those that have a policy in the user's settings. */
   resources: ReadonlyMap<string, DiscoveredResource> = new Map();
   guesses: readonly LockCandidate[] = [];
+  /** The guesses whose keys no setting selects. */
+  unmonitored: readonly LockCandidate[] = [];
   unselected: readonly UnselectedLocks[] = [];
   /** The unused resources that the last {@link add} evicted. */
   evicted: readonly string[] = [];
@@ -170,6 +172,9 @@ export class DiscoveredLocks {
     const admitted = [...this.resources.values()].filter(({ example }) => !live.isGiven(example));
     this.selection = { ...this.selection, admitted: admitted.map(({ name }) => name) };
     this.guesses = choice.guesses;
+    this.unmonitored = this.guesses.filter(
+      ({ family }) => !family.keys.every(({ name }) => live.lockKeys.matches(name)),
+    );
     const tooMany = dropped.filter(({ patterns }) => patterns.length > 0);
     const refused = [
       ...choice.guesses,

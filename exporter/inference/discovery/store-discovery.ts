@@ -277,7 +277,7 @@ export class StoreDiscovery implements Discovery {
         const policy = this.policies.get(resource.name);
         return policy ? [{ ...resource, policy }] : [];
       }),
-      guesses: this.#discovered.guesses.map((guess) => ({ ...guess, seen: keysText([guess]) })),
+      guesses: this.#discovered.unmonitored.map((guess) => ({ ...guess, seen: keysText([guess]) })),
       otherDatabases,
       problems: (this.#report?.gaps ?? []).flatMap((gap) => BLIND_SPOTS[gap] ?? []),
     };

@@ -125,6 +125,8 @@ export class ClientEvents implements ReportPort {
       if (isCounted && wasUnheard) return;
       metrics.recordEvent(isCounted ? { ...event, outcome: 'released' } : event);
       leaseUse.add(event, wallMs);
+      if (event.outcome === 'released' && !event.lost && event.peakUse <= 1)
+        coverage.of(metrics.nameOf(event.resource)).inTime.here += 1;
     } else if (event.kind !== 'lost') metrics.recordEvent(event);
   }
 

@@ -60,7 +60,10 @@ export class ObservedHolds {
   count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>, { isPartial = false } = {}): void {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage, refused } = state;
-    if (!coverage.isMeasuredHere(event)) {
+    const isHere = coverage.isMeasuredHere(event);
+    if (event.kind === 'release')
+      coverage.of(metrics.nameOf(event.resource)).inTime[isHere ? 'here' : 'elsewhere'] += 1;
+    if (!isHere) {
       if (event.source !== 'sweep') this.#countUnpublished(event);
       return;
     }

@@ -58,7 +58,7 @@ export class CountHistory {
     const lastMs = this.#running.atMs;
     const due = Math.floor((nowMs - lastMs) / STEP_MS);
     if (due < 1) return;
-    const totals = this.#context.readTotals();
+    const totals = this.#readTotals();
     // Several steps may be due if the process was paused.
     for (let step = Math.max(1, due - STEPS); step <= due; step += 1) {
       this.#finished.push(this.#runningUntil(totals));
@@ -94,8 +94,18 @@ export class CountHistory {
     );
   }
 
+  #readTotals(): Totals {
+    const totals = new Map(this.#context.readTotals());
+    for (const [name, { inTime, hasClient }] of this.#context.coverage.shown())
+      totals.set(name, {
+        ...totals.get(name),
+        releasedInTime: inTime.here + (hasClient ? 0 : inTime.elsewhere),
+      });
+    return totals;
+  }
+
   #steps(): Step[] {
-    return [...this.#finished, this.#runningUntil(this.#context.readTotals())];
+    return [...this.#finished, this.#runningUntil(this.#readTotals())];
   }
 
   #runningUntil(end: Totals): Step {
@@ -121,14 +131,7 @@ export class CountHistory {
     const { store } = this.#context;
     const { periodMs, steps: allSteps } = this.recent(nowMs, listed);
     return listed.map(([resource, record]) => {
-      const {
-        sources = [],
-        reportsElsewhere,
-        watchedSinceMs = nowMs,
-        delivery,
-        isMarked,
-        grantedMs,
-      } = record;
+      const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, delivery, grantedMs } = record;
       const isUncounted = record.isUncounted && !record.hasClient;
       const steps = allSteps.get(resource) ?? [];
       return {
@@ -139,7 +142,7 @@ export class CountHistory {
         periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
         ...knownCounts(steps, sources),
-        ...(isMarked && delivery.isUnheard && { isUnheard: true }),
+        ...(record.isMarked && delivery.isUnheard && { isUnheard: true }),
         ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
         ...(isUncounted && {
           isUncounted,
@@ -163,7 +166,10 @@ export class CountHistory {
   }
 }
 
-export function sumOf(steps: readonly ResourceTotals[], name: CountName | 'holds'): number {
+export function sumOf(
+  steps: readonly ResourceTotals[],
+  name: CountName | 'holds' | 'releasedInTime',
+): number {
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
@@ -178,6 +184,8 @@ function withUnpublished(step: ResourceTotals): ResourceTotals {
   const both = [step, step.unpublished ?? {}];
   return {
     ...step,
+    // The watch also counts the releases of holds that were too short to show whose they are.
+    releasedInTime: Math.max(step.releasedInTime ?? 0, step.released ?? 0),
     holds: sumOf(both, 'holds'),
     renewals: sumOf(both, 'renewals'),
     leaseUse: leaseUseOf(both),
@@ -199,6 +207,7 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
   const modes = Object.entries(end.byMode ?? {});
   return Object.assign(increaseOfCounts(start, end), {
     holds: grown(end.holds ?? 0, start.holds),
+    releasedInTime: grown(end.releasedInTime ?? 0, start.releasedInTime),
     leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
     unpublished: end.unpublished && increase(start.unpublished ?? {}, end.unpublished),
     byMode: Object.fromEntries(
@@ -214,15 +223,14 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
 function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[]) {
   const has = (...wanted: Source[]) => wanted.some((source) => sources.includes(source));
   const exists = (name: CountName) => steps.at(-1)?.[name] !== undefined;
-  const count = (name: CountName | 'holds', isSeen: boolean) => sumOf(steps, name) || (isSeen ? 0 : null);
+  const count = (name: CountName | 'holds' | 'releasedInTime', isSeen: boolean) =>
+    sumOf(steps, name) || (isSeen ? 0 : null);
   const seesCalls = exists('calls') && has('client', 'trace_always');
   // Report acquire calls as unknown if neither a lock client nor continuous MONITOR counts them now, and none has
   // failed. Showing the old count with 0 failures would suggest that none has failed since.
   const calls = seesCalls || sumOf(steps, 'failedCalls') > 0 ? count('calls', seesCalls) : null;
   const unmatched = sumOf(steps, 'unmatched');
-  const largest = (...names: CountName[]) => Math.max(...names.map((name) => sumOf(steps, name)));
   const beyondLease = sum(leaseUseOf(steps).slice(PEAK_USE_RATIO.findIndex((bound) => bound >= 1) + 1));
-  const inTime = sumOf(steps, 'holds') - Math.max(beyondLease, largest('notOwned', 'overruns'));
   const none = followsHolds(sources) ? 0 : null;
   return {
     calls,
@@ -231,8 +239,8 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
     gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
     holds: count('holds', followsHolds(sources)),
     releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || none,
-    releasedInTime: Math.max(inTime, has('client') ? 0 : sumOf(steps, 'released')) || none,
-    allExpired: Math.max(beyondLease, largest('expired', 'allExpired')) || none,
+    releasedInTime: count('releasedInTime', followsHolds(sources)),
+    allExpired: Math.max(beyondLease, sumOf(steps, 'expired'), sumOf(steps, 'allExpired')) || none,
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),
     ...(unmatched > 0 && { unmatched, notOwned: unmatched + sumOf(steps, 'notOwned') }),

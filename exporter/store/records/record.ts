@@ -52,6 +52,8 @@ export class ResourceRecord {
   isUncounted = false;
   /** An application has posted a loss of this resource. */
   hasReportedLoss = false;
+  /** Releases that succeeded within their lease. Those of lock clients that do not report here count as `elsewhere`. */
+  readonly inTime = { here: 0, elsewhere: 0 };
   /** A lock client has left a note about one of the resource's keys. */
   hasNote = false;
   /** The resource's most recently seen key. */

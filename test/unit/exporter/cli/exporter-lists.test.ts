@@ -66,7 +66,7 @@ it('without findings it begins with a stuck holder, and says what may have been 
   );
   expect(out).toMatch(/^A holder may be stuck\. Resource: ledger\n/);
   expect(out).toContain("\n\nNo loss seen since the exporter's start 1h ago.");
-  expect(out).toContain('expiries not measured, 7 callers gave up.');
+  expect(out).toContain('expired: not measured, refused at once: not measured, 7 gave up.');
   expect(out).toContain('But note: locks were not monitored for a while.');
   expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });

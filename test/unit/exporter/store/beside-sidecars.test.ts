@@ -47,14 +47,14 @@ describe.each([[[]], [['--trace', 'auto']]])('the exporter beside Redis with %j'
     const { pods, every, pass, answers, page } = await fleet(...flags);
     pods[0]?.('lock:stock:1', 3500);
     await pass(3 * SECOND);
-    expect(page()).toContain('>0 released in time');
+    expect(page()).toContain('>0</b> <span>released in time');
     await pass(2 * SECOND);
     const stop = every(1000, () => pods[1]?.('lock:stock:2', 1));
     await pass(30 * SECOND);
     stop();
     await pass(5 * SECOND);
     expect(answers().verdict().answer).toBe('safe');
-    expect(page()).toContain('>31 released in time');
+    expect(page()).toContain('>31</b> <span>released in time');
   });
 });
 

@@ -13,7 +13,11 @@ async function start(...flags: string[]) {
   return {
     ...shop,
     page,
-    box: () => /<section class="verdict.*?<\/section>/s.exec(page())?.[0].replace(/<[^>]+>/g, ''),
+    box: () =>
+      /<section class="verdict.*?<\/section>/s
+        .exec(page())?.[0]
+        .replace(/<[^>]+>/g, '')
+        .replace(/\s+/g, ' '),
     send: (...words: string[]) => shop.server.execute(connection, words),
   };
 }
@@ -27,7 +31,7 @@ describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) =>
     await pass(MINUTE);
     stop();
     await pass(150_500);
-    expect(box()).toMatch(/No loss seen.*Last grant: 2m\d+s ago in tag, &lt;1s ago in order\./s);
+    expect(box()).toMatch(/No loss seen.*Last grant 2m\d+s ago in tag, &lt;1s ago in order/s);
   });
 
   it('does not count a late release as in time', async () => {
@@ -35,8 +39,20 @@ describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) =>
     for (const holdMs of [300, 400, LEASE_MS + 2000]) hold(`lock:order:${holdMs}`, holdMs);
     hold('lock:order:1', MINUTE, { leaseMs: 2 * MINUTE });
     await pass(20_500);
-    const calls = trace === 'auto' ? '0 callers gave up' : 'calls not measured';
-    expect(box()).toContain(`2 released in time, 1 expired, ${calls}. Oldest hold now: 20s.`);
+    const calls =
+      trace === 'auto' ? '0 refused at once 0 gave up' : 'refused at once not measured gave up not measured';
+    expect(box()).toContain(`2 released in time 1 expired ${calls} Oldest hold now 20s`);
+  });
+
+  it('counts no release of a holder that finds its lock gone, and takes it again', async () => {
+    const { every, send, pass, box } = await start(...SELECTED, '--trace', trace);
+    every(LEASE_MS + SECOND, () => {
+      send('HEXISTS', 'lock:scheduler:1', `${TOKEN}:1`);
+      send('HINCRBY', 'lock:scheduler:1', `${TOKEN}:1`, '1');
+      send('PEXPIRE', 'lock:scheduler:1', `${LEASE_MS}`);
+    });
+    await pass(3 * MINUTE);
+    expect(box()).toMatch(/\D0 released in time [1-9]\d* expired/);
   });
 
   it('counts expiries that seem to be meant', async () => {
@@ -54,9 +70,10 @@ it('counts the holds and callers of a lock client, whose loss would page for cer
   a('lock:stock:1', 3000);
   a('lock:stock:2', LEASE_MS + 2000);
   await pass(SECOND);
+  b('lock:stock:1', 100, { waitMs: 0 });
   b('lock:stock:1', 100, { waitMs: 500 });
   await pass(30 * SECOND);
-  expect(box()).toMatch(/1 released in time, 1 expired, 1 caller gave up\..*Last grant: 3\ds ago/);
+  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 gave up.*Last grant 3\ds ago/);
   expect(page()).toContain('>Yes<');
 });
 
@@ -70,11 +87,19 @@ it('says "Usually" where a page rests on the inference', async () => {
 
 it('points to keys that were found and are not monitored', async () => {
   const { every, send, pass, box, clock } = await start('--trace', 'auto');
-  expect(box()).toContain('Releases not measured, expiries not measured, calls not measured.');
+  expect(box()).toContain('released in time not measured expired not measured refused at once not measured');
   every(2 * SECOND, () => send('SET', 'scheduler_lock_report', `${clock.wallMs()}999999`));
   await pass(2 * MINUTE);
   expect(box()).toContain('Not monitored: scheduler_lock_report');
   expect(box()).not.toContain('Use your application');
+});
+
+it('does not call selected keys without an expiry unmonitored', async () => {
+  const { send, pass, box } = await start('--trace', 'auto');
+  send('SET', 'lock:order:1', '1');
+  await pass(2 * MINUTE);
+  expect(box()).toContain('expiry');
+  expect(box()).not.toContain('Not monitored');
 });
 
 it('words troubles that have ended in the past tense', async () => {

@@ -189,10 +189,15 @@ describe('the verdict', () => {
     expect(page).toMatch(/doc:1.*That thread waits for its own lock/);
   });
 
+  it('says above an earlier loss that Redis is down now', () => {
+    const page = pageOf({ stores: [UNREAD], findings: [found('lost')] });
+    expect(page).toMatch(/Now:<\/b> Redis cannot be read.*<h1>.*lost/s);
+  });
+
   it('says where callers gave up, and for how many resources that is not measured', () => {
     const resources = [WATCHED, { ...WATCHED, resource: 'cart', gaveUpCalls: 1860 }];
     expect(pageOf({ resources })).toContain(
-      '1,860 callers gave up (1,860 in cart) (not measured in 1 of 2 resources)',
+      '<b>1,860</b> <span>gave up</span> <small>1,860 in cart, not measured in 1 of 2 resources',
     );
   });
 
